@@ -1,7 +1,11 @@
 /** Implements `ctx retract` and `ctx flag`. */
 import path from 'node:path';
 import type { Command } from 'commander';
-import { describeQuotingEntries, REMAINING_COPIES_NOTICE } from '../../core/client/operations/find-quoting-entries';
+import {
+  describeQuotingEntries,
+  describeRepeats,
+  REMAINING_COPIES_NOTICE,
+} from '../../core/client/operations/find-quoting-entries';
 import { toSafeName } from '../../core/entry/untrusted-text';
 import { parseIdentifier } from '../../core/machine/lookup/find-entry';
 import { isFlagKind } from '../../core/entry/entry';
@@ -50,6 +54,7 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
     waited: wasQueued,
     files: unerasedFiles,
     copies: quotingEntries,
+    repeats,
     restored: restoredEntries,
     warning,
   } = await checkout.retract(id).catch(
@@ -83,7 +88,7 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
       (file) => `Still in ${sanitizeLine(path.relative(io.cwd, file))}, which ctx didn't erase. Remove it manually.`,
     ),
     ...(ruleId === undefined || versionCount === 0 ? [] : [FOLLOWERS_NOTICE]),
-    describeQuotingEntries(quotingEntries) + REMAINING_COPIES_NOTICE,
+    describeQuotingEntries(quotingEntries) + describeRepeats(repeats) + REMAINING_COPIES_NOTICE,
   ];
   const fields = {
     id,
@@ -94,6 +99,7 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
     local: localLocations,
     files: unerasedFiles,
     copies: quotingEntries,
+    repeats,
     restored: restoredEntries,
     warning,
   };

@@ -55,6 +55,8 @@ export interface GuideSearchResponse extends GuideCoverage {
 export interface GuideReadResponse extends GuideCoverage {
   /** Null if the guide doesn't exist or the reader isn't allowed to see it. */
   readonly guide: WireGuide | null;
+  /** Set if the guide exists, but awaits an operator. */
+  readonly held?: true | undefined;
 }
 
 const isProject = (value: unknown): value is string => isString(value) && isProjectName(value);
@@ -83,7 +85,10 @@ export const isGuideSearchResponse = objectOf<GuideSearchResponse>({
 export const isGuideReadResponse = objectOf<GuideReadResponse>({
   unsearched: arrayOf(isProject),
   guide: (value): value is WireGuide | null => value === null || objectOf<WireGuide>(GUIDE_FIELDS)(value),
+  held: optional((value): value is true => value === true),
 });
+
+export const HELD_GUIDE_NOTICE = 'This guide is held back until an operator of the hub has checked it.';
 
 const MAX_NAMED_PROJECTS = 5;
 

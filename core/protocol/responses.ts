@@ -176,6 +176,16 @@ const markedEntrySchema = () =>
   });
 export type MarkedEntry = InferLazy<typeof markedEntrySchema>;
 
+const repeatSchema = () =>
+  z.object({
+    kind: z.enum(['entry', 'guide']),
+    /** An entry's number, or a guide's project and path. */
+    name: z.string(),
+    /** How many of the lines it has. */
+    lines: z.int().min(0),
+  });
+export type Repeat = InferLazy<typeof repeatSchema>;
+
 const markReportSchema = () =>
   z.object({
     count: z.int().min(0),
@@ -187,6 +197,8 @@ const markReportSchema = () =>
      * After a redaction, the readable entries that quote the redacted title or text. Older hubs don't send this field.
      */
     copies: z.array(markedEntrySchema()).optional(),
+    /** The project's readable entries and guides that have lines of the redacted or hidden text. */
+    repeats: z.array(repeatSchema()).optional(),
     /** After a redaction, why the hub won't recognize its lines in another text. */
     warning: z.string().optional(),
     /** What happened to a mirrored guide or, without `path`, to all of a project's. */

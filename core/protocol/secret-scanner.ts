@@ -4,6 +4,7 @@
  */
 import type { PublishedEntry } from '../entry/entry';
 import { HubError } from '../base/errors';
+import { groupBy } from '../base/group-by';
 import { removeAllInvisible } from '../entry/untrusted-text';
 import {
   blankImageData,
@@ -410,26 +411,22 @@ export function findSecrets(text: string): FoundSecret[] {
   return [...secrets, ...others].sort((a, b) => a.line - b.line);
 }
 
-/** Long enough to tell a secret from an ordinary URL or word. */
-const DISTINCT_PREFIX_LENGTH = 20;
+/** A message has to end somewhere, and nobody checks more lines than this. */
+const MAX_LISTED_LINES = 500;
 
-/** Returns the 1-based line on which an entry's secret is in the file that the entry came from. */
-export function findSecretLine(content: string, fileText: string): number | undefined {
-  const text = removeAllInvisible(content);
-  const source = removeAllInvisible(fileText);
-  const offset = findFirst(text)?.offset;
-  if (offset === undefined) return undefined;
-  const [rest = ''] = /.+/.exec(text.slice(offset)) ?? [];
-  // The same word may be harmless on an earlier line, and a conversion may have changed the markup around it.
-  const parts = [
-    getLinePrefix(text, offset) + rest,
-    rest,
-    rest.slice(0, DISTINCT_PREFIX_LENGTH),
-    /^[\w-]{8,}/.exec(rest)?.[0],
-  ];
-  const start = parts.find((part = '') => part !== '' && source.includes(part));
-  return start === undefined ? undefined : source.slice(0, source.indexOf(start)).split(/\r\n?|\n/).length;
+/** For example, "line 3" or "lines 3, 7 and 12". */
+export function formatLineNumbers(lines: readonly number[]): string {
+  const sorted = [...new Set(lines)].sort((a, b) => a - b);
+  const listed = sorted.slice(0, MAX_LISTED_LINES).map(String);
+  const last = sorted.length > listed.length ? `${sorted.length - listed.length} more` : listed.pop();
+  return listed.length === 0 ? `line ${last}` : `lines ${listed.join(', ')} and ${last}`;
 }
+
+/** Lists every secret, so that a user who allows one has seen them all. For example, "a GitHub token on lines 3 and 7". */
+export const describeSecrets = (secrets: readonly FoundSecret[]): string =>
+  [...groupBy(secrets, ({ kind }) => kind)]
+    .map(([kind, group]) => `${kind} on ${formatLineNumbers(group.map(({ line }) => line))}`)
+    .join(', and ');
 
 /**
  * Checks an entry before it is sent, and before a hub stores it.
@@ -447,6 +444,13 @@ export function checkForSecrets(entry: Pick<PublishedEntry, 'content' | 'allow_s
     );
   }
   if (entry.allow_secret === true) return secret;
+  const secrets = findSecrets(entry.content);
+  if (secrets.length > 1) {
+    throw new HubError(
+      'secret_found',
+      `The entry contains what looks like ${describeSecrets(secrets)}, so it was not shared. Remove them. If none is a secret, share the entry with --allow-secret.`,
+    );
+  }
   const advice = 'Remove it. If it is not a secret, share the entry with --allow-secret.';
   throw new HubError(
     'secret_found',

@@ -143,12 +143,16 @@ function describeRetraction({
   others,
   files,
   copies,
+  repeats = [],
   restored,
   warning,
 }: Awaited<ReturnType<Checkout['retract']>>): string {
   const copyLocations = copies.map(
     ({ origin, id, sequence, place }) => place ?? `${origin}/${id}${sequence === undefined ? '' : ` (#${sequence})`}`,
   );
+  const repeatNames = repeats
+    .slice(0, 3)
+    .map(({ kind, name }) => (kind === 'entry' ? `entry #${name}` : toPlainTitle(name, 100)));
   const sentences = [
     'Entry retracted.',
     warning !== undefined && toPlainTitle(warning, 300),
@@ -159,6 +163,8 @@ function describeRetraction({
     files.length > 0 && `The text is still in ${files.join(', ')}.`,
     copyLocations.length > 0 &&
       `These entries contain a copy of its title or text: ${copyLocations.join(', ')}. Remove the copied text, then retract and share each of them again.`,
+    repeats.length > 0 &&
+      `Readers still get some of its lines in ${repeatNames.join(', ')}${repeats.length > repeatNames.length ? ' and elsewhere' : ''}. An operator can redact those.`,
     others.length > 0 &&
       `Other users shared ${pluralize(others.length, 'version')} of this entry. Ask those users or an operator to finish removing it.`,
   ];

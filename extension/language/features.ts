@@ -28,7 +28,7 @@ import { getSharedContent } from '../../core/markdown/parse';
 import { getLocalId } from '../../core/client/project/local-entries';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { buildConfirmedFields, buildRetiredFields } from '../../core/lifecycle/verdicts';
-import { findSecret } from '../../core/protocol/secret-scanner';
+import { findSecrets } from '../../core/protocol/secret-scanner';
 import { getEntryStatus } from '../../core/entry/status';
 import { FOOTER_NOTICE } from '../../core/markdown/entry-bounds';
 import type { ContextDocument, ContextEntry, Problem, ProblemCode } from '../../core/markdown/model';
@@ -119,24 +119,24 @@ export function getFooterDiagnostics(textDocument: TextDocument, { entries }: Co
 }
 
 /**
- * Returns a warning for each entry that appears to contain a secret. The warning points to the line with the secret.
+ * Returns a warning for each line of an entry that appears to contain a secret.
  */
 export function getSecretDiagnostics(textDocument: TextDocument, { entries }: ContextDocument): Diagnostic[] {
   return entries.flatMap(({ span }) => {
     const range = toRange(textDocument, span);
-    const secret = findSecret(textDocument.getText(range));
-    if (secret === undefined) return [];
-    const start = { line: range.start.line + secret.line - 1, character: 0 };
-    const message = secret.isCtxToken
-      ? 'This is a ctx token. Hubs reject entries that contain one.'
-      : `This looks like ${secret.kind}. If you share this entry, everyone on the hub can see it.`;
-    return {
-      range: { start, end: { line: start.line + 1, character: 0 } },
-      severity: DiagnosticSeverity.Warning,
-      code: 'secret',
-      source: DIAGNOSTIC_SOURCE,
-      message,
-    };
+    return findSecrets(textDocument.getText(range)).map((secret) => {
+      const start = { line: range.start.line + secret.line - 1, character: 0 };
+      const message = secret.isCtxToken
+        ? 'This is a ctx token. Hubs reject entries that contain one.'
+        : `This looks like ${secret.kind}. If you share this entry, everyone on the hub can see it.`;
+      return {
+        range: { start, end: { line: start.line + 1, character: 0 } },
+        severity: DiagnosticSeverity.Warning,
+        code: 'secret',
+        source: DIAGNOSTIC_SOURCE,
+        message,
+      };
+    });
   });
 }
 

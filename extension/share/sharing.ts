@@ -8,7 +8,7 @@ import type { ChangeResult, Plan, Question, ShareOutcome, Step } from '../../cor
 import { pluralize } from '../../core/base/units';
 import { isRuleEntryId } from '../../core/entry/rule-id';
 import { toPlainTitle, toSafeName } from '../../core/entry/untrusted-text';
-import { findSecret } from '../../core/protocol/secret-scanner';
+import { describeSecrets, findSecrets } from '../../core/protocol/secret-scanner';
 import { identifyHub } from '../../core/protocol/token';
 import type { HubService } from '../hub/hub-service';
 import { openEditorCheckout } from '../project/open-checkout';
@@ -49,10 +49,11 @@ export const CONNECT_ACTIONS = createConnectActions();
 
 /** @param isOneOfMany names the entry in the prompt */
 function confirmSecret({ title, version }: Step, isOneOfMany: boolean): Promise<boolean> {
-  const { line = 1, kind = 'a secret' } = findSecret(version?.content ?? '') ?? {};
+  const secrets = findSecrets(version?.content ?? '');
+  const finding = secrets.length === 0 ? 'a secret' : describeSecrets(secrets);
   return showConfirmation(
     `${isOneOfMany ? `"${toPlainTitle(title, 60)}"` : 'This entry'} appears to contain a secret. Share it anyway?`,
-    `Line ${line} looks like ${kind}. The entry is saved in its file. If you share it, everyone on the hub can read it, and the hub will record that you allowed it.`,
+    `It has what looks like ${finding}. The entry is saved in its file. If you share it, everyone on the hub can read it, and the hub will record that you allowed it.`,
     'Share Anyway',
   );
 }

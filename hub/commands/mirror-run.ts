@@ -9,10 +9,10 @@ import { formatMirror, isUneventful, toMirrorJson } from './mirror-text';
 import { formatOrganization, toOrganizationJson } from './organization-text';
 
 export type MirrorFlags = CommandFlags<
-  'project' | 'branch' | 'folder' | 'allow' | 'remove' | 'archive' | 'org' | 'tokenFile',
+  'project' | 'branch' | 'folder' | 'remove' | 'archive' | 'org' | 'tokenFile',
   'now' | 'resume' | 'reread' | 'yes' | 'dryRun' | 'findRecords' | 'private' | 'guides'
 > &
-  Readonly<Partial<Record<'records' | 'include' | 'exclude', readonly string[]>>>;
+  Readonly<Partial<Record<'records' | 'allow' | 'include' | 'exclude', readonly string[]>>>;
 export type MirrorRun = CommandRun<MirrorFlags> & {
   /** What previews have said, which the result doesn't repeat. */
   readonly printedLines: Set<string>;

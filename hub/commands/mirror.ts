@@ -222,7 +222,9 @@ async function runReread(run: MirrorRun): Promise<void> {
 /** A guide's ID is its path. */
 const listReleasable = (pass: MirrorStatus['lastPass']) => [
   ...(pass?.held ?? []),
-  ...(pass?.guides?.held ?? []).flatMap(({ file, key }) => (key === undefined ? [] : { id: file, file, key })),
+  ...(pass?.guides?.held ?? []).flatMap(({ file, key, message }) =>
+    key === undefined ? [] : { id: file, file, key, message },
+  ),
 ];
 
 async function allowForJob(run: MirrorRun, project: string, id: string): Promise<void> {
@@ -234,15 +236,12 @@ async function allowForJob(run: MirrorRun, project: string, id: string): Promise
   );
 }
 
-async function runAllow(run: MirrorRun, name: string): Promise<void> {
-  const [, jobProject = '', jobHold] = /^([^/]+)\/(job-[\da-f]{6,}-[\da-f]+)$/.exec(name) ?? [];
-  if (jobHold !== undefined) return allowForJob(run, requireProjectName(jobProject), jobHold);
-  const heldEntries = (await requestMirrors(run, 'list')).flatMap(({ project, lastPass }) =>
-    run.flags.project === undefined || requireProjectName(run.flags.project) === project
-      ? listReleasable(lastPass).map((held) => ({ ...held, project }))
-      : [],
+type Releasable = ReturnType<typeof listReleasable>[number] & { readonly project: string };
+
+function findHeld(heldEntries: readonly Releasable[], name: string): Releasable {
+  const exactMatches = heldEntries.filter(({ project, id, file }) =>
+    [id, `${project}/${id}`, file, `${project}/${file}`].includes(name),
   );
-  const exactMatches = heldEntries.filter(({ project, id, file }) => [id, `${project}/${id}`, file].includes(name));
   const matches = exactMatches.length > 0 ? exactMatches : heldEntries.filter(({ id }) => name && id.startsWith(name));
   const [held] = matches;
   if (held === undefined)
@@ -250,16 +249,43 @@ async function runAllow(run: MirrorRun, name: string): Promise<void> {
       'usage',
       `No mirror holds back "${escapeLine(name)}". To list what is held back: ctx hub mirror`,
     );
-  if (matches.length > 1) {
-    const names = matches.map(({ project, id }) => `${project}/${id}`).join(', ');
-    throw new HubError('usage', `"${escapeLine(name)}" matches several entries. Use one of: ${names}`);
+  if (matches.length === 1) return held;
+  const names = matches.map(({ project, id }) => `${project}/${id}`).join(', ');
+  throw new HubError('usage', `"${escapeLine(name)}" matches several entries. Use one of: ${names}`);
+}
+
+/** Releases nothing unless every name is right. */
+async function runAllow(run: MirrorRun, names: readonly string[]): Promise<void> {
+  const jobHolds = names.flatMap((name) => {
+    const [, project = '', id] = /^([^/]+)\/(job-[\da-f]{6,}-[\da-f]+)$/.exec(name) ?? [];
+    return id === undefined ? [] : { project, id };
+  });
+  const [jobHold] = jobHolds;
+  if (jobHold !== undefined && names.length > 1)
+    throw new HubError('usage', "Release one of the share job's holds at a time.");
+  if (jobHold !== undefined) return allowForJob(run, requireProjectName(jobHold.project), jobHold.id);
+  const heldEntries = (await requestMirrors(run, 'list')).flatMap(({ project, lastPass }) =>
+    run.flags.project === undefined || requireProjectName(run.flags.project) === project
+      ? listReleasable(lastPass).map((held) => ({ ...held, project }))
+      : [],
+  );
+  const released = [...new Set(names.map((name) => findHeld(heldEntries, name)))];
+  const statuses = new Map<string, MirrorStatus>();
+  for (const { project, id, key, file, message } of released) {
+    run.io.stderr(
+      `${escapeLine(`Releasing ${project}/${file}: ${message.replace(/ To publish it anyway: .*/, '')}`)}\n`,
+    );
+    for (const status of await requestMirrors(run, 'allow', { project, id, key })) statuses.set(project, status);
   }
-  const mirrors = await requestMirrors(run, 'allow', held);
-  printMirrors(run, { mirrors }, true);
-  if (!mirrors.some(({ lastPass, failure }) => !failure && listReleasable(lastPass).some(({ id }) => id === held.id)))
-    return;
-  run.io.stderr(`ctx: ${held.id} has changed since it was held back. Check the new text, and allow it again.\n`);
-  run.exit.code = ERROR_CODE_INFO.bad_data.exit;
+  printMirrors(run, { mirrors: [...statuses.values()] }, true);
+  for (const { project, id } of released) {
+    const { lastPass, failure } = statuses.get(project) ?? {};
+    if (failure || !listReleasable(lastPass).some((held) => held.id === id)) continue;
+    run.io.stderr(
+      `ctx: ${escapeLine(id)} has changed since it was held back. Check the new text, and allow it again.\n`,
+    );
+    run.exit.code = ERROR_CODE_INFO.bad_data.exit;
+  }
 }
 
 /** People also give a mirror's address. @returns undefined for another address */
@@ -388,7 +414,7 @@ export function addMirrorCommand(hub: Command, context: HubCommandContext): void
     .option('--dry-run', 'Only show what the mirror would do')
     .option('--yes', "Don't ask for confirmation")
     .option('--now', 'Update all mirrors, wait, and fail if one fails')
-    .option('--allow <id>', 'Publish an entry or guide that is held back')
+    .option('--allow <id>', 'Publish an entry or guide that is held back (repeatable)', collectValues)
     .option('--archive <project>', 'Label its entries as archived, and stop fetching')
     .option('--remove <project>', 'Stop mirroring a project or organization. Entries stay')
     .option('--reread', 'Convert the ADRs that an older ctx published')

@@ -5,7 +5,11 @@ import { entryKey, isEntryId, isTimestamp } from '../../core/entry/entry';
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
-import { REMAINING_COPIES_NOTICE, describeQuotingEntries } from '../../core/client/operations/find-quoting-entries';
+import {
+  REMAINING_COPIES_NOTICE,
+  describeQuotingEntries,
+  describeRepeats,
+} from '../../core/client/operations/find-quoting-entries';
 import { DAY_MS, pluralize } from '../../core/base/units';
 import type { MarkRequest } from '../../core/protocol/requests';
 import type { MarkReport } from '../../core/protocol/responses';
@@ -16,7 +20,8 @@ import { dataFiles } from '../data-dir/data-directory';
 import { removeVectors } from '../semantic/vector-file';
 import { addHubCommand, type HubCommandContext, CommandRun } from './command-helpers';
 import { nodeDisk } from '../data-dir/disk';
-import { applyGuideMark, readGuideHolds, writeGuideHolds } from '../data-dir/guide-holds';
+import { readGuideHolds, writeGuideHolds } from '../data-dir/guide-holds';
+import { applyGuideMark } from '../state/guide-holds';
 import { findGuideMark, parseGuidePath } from '../engine/guide-selection';
 import type { LogEngine } from '../engine/log-engine';
 import { getGuideFolder } from '../guides/guide-store';
@@ -69,8 +74,13 @@ async function redactInFolder(engine: LogEngine, dataDir: string, request: MarkR
   const { project, path } = guideMark;
   if (engine.clients.findMirror(project) === undefined)
     throw new HubError('invalid', `${escapeLine(project)} isn't mirrored, so it has no guides. Write PROJECT/PATH.`);
-  await writeGuideHolds(nodeDisk, dataDir, applyGuideMark(await readGuideHolds(nodeDisk, dataDir), guideMark));
-  const notice = "The hub isn't running, so the path wasn't checked. For an ADR, give its number instead.";
+  await writeGuideHolds(
+    nodeDisk,
+    dataDir,
+    applyGuideMark(await readGuideHolds(nodeDisk, dataDir), guideMark, { at: new Date().toISOString() }),
+  );
+  const notice =
+    "The hub isn't running, so the path wasn't checked, and the guide's lines aren't remembered. For an ADR, give its number instead.";
   return { count: 0, entries: [], others: [], guides: { path, notice } };
 }
 
@@ -85,7 +95,7 @@ const createMarkAction =
     const { flags } = run;
     const request = { mark, reason: flags.reason ?? '', of: parseSelection(entryRef, flags) };
     const clusterAdvice = 'Start the node and run the command without --in.';
-    const { count, entries, copies, guides, warning } =
+    const { count, entries, copies, repeats, guides, warning } =
       flags.in === undefined
         ? await requestMark(run, request)
         : await new CommandRun(run, { dataDir: flags.in }).withStoppedHub(clusterAdvice, (engine) =>
@@ -100,9 +110,10 @@ const createMarkAction =
     if (warning !== undefined) run.io.stderr(`ctx: warning: ${escapeLine(warning)}\n`);
     if (guides?.notice !== undefined) run.io.stderr(`ctx: ${escapeLine(guides.notice)}\n`);
     if (guides?.unchanged === true && mark === 'hidden') run.exit.code = ERROR_CODE_INFO.config.exit;
-    const json = { mark, count, entries, copies, guides, warning };
+    const json = { mark, count, entries, copies, repeats, guides, warning };
+    const repeatNotice = describeRepeats(repeats, mark === 'hidden' ? 'hide' : 'redact');
     if (guides?.path !== undefined) {
-      const text = `${PAST_TENSE[mark]} the guide ${escapeLine(`${request.of.origin}/${guides.path}`)}.\n`;
+      const text = `${PAST_TENSE[mark]} the guide ${escapeLine(`${request.of.origin}/${guides.path}`)}.\n${repeatNotice}`;
       run.printResult('hub_marked', json, mark === 'redacted' ? text + GUIDE_COPIES_NOTICE : text);
       return;
     }
@@ -114,7 +125,7 @@ const createMarkAction =
     run.printResult(
       'hub_marked',
       json,
-      `${PAST_TENSE[mark]} ${pluralize(count, 'entry', 'entries')}${entryLabel}${guideLabel}.\n${notices}`,
+      `${PAST_TENSE[mark]} ${pluralize(count, 'entry', 'entries')}${entryLabel}${guideLabel}.\n${repeatNotice}${notices}`,
     );
   };
 
@@ -135,7 +146,8 @@ const UNHIDE_HELP = '\nExample:\n  $ ctx hub unhide shop/0198a2c4';
 const REDACT_HELP = `
 Erases the text of every version of an entry, regardless of its author. This
 can't be undone. Clients delete their copies immediately, or when they next
-connect. A mirrored guide's path is never published again.
+connect. A mirrored guide stays unpublished until it is cleaned, and you release
+it with "ctx hub mirror --allow".
 
 Examples:
   $ ctx hub redact shop/0198a2c4

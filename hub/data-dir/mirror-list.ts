@@ -58,6 +58,8 @@ export const mirrorSettingsSchema = z.object({
   /** Whether the operator's yes covers every guide. Version 0.9.0 stores none, and drops it. */
   allGuides: z.boolean().optional(),
   guideCheck: guideCheckSchema.optional(),
+  /** Hashes of the ADR template's lines that weren't withheld when a pass first saw them. */
+  templateLines: z.array(z.string()).readonly().optional(),
 });
 export type MirrorSettings = Readonly<z.infer<typeof mirrorSettingsSchema>>;
 

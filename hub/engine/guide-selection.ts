@@ -3,7 +3,7 @@ import path from 'node:path';
 import { parseGuideReference } from '../../core/guides/guide';
 import type { MarkRequest } from '../../core/protocol/requests';
 import { isPage } from '../../core/guides/page-names';
-import { type GuideMark, guideMarkSchema } from '../data-dir/guide-holds';
+import { type GuideMark, guideMarkSchema } from '../state/guide-holds';
 import type { LogEngine } from './log-engine';
 
 /** Accepts a path as a search prints it, with a line number. @returns undefined if no guide can have this path */

@@ -1,7 +1,15 @@
 /** Applies marks to entries: redact, hide, unhide and flag. */
 import { randomUUID } from 'node:crypto';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
-import { changesFlag, checkContent, entryKey, isEntryType, type Mark, normalizeContent } from '../../core/entry/entry';
+import {
+  changesFlag,
+  checkContent,
+  entryKey,
+  isEntryType,
+  type Mark,
+  normalizeContent,
+  type StoredEntry,
+} from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { MAX_MARK_IDS } from '../../core/base/limits';
 import { isRedactedLine } from '../../core/protocol/log-line';
@@ -36,6 +44,8 @@ export interface MarkAuthor {
   };
   /** Called with the number of entries about to be redacted. The callback can throw a HubError to deny the request. */
   readonly beforeRedact?: (count: number) => void;
+  /** Called with each version of a single entry that is about to be redacted or hidden, while it still has its text. */
+  readonly beforeWithhold?: (version: StoredEntry) => void;
 }
 
 /** The author of marks made through local control on the hub's machine. */
@@ -307,6 +317,10 @@ export async function markEntries(
     if (mark === 'redacted') {
       author.beforeRedact?.(unmarkedEntries.length);
       warning = (await rememberLines(engine, unmarkedEntries, author.ownership ? 'writer' : 'operator')) ?? warning;
+    }
+    for (const entry of mark !== 'shown' && selection.id !== undefined ? unmarkedEntries : []) {
+      const line = await engine.find(entry);
+      if (line !== undefined) author.beforeWithhold?.(parseStoredEntry(line));
     }
     for (const target of groupIntoMarks(unmarkedEntries)) await proposeMark(engine, request, author, target);
     for (const { sequence } of unmarkedEntries) markedSequences.add(sequence);

@@ -6,8 +6,8 @@ import { randomBytes } from 'node:crypto';
 import { HubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
 import type { StoredEntry } from '../../core/entry/entry';
-import { listErasedLines } from '../erasure/comparable-lines';
-import { hashWithKey, listHashGroups, type Remembered } from '../erasure/erased-hashes';
+import { listErasedLines } from '../withholding/comparable-lines';
+import { encloseHashes, hashAll, listHashGroups, type Remembered } from '../withholding/erased-hashes';
 import { HASH_LENGTH, type HashGroup } from '../state/erased-lines';
 import { parseStoredEntry } from '../store/log-reader';
 import { executeCommand, type LogEngine } from './log-engine';
@@ -25,45 +25,31 @@ function requireRoom(table: ClientTable, project: string, by: HashGroup['by'], a
     throw new HubError('too_large', `It has reached its limit for lines that ${by}s have erased.`);
 }
 
-/** @throws HubError `unsupported_version` until every node can store them */
-export async function storeHashes(
+/** Returns the key of the project's group, or one for a new group. */
+export const getGroupKey = (table: ClientTable, project: string, by: HashGroup['by']): string =>
+  listHashGroups(table, project).find((group) => group.by === by)?.key ?? randomBytes(16).toString('hex');
+
+/** @throws HubError `too_large`, or `unsupported_version` until every node can store them */
+export async function storeGroup(engine: LogEngine, group: HashGroup): Promise<void> {
+  requireRoom(engine.clients.table, group.project, group.by, group.hashes.length / HASH_LENGTH);
+  await executeCommand(engine, { kind: 'erased_lines', group }, 'applied');
+}
+
+/** @throws HubError see {@link storeGroup} */
+export function storeHashes(
   engine: LogEngine,
   project: string,
   by: HashGroup['by'],
-  texts: ReadonlySet<Remembered>,
+  texts: readonly Remembered[],
 ): Promise<void> {
-  const key =
-    listHashGroups(engine.clients.table, project).find((group) => group.by === by)?.key ??
-    randomBytes(16).toString('hex');
-  // Sorted, so that their order says nothing about the text.
-  const hashes = [...texts].map((text) => hashWithKey(key, text)).sort();
-  await executeCommand(
-    engine,
-    { kind: 'erased_lines', group: { project, by, key, hashes: hashes.join('') } },
-    'applied',
-  );
+  const key = getGroupKey(engine.clients.table, project, by);
+  return storeGroup(engine, { project, by, key, hashes: hashAll(key, new Set(texts)) });
 }
 
-/**
- * Call this before the versions are marked, so that no pass sees the mark without the hashes.
- * @returns a warning if the hashes couldn't be stored, which must not delay the erasure
- */
-export async function rememberLines(
-  engine: LogEngine,
-  versions: readonly Pick<StoredEntry, 'origin' | 'id'>[],
-  by: HashGroup['by'],
-): Promise<string | undefined> {
+/** @returns a warning if the hashes couldn't be stored, which must not delay the erasure */
+export async function tryToRemember(store: () => Promise<void>): Promise<string | undefined> {
   try {
-    for (const [project, projectVersions] of groupBy(versions, ({ origin }) => origin)) {
-      const texts = new Set<Remembered>();
-      for (const version of projectVersions) {
-        const stored = await engine.find(version);
-        if (stored === undefined || texts.size > MAX_PROJECT_LINES) continue;
-        for (const line of listErasedLines(parseStoredEntry(stored).content)) texts.add(`line ${line}`);
-      }
-      requireRoom(engine.clients.table, project, by, texts.size);
-      if (texts.size > 0) await storeHashes(engine, project, by, texts);
-    }
+    await store();
     return undefined;
   } catch (error) {
     // Without a leader, the erasure would only wait a second time and then fail.
@@ -72,3 +58,29 @@ export async function rememberLines(
     return `The hub couldn't remember the erased lines, so a mirror or the share job may publish a copy of them. ${reason}`;
   }
 }
+
+/**
+ * Call this before the versions are marked, so that no pass sees the mark without the hashes.
+ * @returns see {@link tryToRemember}
+ */
+export const rememberLines = (
+  engine: LogEngine,
+  versions: readonly Pick<StoredEntry, 'origin' | 'id'>[],
+  by: HashGroup['by'],
+): Promise<string | undefined> =>
+  tryToRemember(async () => {
+    for (const [project, projectVersions] of groupBy(versions, ({ origin }) => origin)) {
+      const key = getGroupKey(engine.clients.table, project, by);
+      const seen = new Set<string>();
+      let hashes = '';
+      for (const version of projectVersions) {
+        const stored = await engine.find(version);
+        if (stored === undefined || seen.size > MAX_PROJECT_LINES) continue;
+        const lines = new Set(listErasedLines(parseStoredEntry(stored).content).filter((line) => !seen.has(line)));
+        for (const line of lines) seen.add(line);
+        const texts = [...lines].map((line) => `line ${line}` as const);
+        if (texts.length > 0) hashes += encloseHashes(key, version.id, hashAll(key, texts));
+      }
+      if (hashes !== '') await storeGroup(engine, { project, by, key, hashes });
+    }
+  });

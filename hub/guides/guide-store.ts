@@ -25,6 +25,9 @@ export class GuideStore {
   /** The projects whose mirrors were last told of an index, and so send only what has changed. */
   private readonly indexedProjects = new Set<string>();
 
+  /** The guides that are held back for an operator, as of each project's last pass. */
+  private readonly waitingPaths = new Map<string, Set<string>>();
+
   constructor(
     dataDir: string,
     private readonly clients: Pick<ClientDirectory, 'findMirror'>,
@@ -58,6 +61,14 @@ export class GuideStore {
   isPublished(project: string): boolean {
     const mirror = this.clients.findMirror(project);
     return mirror !== undefined && mirror.id === this.publishers.get(project) && mirror.archived_at === undefined;
+  }
+
+  setWaiting(project: string, paths: readonly string[]): void {
+    this.waitingPaths.set(project, new Set(paths));
+  }
+
+  isWaiting(project: string, guidePath: string): boolean {
+    return this.waitingPaths.get(project)?.has(guidePath) === true;
   }
 
   /**
@@ -95,6 +106,7 @@ export class GuideStore {
   withdraw(project: string, guidePath: string): Promise<boolean> {
     return this.enqueue(project, async () => {
       if (!this.publishers.has(project)) return false;
+      this.waitingPaths.get(project)?.delete(guidePath);
       const indexed = await this.worker.call('describe', project);
       // A corrupt file may still have the text.
       if (indexed === undefined) await this.remove(project);
@@ -109,6 +121,7 @@ export class GuideStore {
   }
 
   private remove(project: string): Promise<void> {
+    this.waitingPaths.delete(project);
     if (this.worker.isRunning) return this.worker.call('remove', project);
     return fs.rm(path.join(this.folder, project), { force: true, recursive: true });
   }

@@ -10,6 +10,12 @@ import type { GuideStore } from './guide-store';
 
 const NO_GUIDES = { terms: [], termCounts: new Map(), entries: 0, length: 0, documentFrequencies: [] };
 
+export interface ReadGuide extends GuideCoverage {
+  readonly guide: GuideView | undefined;
+  /** Whether it exists, but awaits an operator. */
+  readonly isHeld: boolean;
+}
+
 export class ReadableGuides {
   /** @param getFilter is called for each query, because access can change while a request waits */
   constructor(
@@ -43,9 +49,9 @@ export class ReadableGuides {
     return { ...found, unsearched: projects.filter((name) => !here.includes(name) || found.unsearched.includes(name)) };
   }
 
-  async read({ project, path }: GuideReadRequest): Promise<GuideCoverage & { readonly guide: GuideView | undefined }> {
+  async read({ project, path }: GuideReadRequest): Promise<ReadGuide> {
     const { result, unsearched } = await this.ask(project, () => this.store.worker.call('read', project, path));
-    return { guide: result ?? undefined, unsearched };
+    return { guide: result ?? undefined, unsearched, isHeld: result === null && this.store.isWaiting(project, path) };
   }
 
   async list(project: string): Promise<GuideCoverage & { readonly guides: readonly GuideInfo[] }> {

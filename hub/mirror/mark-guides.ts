@@ -3,9 +3,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../core/base/errors';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { GuideMarkReport } from '../../core/protocol/responses';
-import { ALL_GUIDES, type GuideMark } from '../data-dir/guide-holds';
+import { ALL_GUIDES, type GuideMark, type HoldDetails } from '../state/guide-holds';
 import { GUIDE_MARK } from '../monitoring/audit-log';
-import type { GuideMarker } from '../server/entry-marker';
+import type { GuideMarker, MarkedGuide } from '../server/entry-marker';
+import type { Match } from '../server/find-repeats';
+import type { HashGroup } from '../state/erased-lines';
+import { keepGuideLines, rememberGuide } from './guide-lines';
 import type { MirrorService } from './mirror-service';
 import { findMirror, isPublisher, toHubError } from './pass-context';
 
@@ -19,19 +22,26 @@ export class MirrorGuideMarker implements GuideMarker {
   constructor(private readonly getService: () => MirrorService) {}
 
   /** Any error but a `HubError` would stop the hub. */
-  markGuide(request: GuideMark, actor: string): Promise<GuideMarkReport> {
+  markGuide(request: GuideMark, actor: string): Promise<MarkedGuide> {
     return this.markPath(request, actor).catch((error: unknown) => {
       throw toHubError(error);
     });
   }
 
-  private async markPath(request: GuideMark, actor: string): Promise<GuideMarkReport> {
+  keepLines(project: string, lines: ReadonlySet<string>, by: HashGroup['by']): Promise<readonly Match[]> {
+    const { hub, guides } = this.getService().context;
+    // The erasure has succeeded, even if the index has just failed.
+    return keepGuideLines(hub.engine, guides, project, lines, by).catch(() => []);
+  }
+
+  private async markPath(request: GuideMark, actor: string): Promise<MarkedGuide> {
     const { project, path, mark } = request;
     const { context, passes } = this.getService();
     const place = await this.locate(project);
     if (place === 'elsewhere') throw new HubError('invalid', describeOtherNode(project));
     const name = toSingleLine(`${project}/${path}`, 300);
     const holds = context.guides.listActiveHolds(project).filter((hold) => hold.path === path);
+    const guide = await context.guides.read(project, path);
     const paths = await context.guides.listPaths(project);
     const { held = [], skipped = [] } = passes.find(project)?.lastPass?.guides ?? {};
     const isKnown =
@@ -40,18 +50,19 @@ export class MirrorGuideMarker implements GuideMarker {
     if (!isKnown && (paths !== undefined || place === 'nowhere'))
       throw new HubError('invalid', `This hub has no guide ${name}. For an ADR or another entry, give its number.`);
     if (mark === 'shown' && holds.some(({ cause }) => cause === 'redacted'))
-      throw new HubError('invalid', `${name} was redacted, which can't be undone.`);
-    await this.apply(request, actor);
+      throw new HubError(
+        'invalid',
+        `${name} was redacted, which can't be undone. Once it is cleaned, release it with: ctx hub mirror --allow`,
+      );
+    const { engine, listGuideHolds } = context.hub;
+    const { details, ...remembered } = await rememberGuide(engine, request, guide, listGuideHolds(project));
+    await this.apply(request, actor, details);
     await this.update(request);
-    if (mark !== 'shown')
-      return isKnown
-        ? { path }
-        : {
-            path,
-            notice: `${project} publishes no guides now, so the path wasn't checked. For an ADR, give its number instead.`,
-          };
-    const isBack = (await context.guides.listPaths(project))?.includes(path) === true;
-    return isBack ? { path } : { path, notice: "Readers don't get it yet. To see why: ctx hub mirror" };
+    const isMissing = mark === 'shown' && (await context.guides.listPaths(project))?.includes(path) !== true;
+    const unchecked = `${project} publishes no guides now, so the path wasn't checked. For an ADR, give its number instead.`;
+    if (isMissing)
+      return { ...remembered, guides: { path, notice: "Readers don't get it yet. To see why: ctx hub mirror" } };
+    return { ...remembered, guides: isKnown || mark === 'shown' ? { path } : { path, notice: unchecked } };
   }
 
   async markProject(project: string, mark: 'hidden' | 'shown', actor: string): Promise<GuideMarkReport | undefined> {
@@ -97,9 +108,9 @@ export class MirrorGuideMarker implements GuideMarker {
     return context.hub.engine.clients.findMirror(project) === undefined ? 'nowhere' : 'elsewhere';
   }
 
-  private async apply(request: GuideMark, actor: string): Promise<void> {
+  private async apply(request: GuideMark, actor: string, details?: HoldDetails): Promise<void> {
     const { guides, hub } = this.getService().context;
-    await guides.mark(request);
+    await guides.mark(request, details);
     hub.audit.note(GUIDE_MARK, { by: actor, ...request });
   }
 }

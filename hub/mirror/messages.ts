@@ -3,7 +3,7 @@ import type { ErrorCode } from '../../core/base/errors';
 import type { PublishedEntry } from '../../core/entry/entry';
 import type { FolderCount, OmissionCount } from '../../core/guides/page-summary';
 import type { Baseline, GuideCheck, MirrorSettings } from '../data-dir/mirror-list';
-import type { GuideHold } from '../data-dir/guide-holds';
+import type { GuideHold } from '../state/guide-holds';
 import type { GuideChanges } from '../guides/guide-index';
 import type { HashGroup } from '../state/erased-lines';
 import type { ReaderNote } from '../../core/protocol/mirror';
@@ -38,6 +38,8 @@ export interface ProjectLog {
   /** The IDs of the versions that are retracted, redacted or hidden. */
   readonly withheldIds: readonly string[];
   readonly erasedLines: readonly HashGroup[];
+  /** The lines of a hidden guide hold back entries too. */
+  readonly guideHolds?: readonly GuideHold[];
 }
 
 export interface FileProblem {
@@ -56,8 +58,10 @@ export interface HeldEntry {
 }
 
 export interface HeldGuide extends FileProblem, Pick<HeldEntry, 'reason'> {
-  /** Identifies this text, if an operator may release it. */
+  /** Identifies what is listed, if an operator may release it. Several keys are separated by spaces. */
   readonly key?: string;
+  /** Whether readers may know that it exists. A hidden or redacted guide is simply absent. */
+  readonly isWaiting?: boolean;
 }
 
 export interface GuideReport {
@@ -94,6 +98,8 @@ export interface Chapter {
 export interface GuideUpdate extends GuideChanges {
   /** The guides that entries came from. */
   readonly sources: readonly GuideHold[];
+  /** The held guides that readers may know of. */
+  readonly waiting: readonly string[];
   /** The guides that go when their record does. */
   readonly chapters: readonly Chapter[];
   /** Whether the index may not exist yet. */
@@ -113,6 +119,8 @@ export interface PassReport {
   /** The files that wait for a reread. */
   readonly waiting?: readonly string[];
   readonly baseline?: Baseline;
+  /** See `MirrorSettings`. */
+  readonly templateLines?: readonly string[];
   /** An entry has a `file` if that is still there, but the entry was never a record. */
   readonly retired: readonly { readonly id: string; readonly title: string; readonly file?: string }[];
   readonly held: readonly HeldEntry[];
@@ -170,6 +178,8 @@ interface MirrorCalls {
   readonly fetch: (request: InClone & Remote & BranchTip) => Promise<BranchTip>;
   /** Makes a new clone of the tip's list of files, without their content or history. With `blobs`, adds those to it. */
   readonly peek: (request: InClone & Remote & { branch: string; blobs?: readonly string[] }) => Promise<void>;
+  /** Deletes what a forced push has left behind in the clone. */
+  readonly prune: (request: InClone) => Promise<void>;
   readonly survey: (request: InClone & { hasBlobs: boolean }) => Promise<Survey>;
   readonly inspect: (request: InClone & Pick<MirrorSettings, 'url' | 'folder'>) => Promise<ProjectInfo>;
   readonly plan: (request: PlanRequest) => Promise<PassPlan>;

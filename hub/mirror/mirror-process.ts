@@ -43,6 +43,7 @@ const TIME_LIMITS: Readonly<Record<CallName, typeof READ_LIMIT>> = {
   check: { timeoutMs: CHECK_TIMEOUT_MS, problem: "The repository's server didn't respond within" },
   fetch: FETCH_LIMIT,
   peek: FETCH_LIMIT,
+  prune: READ_LIMIT,
   survey: READ_LIMIT,
   inspect: READ_LIMIT,
   plan: READ_LIMIT,

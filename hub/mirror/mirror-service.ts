@@ -205,7 +205,10 @@ export class MirrorService {
   /** Releases a text that a pass has held back, and publishes it. */
   async allow(project: string, { id, key }: Pick<HeldEntry, 'id' | 'key'>): Promise<readonly MirrorStatus[]> {
     await this.load();
-    await changeMirror(this.context, project, (mirror) => ({ ...mirror, allowed: [...mirror.allowed, key] }));
+    await changeMirror(this.context, project, (mirror) => ({
+      ...mirror,
+      allowed: [...new Set([...mirror.allowed, ...key.split(' ')])],
+    }));
     this.context.hub.audit.note('mirror_allow', { by: 'control', project, entry_id: id });
     this.passes.markOutdated(project);
     return this.update([project]);

@@ -172,6 +172,7 @@ export class PassScheduler {
       position: this.context.hub.engine.head(),
       ...(stored.publisher === mirror.publisher && {
         baseline: pass.baseline,
+        templateLines: pass.templateLines,
         guideCheck: pass.guideCheck ?? stored.guideCheck,
       }),
     }));

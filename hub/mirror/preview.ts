@@ -140,6 +140,7 @@ export async function previewMirror(
     guides,
     allGuides: request.allGuides ?? !keepsFormerGuides,
     guideCheck: isUnrelated ? undefined : existing?.guideCheck,
+    templateLines: existing?.templateLines,
   };
   if (isUnrelated && request.continues === true) throw createUnrelatedError(settings);
   const planRequest = {

@@ -1,7 +1,7 @@
 /** Collects what the mirror process needs to know about a project's versions. */
 import { HubError } from '../../core/base/errors';
 import type { LineCounts } from '../engine/project-lines';
-import { listHashGroups } from '../erasure/erased-hashes';
+import { listHashGroups } from '../withholding/erased-hashes';
 import type { HubContext } from '../server/hub-context';
 import { concatLines, type LogLine } from '../store/log-reader';
 import { MAX_PROJECT_LOG_BYTES, MIB } from './limits';
@@ -19,5 +19,10 @@ export async function readProjectLog(hub: HubContext, project: string, counts: L
     lines.push({ bytes: new Uint8Array(line.bytes) });
     if (hub.hiddenEntries.sequences.has(line.sequence)) withheldIds.push(line.id);
   }
-  return { lines: concatLines(lines), withheldIds, erasedLines: listHashGroups(hub.engine.clients.table, project) };
+  return {
+    lines: concatLines(lines),
+    withheldIds,
+    erasedLines: listHashGroups(hub.engine.clients.table, project),
+    guideHolds: hub.listGuideHolds(project),
+  };
 }

@@ -4,20 +4,22 @@ import { entryKey, isFlagKind, type StoredEntry } from '../../core/entry/entry';
 import { getSourcePath } from '../../core/text/parse';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { nodeDisk } from '../data-dir/disk';
+import { readGuideHolds, writeGuideHolds } from '../data-dir/guide-holds';
 import {
   addHolds,
   ALL_GUIDES,
   applyGuideMark,
   type GuideHold,
   type GuideMark,
-  readGuideHolds,
-  writeGuideHolds,
-} from '../data-dir/guide-holds';
+  type HoldDetails,
+} from '../state/guide-holds';
 import type { MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
 import type { GuideStore } from '../guides/guide-store';
 import type { HubContext } from '../server/hub-context';
 import { type LogLine, parseMark } from '../store/log-reader';
 import type { Chapter, GuideRequest, GuideUpdate } from './messages';
+import type { GuideView } from '../../core/guides/guide';
+import { isReleasedHold } from '../withholding/guide-releases';
 import { loadOnce, StoredList } from './stored-list';
 import { getErrorMessage } from '../../core/base/errors';
 
@@ -84,12 +86,19 @@ export class PublishedGuides {
     return indexed && [...indexed.hashes.keys()];
   }
 
+  /** @returns undefined if readers don't have it */
+  async read(project: string, path: string): Promise<GuideView | undefined> {
+    if (!this.projects.has(project)) return undefined;
+    return (await this.store.worker.call('read', project, path)) ?? undefined;
+  }
+
   async lacksIndex({ project, guides }: MirrorSettings): Promise<boolean> {
     if (guides === true && !this.hasHolds) return true;
     return this.projects.has(project) && (await this.store.describe(project)) === undefined;
   }
 
-  listActiveHolds(project: string): readonly GuideHold[] {
+  /** Leaves out the sources of entries that readers have. */
+  listHolds(project: string): readonly GuideHold[] {
     const { keys } = this.hub.hiddenEntries;
     return this.holds.all.filter(
       (hold) =>
@@ -98,11 +107,17 @@ export class PublishedGuides {
     );
   }
 
+  /** Also leaves out the redactions that an operator has released. */
+  listActiveHolds(project: string): readonly GuideHold[] {
+    const { allowed = [] } = this.listMirrors().find((mirror) => mirror.project === project) ?? {};
+    return this.listHolds(project).filter((hold) => !isReleasedHold(hold, allowed));
+  }
+
   /** Gathers what the mirror process needs to plan a project's guides. */
   async prepare(project: string): Promise<GuideRequest> {
     const loadError = await this.load().then(() => undefined, getErrorMessage);
     await this.settled();
-    const holds = this.listActiveHolds(project);
+    const holds = this.listHolds(project);
     const isHidden = holds.some(({ path }) => path === ALL_GUIDES);
     return {
       holds,
@@ -113,11 +128,12 @@ export class PublishedGuides {
 
   /** @returns false if the update was planned before the present revision, and so wasn't applied */
   async apply(project: string, update: GuideUpdate, revision: number, signal: AbortSignal): Promise<boolean> {
-    const { changed, removed, sources, chapters, isFirst } = update;
+    const { changed, removed, sources, chapters, waiting, isFirst } = update;
     await this.note(sources);
     signal.throwIfAborted();
     if (revision !== this.getRevision(project)) return false;
     this.chapters.set(project, chapters);
+    this.store.setWaiting(project, waiting);
     if (isFirst || changed.length + removed.length > 0) await this.store.apply(project, { changed, removed });
     return true;
   }
@@ -125,13 +141,14 @@ export class PublishedGuides {
   /** Takes all of a project's guides away until its next successful pass. */
   async clear(project: string): Promise<void> {
     this.outdate(project);
+    this.store.setWaiting(project, []);
     const removed = (await this.listPaths(project)) ?? [];
     if (removed.length > 0) await this.store.apply(project, { changed: [], removed });
   }
 
-  async mark(mark: GuideMark): Promise<void> {
+  async mark(mark: GuideMark, details?: HoldDetails): Promise<void> {
     await this.load();
-    await this.holds.update((holds) => applyGuideMark(holds, mark));
+    await this.holds.update((holds) => applyGuideMark(holds, mark, details));
     this.outdate(mark.project);
     await this.selectProjects();
     await this.enforce(mark.project);

@@ -123,7 +123,9 @@ export async function runPass(
     // A fetch without credentials proves that the repository is public, and a host allows few API requests without them.
     if (member !== undefined && request.token !== '' && commit !== findLastCommit(context, project))
       await organizations.verify(url, member, signal).catch(onHubError(clearGuides, 'forbidden'));
-    return publishClone(context, mirror, commit, signal);
+    // The next pass tries again.
+    const prune = (): Promise<void> => process.call('prune', { clone }, signal).catch(() => undefined);
+    return publishClone(context, mirror, commit, signal).finally(prune);
   });
 }
 

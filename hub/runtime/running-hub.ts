@@ -243,6 +243,7 @@ export class RunningHub {
       hiddenEntries,
       summary,
       lines: new ProjectLines(engine),
+      listGuideHolds: (project) => this.mirrors.context.guides.listHolds(project),
       audit,
       auth,
       needsApproval,

@@ -7,7 +7,11 @@ import { PerUserQueue } from './per-user-queue';
 import { isClientOf, markEntries, type MarkAuthor, OPERATOR } from '../engine/mark-entries';
 import { type Identity, getAuditName } from './authenticator';
 import type { HubContext } from './hub-context';
-import type { GuideMark } from '../data-dir/guide-holds';
+import type { GuideMark } from '../state/guide-holds';
+import { entryKey, type StoredEntry } from '../../core/entry/entry';
+import type { HashGroup } from '../state/erased-lines';
+import { listErasedLines } from '../withholding/comparable-lines';
+import { findEntriesWith, type Match, toRepeats } from './find-repeats';
 import { findGuideMark } from '../engine/guide-selection';
 
 /**
@@ -16,9 +20,18 @@ import { findGuideMark } from '../engine/guide-selection';
  */
 const MAX_REMOTE_REDACTIONS = 20;
 
+export interface MarkedGuide {
+  readonly guides: GuideMarkReport;
+  readonly warning?: string | undefined;
+  /** The lines that readers have lost. */
+  readonly lines: readonly string[];
+}
+
 /** Guides aren't in the log, so the mirrors keep their marks. */
 export interface GuideMarker {
-  readonly markGuide: (mark: GuideMark, actor: string) => Promise<GuideMarkReport>;
+  readonly markGuide: (mark: GuideMark, actor: string) => Promise<MarkedGuide>;
+  /** Finds the published guides that have any of these lines, and lets each keep those. */
+  readonly keepLines: (project: string, lines: ReadonlySet<string>, by: HashGroup['by']) => Promise<readonly Match[]>;
   /** @returns undefined if the project has no guides */
   readonly markProject: (
     project: string,
@@ -33,9 +46,12 @@ export interface GuideMarker {
 
 const NO_ENTRIES: MarkReport = { count: 0, entries: [], others: [] };
 
+const mayReadGuides = ({ readFilter }: MarkAuthor, project: string): boolean =>
+  readFilter.types === undefined && readFilter.origins?.has(project) !== false;
+
 /** Only an operator may, and only one who can read them. */
-const mayMarkGuides = ({ ownership, readFilter }: MarkAuthor, project: string): boolean =>
-  ownership === undefined && readFilter.types === undefined && readFilter.origins?.has(project) !== false;
+const mayMarkGuides = (author: MarkAuthor, project: string): boolean =>
+  author.ownership === undefined && mayReadGuides(author, project);
 
 export class EntryMarker {
   /**
@@ -59,8 +75,10 @@ export class EntryMarker {
     if (project === undefined || !mayMarkGuides(this.toMarkAuthor(identity), project))
       return this.markInLog(request, identity);
     const guideMark = await findGuideMark(this.context.engine, request);
-    if (guideMark !== undefined)
-      return { ...NO_ENTRIES, guides: await this.guides.markGuide(guideMark, getAuditName(identity)) };
+    if (guideMark !== undefined) {
+      const { lines, ...report } = await this.guides.markGuide(guideMark, getAuditName(identity));
+      return { ...NO_ENTRIES, ...report, ...(await this.findRepeats(project, lines, this.toMarkAuthor(identity))) };
+    }
     if ((id ?? type ?? person ?? since) !== undefined || (mark !== 'hidden' && mark !== 'shown'))
       return this.markInLog(request, identity);
     const guides = await this.guides.markProject(project, mark, getAuditName(identity));
@@ -77,7 +95,9 @@ export class EntryMarker {
   private async markInLog(request: MarkRequest, identity: Identity): Promise<MarkReport> {
     const { engine, hiddenEntries, summary, audit } = this.context;
     const actor = getAuditName(identity);
-    const applyMark = () => markEntries(engine, hiddenEntries.sequences, request, this.toMarkAuthor(identity), summary);
+    const versions: StoredEntry[] = [];
+    const author = { ...this.toMarkAuthor(identity), beforeWithhold: (version: StoredEntry) => versions.push(version) };
+    const applyMark = () => markEntries(engine, hiddenEntries.sequences, request, author, summary);
     const report = await this.userQueue.run(actor, applyMark);
     const { origin, id, person, since } = request.of;
     const selectionFields = Object.entries({ origin, entry_id: id, person, since }).filter(
@@ -90,7 +110,26 @@ export class EntryMarker {
       ...(Object.fromEntries(selectionFields) as object),
     });
     await this.guides.settled();
-    return report;
+    const [first] = versions;
+    if (first === undefined) return report;
+    const lines = versions.flatMap(({ content }) => listErasedLines(content));
+    const ownKeys = await summary.findVersions(entryKey(first));
+    return { ...report, ...(await this.findRepeats(first.origin, lines, author, ownKeys)) };
+  }
+
+  /** Names only what the author may read. */
+  private async findRepeats(
+    project: string,
+    withheldLines: readonly string[],
+    author: MarkAuthor,
+    ownKeys: ReadonlySet<string> = new Set(),
+  ): Promise<Pick<MarkReport, 'repeats'>> {
+    if (withheldLines.length === 0) return {};
+    const lines = new Set(withheldLines);
+    const guides = await this.guides.keepLines(project, lines, author.ownership ? 'writer' : 'operator');
+    const entries = await findEntriesWith(this.context, project, lines, author.readFilter, ownKeys);
+    const repeats = toRepeats([...entries, ...(mayReadGuides(author, project) ? guides : [])]);
+    return repeats.length === 0 ? {} : { repeats };
   }
 
   private toMarkAuthor(identity: Identity): MarkAuthor {

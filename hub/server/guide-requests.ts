@@ -51,6 +51,8 @@ export async function answerGuideSearch(readable: ReadableGuides, body: unknown)
 }
 
 export async function answerGuideRead(readable: ReadableGuides, body: unknown): Promise<GuideReadResponse> {
-  const { guide, unsearched } = await readable.read(parseWithSchema(READ_REQUEST, body, 'invalid', 'Invalid request'));
-  return { guide: guide === undefined ? null : toWireGuide(guide), unsearched };
+  const { guide, unsearched, isHeld } = await readable.read(
+    parseWithSchema(READ_REQUEST, body, 'invalid', 'Invalid request'),
+  );
+  return { guide: guide === undefined ? null : toWireGuide(guide), unsearched, held: isHeld || undefined };
 }

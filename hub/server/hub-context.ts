@@ -6,12 +6,14 @@ import type { LogSummary } from '../engine/log-summary';
 import type { Authenticator } from './authenticator';
 import type { SsoConfig } from '../config/sso-config';
 import type { ProjectLines } from '../engine/project-lines';
+import type { GuideHold } from '../state/guide-holds';
 
 export interface HubContext {
   readonly engine: LogEngine;
   readonly hiddenEntries: HiddenEntries;
   readonly summary: LogSummary;
   readonly lines: ProjectLines;
+  readonly listGuideHolds: (project: string) => readonly GuideHold[];
   readonly audit: AuditLog;
   readonly auth: Authenticator;
   /** Whether clients registered with the admin token need operator approval before they can read. */

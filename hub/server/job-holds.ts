@@ -1,13 +1,16 @@
-/** Holds back what the share job sends if it has an erased line, until an operator releases it. */
-import { HubError } from '../../core/base/errors';
+/** Holds back what the share job sends if it has an erased or hidden line, until an operator releases it. */
+import { HubError, onHubError } from '../../core/base/errors';
 import { isAdoptionEntry } from '../../core/entry/adoption-id';
 import { entryKey, type PublishedEntry } from '../../core/entry/entry';
 import { isRuleVersion } from '../../core/entry/rule-id';
 import { JOB_TOOL } from '../../core/entry/stage';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { storeHashes } from '../engine/remember-lines';
-import { listComparableLines } from '../erasure/comparable-lines';
-import { ErasedHashes, listHashGroups } from '../erasure/erased-hashes';
+import { listComparableLines } from '../withholding/comparable-lines';
+import { describeFindings } from '../withholding/describe-findings';
+import { listHashGroups } from '../withholding/erased-hashes';
+import { type Finding, findHolds } from '../withholding/find-holds';
+import { WithheldText, type WithheldVersion } from '../withholding/withheld-text';
 import { parseStoredEntry } from '../store/log-reader';
 import type { ClientIdentity } from './authenticator';
 import type { HubContext } from './hub-context';
@@ -29,13 +32,25 @@ async function createHoldNames({ engine, lines }: HubContext, project: string) {
   };
 }
 
-/** Removes the lines that readers have anyway, in any version. */
-async function removeReadable({ lines, hiddenEntries }: HubContext, project: string, suspects: Set<string>) {
+async function listWithheldVersions({ lines, hiddenEntries }: HubContext, project: string) {
+  const counts = await lines.count(project);
+  const versions: WithheldVersion[] = [];
+  if (counts.marks === 0) return versions;
+  for await (const line of lines.listVersions(project, counts)) {
+    if (!hiddenEntries.keys.has(entryKey(line))) continue;
+    versions.push({ id: line.id, sequence: line.sequence, hiddenContent: parseStoredEntry(line).content.trim() });
+  }
+  return versions;
+}
+
+/** Finds those of these lines that readers have anyway, in any version. */
+async function findReadable({ lines, hiddenEntries }: HubContext, project: string, asked: ReadonlySet<string>) {
+  const readable = new Set<string>();
   for await (const version of lines.listVersions(project, await lines.count(project))) {
     if (hiddenEntries.keys.has(entryKey(version))) continue;
-    for (const line of listComparableLines(parseStoredEntry(version).content)) suspects.delete(line);
-    if (suspects.size === 0) return;
+    for (const line of listComparableLines(parseStoredEntry(version).content)) if (asked.has(line)) readable.add(line);
   }
+  return readable;
 }
 
 /** Whether the share job sent this. Released versions of the job are known only by their token. */
@@ -52,24 +67,37 @@ export async function findJobHolds(
   const holds = new Map<PublishedEntry, HubError>();
   await engine.catchUp();
   const groups = listHashGroups(engine.clients.table, project);
-  if (groups.length === 0) return holds;
-  const hashes = new ErasedHashes(groups);
-  const matches = entries
+  let readable: ReadonlySet<string> = new Set();
+  const withheld = new WithheldText({
+    groups,
+    versions: await listWithheldVersions(context, project),
+    guideHolds: context.listGuideHolds(project),
+    isReadable: (line) => readable.has(line),
+  });
+  if (withheld.isEmpty) return holds;
+  const check = (entry: PublishedEntry): readonly Finding[] =>
+    findHolds({ kind: isRuleVersion(entry) ? 'rule' : 'entry', text: entry.content }, withheld);
+  // A secret alone is the sender's to allow, as for any entry.
+  const isLine = ({ cause }: Finding): boolean => cause !== 'secret';
+  const suspects = entries
     // The hub answers a resent version as a duplicate, which restores nothing.
-    .filter((entry) => !isAdoptionEntry(entry) && !hiddenEntries.isRedacted({ origin: project, id: entry.id }))
-    .map((entry) => ({
-      entry,
-      lines: listComparableLines(entry.content).filter((line) => hashes.has(`line ${line}`, isRuleVersion(entry))),
-    }));
-  const suspects = new Set(matches.flatMap(({ lines }) => lines));
-  if (suspects.size === 0) return holds;
-  await removeReadable(context, project, suspects);
+    .filter((entry) => !isAdoptionEntry(entry) && !hiddenEntries.keys.has(entryKey({ origin: project, id: entry.id })))
+    .filter((entry) => check(entry).some(isLine));
+  if (suspects.length === 0) return holds;
+  // Reading all versions is slow, and is needed only now.
+  readable = await findReadable(
+    context,
+    project,
+    new Set(suspects.flatMap(({ content }) => listComparableLines(content))),
+  );
+  // The names need a key, which a project with only hidden lines doesn't have yet.
+  if (groups.length === 0) await storeHashes(engine, project, 'operator', []).catch(onHubError(() => undefined));
   const names = await createHoldNames(context, project);
-  for (const { entry, lines } of matches) {
-    const erasedLines = lines.filter((line) => suspects.has(line));
-    const name = names.create(erasedLines);
-    if (erasedLines.length === 0 || hashes.has(`release ${name}`)) continue;
-    const message = `It has a line that was retracted or redacted. Remove that line, or ask an operator to release it with "ctx hub mirror --allow ${project}/${name}". Then run the job again.`;
+  for (const entry of suspects) {
+    const findings = check(entry);
+    const name = names.create(findings.filter(isLine).map(({ text }) => text));
+    if (!findings.some(isLine) || withheld.erased.has(`release ${name}`)) continue;
+    const message = `${describeFindings(findings)} Remove that text, or ask an operator to release it with "ctx hub mirror --allow ${project}/${name}". Then run the job again.`;
     holds.set(entry, new HubError('invalid', message));
   }
   return holds;
@@ -82,6 +110,6 @@ export async function releaseJobHold(context: HubContext, project: string, name:
     throw new HubError('usage', 'That hold is mistyped or out of date. Run the share job again, and copy its command.');
   // A new group would change the names.
   const [{ by } = { by: 'operator' } as const] = listHashGroups(context.engine.clients.table, project);
-  await storeHashes(context.engine, project, by, new Set([`release ${name}` as const]));
+  await storeHashes(context.engine, project, by, [`release ${name}`]);
   context.audit.note('mirror_allow', { by: 'control', project, entry_id: name });
 }

@@ -24,13 +24,8 @@ import { requireIntact } from './integrity/diagnose';
 import { restoreAccess } from './replay/access';
 import { readAuditHistory, listRotatedFiles } from './replay/audit-history';
 import type { RedoItem } from './replay/redo';
-import {
-  addHolds,
-  applyGuideMark,
-  guideMarkSchema,
-  readMergedGuideHolds,
-  writeGuideHolds,
-} from '../data-dir/guide-holds';
+import { readMergedGuideHolds, writeGuideHolds } from '../data-dir/guide-holds';
+import { addHolds, applyGuideMark, guideMarkSchema } from '../state/guide-holds';
 import { GUIDE_MARK } from '../monitoring/audit-log';
 
 function listAuditFiles(folder: string): readonly string[] {

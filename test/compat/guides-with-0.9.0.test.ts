@@ -12,7 +12,9 @@ import { unpackReleasedProgram } from '../support/released';
 import { runCommand } from '../support/run-command';
 import { secretSamples } from '../support/secret-samples';
 import { formatGuide, listServedGuides } from '../support/served-guides';
-import { newUpstream } from '../support/upstream';
+import { formatAdr, newUpstream } from '../support/upstream';
+
+const LINE = 'Start the storefront before the workers.';
 
 const toPages = (...files: string[]) => Object.fromEntries(files.map((file) => [file, formatGuide('Apples')]));
 
@@ -26,12 +28,14 @@ describe('mirrored guides and 0.9.0', () => {
     removeTempDirs();
   });
 
-  it('keep their paths until the operator repeats --guides', async function () {
+  it('keep their releases, and their paths until the operator repeats --guides', async function () {
     this.timeout(400_000);
     const program = unpackReleasedProgram('19596d6');
     const args = ['--port', String(await freePort())];
     const shop = newUpstream('shop', {
       ...toPages('docs/a.md', 'docs/discontinued/b.md', 'alerts/c.md', 'docs/tasks/d.md', 'hr/pay.md'),
+      'docs/adr/0001-pause.md': formatAdr('Pause', LINE),
+      'docs/kept.md': formatGuide('Kept', LINE),
       'docs/draft.md': `---\ndraft: true\n---\n${formatGuide('Prices')}`,
       'docs/key.md': `---\ndescription: About keys\n---\n${formatGuide('Keys', secretSamples(1)[0]?.text)}`,
     });
@@ -54,19 +58,16 @@ describe('mirrored guides and 0.9.0', () => {
       return mirror('--now');
     };
     const listServed = async (): Promise<string> => (await listServedGuides(hub)).replaceAll('.md', '');
-    for (const options of [
-      [shop.dir, '--guides', '--yes'],
-      ['--allow', 'shop/docs/key.md'],
-      ['--org', acme.url, '--token-file', tokenFile, '--guides', '--yes'],
-    ])
-      succeeded(
-        await runCommand(['hub', 'mirror', ...options, '--data-dir', dataDir], {
-          cwd: tempDir(),
-          env: shop.env,
-          program,
-        }),
-      );
-    const former = 'shop/docs/a shop/docs/discontinued/b shop/docs/draft shop/docs/key web/docs/a';
+    const runReleased = async (...words: string[]) =>
+      succeeded(await runCommand(['hub', ...words, '--data-dir', dataDir], { cwd: tempDir(), env: shop.env, program }));
+    await runReleased('mirror', shop.dir, '--guides', '--yes');
+    await runReleased('redact', '1');
+    shop.merge({ 'docs/line.md': formatGuide('Line', LINE) });
+    await runReleased('mirror', '--now');
+    for (const page of ['key', 'line']) await runReleased('mirror', '--allow', `shop/docs/${page}.md`);
+    await runReleased('mirror', '--org', acme.url, '--token-file', tokenFile, '--guides', '--yes');
+    const former =
+      'shop/docs/a shop/docs/discontinued/b shop/docs/draft shop/docs/kept shop/docs/key shop/docs/line web/docs/a';
     assert.equal(await listServed(), former);
 
     const report = await restart();
@@ -84,11 +85,12 @@ describe('mirrored guides and 0.9.0', () => {
     await mirror('--org', acme.url, '--guides', '--yes');
     assert.equal(
       await listServed(),
-      'handbook/benefits/e late/alerts/c late/docs/a shop/alerts/c shop/docs/a shop/docs/key shop/docs/tasks/d web/alerts/c web/docs/a',
+      'handbook/benefits/e late/alerts/c late/docs/a shop/alerts/c shop/docs/a shop/docs/kept shop/docs/key shop/docs/line shop/docs/tasks/d web/alerts/c web/docs/a',
     );
     assert.doesNotMatch(await mirror(), /now reads/);
 
     await restart({ program });
-    assert.equal(await listServed(), `late/docs/a ${former}`);
+    // That version reads its guides again, and lets none keep an erased line.
+    assert.equal(await listServed(), `late/docs/a ${former.replace(' shop/docs/kept', '')}`);
   });
 });

@@ -23,6 +23,7 @@ export class Mirror {
   /** The published guides' hashes, by path. */
   readonly guides = new Map<string, string>();
   baseline: Baseline | undefined;
+  private templateLines: readonly string[] | undefined;
   private guideCheck: GuideCheck | undefined;
 
   constructor(
@@ -37,6 +38,7 @@ export class Mirror {
     if (files !== undefined) this.upstream.merge(files);
     const plan = await this.plan(reread);
     this.baseline = plan.baseline;
+    this.templateLines = plan.templateLines;
     this.guideCheck = plan.guideCheck ?? this.guideCheck;
     for (const path of plan.guideUpdate?.removed ?? []) this.guides.delete(path);
     for (const { path, hash } of plan.guideUpdate?.changed ?? []) this.guides.set(path, hash);
@@ -82,7 +84,13 @@ export class Mirror {
     const settings = { project: 'shop', url: dir, branch: 'main', folder: '', records: [], ...this.settings };
     return planFromClone({
       clone: dir,
-      settings: { ...settings, baseline: this.baseline, allGuides: true, guideCheck: this.guideCheck },
+      settings: {
+        ...settings,
+        baseline: this.baseline,
+        allGuides: true,
+        guideCheck: this.guideCheck,
+        templateLines: this.templateLines,
+      },
       reread,
       guides: settings.guides === true ? { hashes: this.guides, holds: [], refusal: undefined } : undefined,
       log: { lines, withheldIds: this.withheldIds, erasedLines: [] },

@@ -9,6 +9,7 @@ import {
   type GuideCoverage,
   type GuideSearchRequest,
   type GuideSearchResponse,
+  HELD_GUIDE_NOTICE,
   isGuideReadResponse,
   isGuideSearchResponse,
   MAX_GUIDE_QUERY_LENGTH,
@@ -151,6 +152,7 @@ export async function readHubGuide(access: QueryAccess, name: string): Promise<G
   const request = { path: GUIDE_READ_PATH, buildBody: () => ({ project, path }), isResponse: isGuideReadResponse };
   const { responses, notice } = await startRequest(access, request, READ_WAIT_MS)();
   const [guide] = responses.flatMap((response) => response.guide ?? []);
+  if (guide === undefined && responses.some(({ held }) => held === true)) throw fail(HELD_GUIDE_NOTICE);
   if (guide === undefined && notice !== undefined) throw fail(notice);
   return guide && toView(guide);
 }

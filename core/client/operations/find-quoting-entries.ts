@@ -5,7 +5,9 @@ import path from 'node:path';
 import { escapeLine } from '../../entry/untrusted-text';
 import type { Env } from '../../machine/files/platform';
 import { getQuoteKeys, findQuotedKeys } from '../../lifecycle/references';
-import type { MarkedEntry } from '../../protocol/responses';
+import { shellCommand } from '../../base/shell-quote';
+import { pluralize } from '../../base/units';
+import type { MarkedEntry, Repeat } from '../../protocol/responses';
 import { readProjectName } from '../state/connection-file';
 import { ensureHubFolder } from '../state/hub-folder';
 import { projectPaths } from '../project/project-directory';
@@ -77,6 +79,20 @@ export function describeQuotingEntries(copies: readonly QuotingEntry[]): string 
   return `These entries still contain a copy of its title or text:\n${lines.join('')}${advice}`;
 }
 
+const MAX_LISTED_REPEATS = 10;
+
+/** Lists what still has lines of an erased or hidden text, each with the command that removes it. */
+export function describeRepeats(repeats: readonly Repeat[] = [], verb: 'redact' | 'hide' = 'redact'): string {
+  if (repeats.length === 0) return '';
+  const lines = repeats.slice(0, MAX_LISTED_REPEATS).map(({ kind, name, lines: count }) => {
+    const command = shellCommand`ctx hub ${verb} ${name}`;
+    return `  ${escapeLine(`${kind === 'entry' ? 'Entry #' : ''}${name} (${pluralize(count, 'line')}): ${command}`)}\n`;
+  });
+  const more =
+    repeats.length > lines.length ? `  and ${repeats.length - lines.length} more (--json lists up to 100)\n` : '';
+  return `Readers still get some of its lines here. If those must go too, an operator can run:\n${lines.join('')}${more}`;
+}
+
 /**
  * A notice listing the copies that a retraction or redaction can't erase. Every command that retracts or redacts an
  * entry prints this notice.
@@ -84,7 +100,8 @@ export function describeQuotingEntries(copies: readonly QuotingEntry[]): string 
 export const REMAINING_COPIES_NOTICE = `If the text contained a secret, rotate it first: it may already have been read.
 Copies may remain in:
   - .context files, Git history, journals and AI agent notes
-  - Other entries, such as an ADR that was merged under another name
+  - Other entries and guides, such as an ADR that was merged under another name
+  - A mirror's clone on the hub, until Git's history is rewritten
   - Machines that haven't synced yet
   - Hub backups. An operator can run: ctx hub redact <project>/<id> --in <backup>
   - The hub's "before-…" folders, after a restore or recovery

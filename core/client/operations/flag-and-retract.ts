@@ -75,6 +75,7 @@ export async function retractVersions(projectDir: string, id: string, options: M
     const files = await eraseLocally(outbox.folder, options.env, ids);
     return {
       ...report,
+      repeats: report.repeats,
       waited: wasQueued,
       files,
       copies: await findQuotingEntries(projectDir, id, options.env, report.copies),
@@ -90,6 +91,7 @@ export async function retractVersions(projectDir: string, id: string, options: M
         count: 0,
         entries: [],
         others: [],
+        repeats: undefined,
         waited: true,
         files,
         copies: await findQuotingEntries(projectDir, id, options.env),

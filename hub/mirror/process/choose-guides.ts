@@ -28,7 +28,7 @@ export const withPublishing = (pages: Pages, publishing: Publishing): Pages => (
 export async function createRecordGuard({ tip, request, unpublishedFiles }: PassFacts): Promise<RecordGuard> {
   const { files, records } = tip;
   const usual = request.settings.records.length === 0 ? [] : [(await readRecords(files.toTree())).files];
-  const published = records.all.map(({ path }) => path).filter((path) => unpublishedFiles?.has(path) === false);
+  const published = records.all.map(({ path }) => path).filter((path) => !unpublishedFiles.has(path));
   return new RecordGuard([records.files, ...usual], new Set(published));
 }
 

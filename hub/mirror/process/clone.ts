@@ -16,6 +16,8 @@ import { runGit, runRemoteGit } from './git';
 const SIZE_CHECK_MS = 1_000;
 const SHA1_LENGTH = 40;
 const TIP_REF = 'refs/mirror/tip';
+/** Its presence says that a forced push has left objects behind. It outlasts a crash. */
+const PRUNE_MARKER = '.git/ctx-prune';
 const FETCH_OPTIONS = ['--quiet', '--no-tags', '--no-recurse-submodules'];
 
 export async function checkBranch(request: CallRequest<'check'>, signal: AbortSignal): Promise<BranchTip> {
@@ -87,13 +89,16 @@ async function removePartialPacks(clone: string): Promise<void> {
 async function download(request: CallRequest<'fetch'>, signal: AbortSignal, maxBytes: number): Promise<BranchTip> {
   const { clone, url, branch, commit } = request;
   await removePartialPacks(clone);
-  if (!fs.existsSync(clone)) {
+  const isNew = !fs.existsSync(clone);
+  if (isNew) {
     await createPrivateDir(clone);
     const env = { ...process.env, GIT_DEFAULT_HASH: commit.length === SHA1_LENGTH ? 'sha1' : 'sha256' };
     await runGit(clone, ['init', '--quiet', '--template='], signal, { env });
   } else if ((await resolveCommit(clone, 'HEAD', signal)) === commit) return { branch, commit };
   const args = ['fetch', ...FETCH_OPTIONS, '--update-shallow', '--', url, `+refs/heads/${branch}:${TIP_REF}`];
   await watchSpace(clone, maxBytes, signal, (limitedSignal) => runRemoteGit(clone, request, args, limitedSignal));
+  if (!isNew && (await runGit(clone, ['rev-list', '-1', `${TIP_REF}..HEAD`], signal)) !== '')
+    await fsp.writeFile(path.join(clone, PRUNE_MARKER), '');
   await runGit(clone, ['update-ref', '--no-deref', 'HEAD', TIP_REF], signal);
   // A repack briefly doubles the clone.
   await watchSpace(clone, Infinity, signal, (limitedSignal) =>
@@ -127,6 +132,20 @@ export async function fetchBranch(
     await (isIntact ? removePartialPacks(clone) : removeClone(clone));
     if (isIntact || !mayRetry) throw error;
     return fetchBranch(request, signal, maxBytes);
+  }
+}
+
+/** People force-push to purge a secret. This follows the pass, which may still need the commit before. */
+export async function pruneClone({ clone }: CallRequest<'prune'>, signal: AbortSignal): Promise<void> {
+  const marker = path.join(clone, PRUNE_MARKER);
+  if (!fs.existsSync(marker)) return;
+  try {
+    await runGit(clone, ['reflog', 'expire', '--expire=now', '--expire-unreachable=now', '--all'], signal);
+    await watchSpace(clone, Infinity, signal, (limited) => runGit(clone, ['gc', '--prune=now', '--quiet'], limited));
+    await fsp.rm(marker);
+  } catch {
+    // A new clone doesn't have them either.
+    await removeClone(clone);
   }
 }
 

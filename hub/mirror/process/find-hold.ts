@@ -1,14 +1,15 @@
 /** Decides whether an item must wait for an operator, because it has withheld text or may have a secret. No I/O. */
 import { sha256, sha256Hex } from '../../../core/machine/files/sha256';
 import { encodeJsonString, hashContent } from '../../../core/protocol/log-line';
-import { findSecret, findSecretLine } from '../../../core/protocol/secret-scanner';
+import { describeFindings } from '../../withholding/describe-findings';
+import { findHolds } from '../../withholding/find-holds';
+import type { WithheldText } from '../../withholding/withheld-text';
 import type { HeldEntry } from '../messages';
 import type { Chain, LoggedVersion, ProjectChains, TipItem } from './tip';
-import { describeWithheldLines, type WithheldLines } from './withheld-lines';
 
 export interface HoldInput {
   readonly chains: ProjectChains;
-  readonly withheldLines: WithheldLines;
+  readonly withheld: WithheldText;
   readonly readText: (file: string) => string | undefined;
   /** Lists the contents that earlier versions of ctx would publish for an item. */
   readonly listLegacyContents: (item: TipItem) => readonly string[];
@@ -45,31 +46,28 @@ function createVersionFinder({ chains, listLegacyContents }: HoldInput) {
   };
 }
 
-function describeSecret({ record, file, content }: TipItem, { readText }: HoldInput): string | undefined {
-  const secret = findSecret(content);
-  if (secret === undefined) return undefined;
-  // A record's summary repeats a part of its document, but not line by line.
-  const text = record !== undefined && findSecret(record.document)?.kind === secret.kind ? record.document : content;
-  const line = findSecretLine(text, readText(file) ?? '') ?? `${secret.line} of the entry`;
-  return `It may contain a secret (${secret.kind}) on line ${line}.`;
-}
-
 export function createHoldFinder(input: HoldInput): (item: TipItem, chain: Chain | undefined) => HeldEntry | undefined {
-  const { withheldLines, readText } = input;
   const listWithheldIds = createVersionFinder(input);
   return (item, chain) => {
     const { kind, id, file, content, withheldParts = [] } = item;
     const withheldIds = listWithheldIds(item, chain);
-    const held = { id, file, key: sha256Hex([...withheldIds, ...withheldParts, content].join('\n')).slice(0, 32) };
-    if (withheldIds.length > 0) return { ...held, reason: 'withdrawn', message: 'It was retracted or hidden.' };
-    if (withheldParts.length > 0)
-      return { ...held, reason: 'withdrawn', message: 'An entry that was retracted or hidden may be a part of it.' };
-    const lines = kind === 'adoption' ? [] : withheldLines.find(content, kind === 'rule');
-    if (lines.length > 0)
-      return { ...held, reason: 'withdrawn', message: describeWithheldLines(lines, readText(file) ?? '') };
-    // If readers have this text already, its author has allowed it.
-    if (chain?.versions.some((version) => isReadableCopy(version, item)) === true) return undefined;
-    const message = describeSecret(item, input);
-    return message === undefined ? undefined : { ...held, reason: 'secret', message };
+    // If readers have this text already, its author has allowed its secrets.
+    const isShared = chain?.versions.some((version) => isReadableCopy(version, item)) === true;
+    const findings = findHolds(
+      { kind: kind === 'rule' ? 'rule' : 'entry', text: content, readFile: () => input.readText(file) },
+      input.withheld,
+    ).filter(({ cause }) => (cause === 'secret' ? !isShared : kind !== 'adoption'));
+    const notes = [
+      ...(withheldIds.length > 0 ? ['It was retracted or hidden.'] : []),
+      ...(withheldParts.length > 0 ? ['An entry that was retracted or hidden may be a part of it.'] : []),
+    ];
+    if (notes.length + findings.length === 0) return undefined;
+    return {
+      id,
+      file,
+      key: sha256Hex([...withheldIds, ...withheldParts, content].join('\n')).slice(0, 32),
+      reason: notes.length > 0 || findings.some(({ cause }) => cause !== 'secret') ? 'withdrawn' : 'secret',
+      message: [...notes, describeFindings(findings)].join(' ').trim(),
+    };
   };
 }

@@ -5,13 +5,13 @@ import { type HistoryReader, listDocumentVersions } from '../../../core/git/docu
 import { sha256 } from '../../../core/machine/files/sha256';
 import { deriveRecordId } from '../../../core/records/identity';
 import { readRecords } from '../../../core/records/read-records';
-import type { GuideHold } from '../../data-dir/guide-holds';
+import type { GuideHold } from '../../state/guide-holds';
 import type { Chapter, GuideRequest, PlanRequest } from '../messages';
 import type { Tip } from './doubts';
 import type { RecordGuard } from './record-guard';
 import type { ProjectChains, TipItem } from './tip';
 import type { FileTree, RecordLocation } from '../../../core/records/record';
-import type { WithheldLines } from './withheld-lines';
+import type { WithheldText } from '../../withholding/withheld-text';
 
 /** What a pass has read for its entries. */
 export interface PassFacts {
@@ -20,10 +20,10 @@ export interface PassFacts {
   readonly tip: Tip;
   readonly items: readonly TipItem[];
   readonly chains: ProjectChains;
-  readonly withheldLines: WithheldLines;
+  readonly withheld: WithheldText;
   readonly readHistory: HistoryReader;
   /** The files whose entries or records the pass holds back, or can't publish. */
-  readonly unpublishedFiles?: ReadonlySet<string>;
+  readonly unpublishedFiles: ReadonlySet<string>;
 }
 
 interface Aliases {
@@ -97,7 +97,7 @@ export async function traceGuides(
   paths: readonly string[],
   changedPaths: ReadonlySet<string>,
   { holds }: GuideRequest,
-): Promise<{ readonly active: ReadonlyMap<string, GuideHold>; readonly sources: readonly GuideHold[] }> {
+): Promise<{ readonly active: ReadonlyMap<string, readonly GuideHold[]>; readonly sources: readonly GuideHold[] }> {
   const {
     chains,
     tip: { files },
@@ -112,10 +112,10 @@ export async function traceGuides(
   const records = await readAsRecords(files, hasWithheld ? aliases.filter(({ path }) => changedPaths.has(path)) : []);
   const recordsByPath = groupBy(records, ({ path }) => path);
   const holdsByPath = groupBy(holds, ({ path }) => path);
-  const active = new Map<string, GuideHold>();
+  const active = new Map<string, readonly GuideHold[]>();
   const sources: GuideHold[] = [];
   for (const { path, names } of aliases) {
-    for (const hold of names.flatMap((name) => holdsByPath.get(name) ?? [])) active.set(path, hold);
+    const applying = names.flatMap((name) => holdsByPath.get(name) ?? []);
     const ids = names.flatMap((name) => [
       ...(stated.get(name) ?? []).map(({ id }) => id),
       ...[{ path: name, key: '' }, ...(recordsByPath.get(name) ?? [])].map((place) => deriveRecordId(place, sha256)),
@@ -124,9 +124,10 @@ export async function traceGuides(
       for (const { id, isWithheld } of versions) {
         const hold = { project, path, cause: 'source', entry: id } as const;
         sources.push(hold);
-        if (isWithheld) active.set(path, hold);
+        if (isWithheld) applying.push(hold);
       }
     }
+    if (applying.length > 0) active.set(path, applying);
   }
   return { active, sources };
 }

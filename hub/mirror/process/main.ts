@@ -4,7 +4,7 @@
  */
 import { isMainThread, parentPort } from 'node:worker_threads';
 import type { Call, CallOutcome, HubMessage, ProcessMessage } from '../messages';
-import { checkBranch, fetchBranch, peekAtBranch } from './clone';
+import { checkBranch, fetchBranch, peekAtBranch, pruneClone } from './clone';
 import { gitProcesses } from './git';
 import { runInWorker, toFailure } from './workers';
 
@@ -13,6 +13,7 @@ const toOutcome = (work: Promise<unknown>): Promise<CallOutcome> => work.then((r
 function runCall(call: Call, signal: AbortSignal): Promise<CallOutcome> {
   if (call.name === 'check') return toOutcome(checkBranch(call.request, signal));
   if (call.name === 'peek') return toOutcome(peekAtBranch(call.request, signal));
+  if (call.name === 'prune') return toOutcome(pruneClone(call.request, signal));
   return call.name === 'fetch' ? toOutcome(fetchBranch(call.request, signal)) : runInWorker(call, signal);
 }
 

@@ -8,16 +8,13 @@ import { MAX_GUIDE_BYTES } from '../../../core/guides/limits';
 import { countByFolder, countOmissions } from '../../../core/guides/page-summary';
 import { explainReason } from '../../../core/guides/reasons';
 import { parseGuide } from '../../../core/guides/parse-guide';
-import { sha256Hex } from '../../../core/machine/files/sha256';
-import { findSecret, findSecretLine } from '../../../core/protocol/secret-scanner';
-import { decodeSource } from '../../../core/records/formats/source-text';
-import type { GuideHold } from '../../data-dir/guide-holds';
+import type { GuideHold } from '../../state/guide-holds';
 import type { GuideCheck } from '../../data-dir/mirror-list';
 import type { FileProblem, GuideReport, GuideRequest, GuideUpdate, HeldGuide } from '../messages';
 import { chooseGuides, type ChosenGuides, createRecordGuard } from './choose-guides';
 import { listChapters, type PassFacts, traceGuides } from './guide-sources';
 import { tryRead } from './tip-files';
-import { describeWithheldLines } from './withheld-lines';
+import { findGuideHold } from './hold-guide';
 
 /** Increase this when the parser or the secret scanner changes, so that mirrors read their guides again. */
 const READER_VERSION = 3;
@@ -44,64 +41,41 @@ export const isMoreThanReadme = (paths: readonly string[]): boolean =>
 
 const publishNone = ({ hashes }: GuideRequest, errors: readonly string[]): GuidePlan => ({
   guides: { ...NO_GUIDES, errors },
-  guideUpdate: { changed: [], removed: [...hashes.keys()], sources: [], chapters: [], isFirst: hashes.size === 0 },
+  guideUpdate: {
+    changed: [],
+    removed: [...hashes.keys()],
+    sources: [],
+    chapters: [],
+    waiting: [],
+    isFirst: hashes.size === 0,
+  },
 });
 
 function describeHold({ project, path, cause }: GuideHold): string {
   if (cause === 'source') return 'It is the source of an entry that was retracted or hidden.';
-  if (cause === 'redacted') return 'It was redacted.';
   return `It is hidden. To undo that: ${shellCommand`ctx hub unhide ${`${project}/${path}`}`}`;
 }
 
-const toReleaseKey = (file: string, text: string): string => sha256Hex(`guide ${file}\n${text}`).slice(0, 32);
-
-/**
- * @param text what a release applies to
- * @returns undefined if an operator has released it
- */
-function offerRelease(hold: HeldGuide, text: string, { request }: PassFacts): HeldGuide | undefined {
-  const key = toReleaseKey(hold.file, text);
-  if (request.allowed.includes(key)) return undefined;
-  const command = shellCommand`ctx hub mirror --allow ${`${request.settings.project}/${hold.file}`}`;
-  return { ...hold, message: `${hold.message} To publish it anyway: ${command}`, key };
-}
-
-function findLineHold({ path, document }: Guide, bytes: Buffer, facts: PassFacts): HeldGuide | undefined {
-  const lines = facts.withheldLines.find(document);
-  if (lines.length === 0) return undefined;
-  const message = describeWithheldLines(lines, decodeSource(bytes));
-  return offerRelease({ file: path, reason: 'withdrawn', message }, lines.join('\n'), facts);
-}
-
-function findSecretHold({ path, title, document }: Guide, bytes: Buffer, facts: PassFacts): HeldGuide | undefined {
-  const text = `${title}\n\n${document}`;
-  const secret = findSecret(text);
-  if (secret === undefined) return undefined;
-  const line = findSecretLine(text, decodeSource(bytes));
-  const problem = `It may contain a secret (${secret.kind})${line === undefined ? '' : ` on line ${line}`}.`;
-  if (secret.isCtxToken) return { file: path, reason: 'secret', message: `${problem} Remove it.` };
-  // Version 0.9.0 read no description, so its release doesn't cover a secret there.
-  const former = parseGuide(path, bytes, true);
-  const formerText = `${former?.title ?? ''}\n\n${former?.document ?? ''}`;
-  const addedText = text.split('\n').filter((line) => !formerText.includes(line));
-  if (facts.request.allowed.includes(toReleaseKey(path, formerText)) && findSecret(addedText.join('\n')) === undefined)
-    return undefined;
-  return offerRelease({ file: path, reason: 'secret', message: problem }, text, facts);
-}
-
-async function readChanged(facts: PassFacts, paths: readonly string[]) {
+async function readChanged(
+  facts: PassFacts,
+  paths: readonly string[],
+  holds: ReadonlyMap<string, readonly GuideHold[]>,
+  known: GuideRequest,
+) {
   const guides: Guide[] = [];
   const held: HeldGuide[] = [];
   const skipped: FileProblem[] = [];
   for (const [file, read] of await facts.tip.files.read(paths, MAX_GUIDE_BYTES)) {
-    const skip = (message: string): number => skipped.push({ file, message });
-    tryRead(() => {
-      const guide = parseGuide(file, read());
-      const hold = guide && (findLineHold(guide, read(), facts) ?? findSecretHold(guide, read(), facts));
-      if (guide === undefined) skip('It has no text of its own.');
-      else if (hold === undefined) guides.push(guide);
-      else held.push(hold);
-    }, skip);
+    let message = 'It has no text of its own.';
+    const guide = tryRead(
+      () => parseGuide(file, read()),
+      (problem) => (message = problem),
+    );
+    const hold =
+      guide && (await findGuideHold({ guide, bytes: read(), redactions: holds.get(file) ?? [] }, facts, known));
+    if (guide === undefined) skipped.push({ file, message });
+    else if (hold === undefined) guides.push(guide);
+    else held.push(hold);
   }
   return { guides, held, skipped };
 }
@@ -140,33 +114,32 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
   const isIndexed = (file: string): boolean => known.hashes.get(file) === getHash(file);
   const changedPaths = paths.filter((file) => !isIndexed(file));
   const { active, sources } = await traceGuides(facts, paths, new Set(changedPaths), known);
-  const { guides, held, skipped } = await readChanged(
-    facts,
-    changedPaths.filter((file) => !active.has(file)),
-  );
-  const published = new Set([
-    ...paths.filter((file) => isIndexed(file) && !active.has(file)),
-    ...guides.map(({ path }) => path),
-  ]);
-  const withdrawn = [...active].map(([file, hold]): HeldGuide => ({
-    file,
-    reason: 'withdrawn',
-    message: describeHold(hold),
-  }));
+  const withdrawn = [...active].flatMap(([file, holds]): HeldGuide | [] => {
+    const hold = holds.findLast(({ cause }) => cause !== 'redacted');
+    return hold === undefined ? [] : { file, reason: 'withdrawn', message: describeHold(hold) };
+  });
+  const withdrawnFiles = new Set(withdrawn.map(({ file }) => file));
+  // A redacted guide may have been cleaned and released, which every pass checks.
+  const needsReading = (file: string): boolean => !isIndexed(file) || active.has(file);
+  const openPaths = paths.filter((file) => !withdrawnFiles.has(file));
+  const { guides, held, skipped } = await readChanged(facts, openPaths.filter(needsReading), active, known);
+  const published = new Set([...openPaths.filter((file) => !needsReading(file)), ...guides.map(({ path }) => path)]);
+  const changed = guides.filter(({ path }) => !isIndexed(path));
   return {
     guides: {
       ...report,
       count: published.size,
       folders: countByFolder([...published]),
-      indexedCount: guides.length,
+      indexedCount: changed.length,
       held: [...held, ...withdrawn],
       skipped: [...skipped, ...listRefusals(chosen, pages)],
       notes: chosen.notes,
     },
     guideUpdate: {
-      changed: guides.map((guide) => ({ ...guide, hash: getHash(guide.path) })),
+      changed: changed.map((guide) => ({ ...guide, hash: getHash(guide.path) })),
       removed: [...known.hashes.keys()].filter((file) => !published.has(file)),
       sources,
+      waiting: held.filter(({ isWaiting }) => isWaiting).map(({ file }) => file),
       chapters: listChapters(facts, [...published], guard),
       isFirst: known.hashes.size === 0,
     },

@@ -44,7 +44,7 @@ import { findOrigins } from './origins';
 import { Upgrade } from './upgrade';
 import { isInFolder } from '../../../core/records/paths';
 import { createLegacyLayout } from './legacy-layout';
-import { WithheldLines } from './withheld-lines';
+import { readWithheldText } from './read-withheld';
 
 const toPrefix = (folder: string): string => (folder === '' ? '' : `${folder}/`);
 
@@ -234,7 +234,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     chains,
   );
   const upgrade = new Upgrade({ ...facts, items, chains, recordFolders: records.folders, isReadable });
-  const withheldLines = new WithheldLines(chains.versions, request.log.erasedLines);
+  const { withheld, templateLines } = await readWithheldText(request, tip, chains.versions);
   const readText = (file: string): string | undefined =>
     tryRead(
       () => decodeSource(files.loaded.get(file) ?? Buffer.of()),
@@ -246,7 +246,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     chains,
     upgrade,
     findDoubt: createDoubtFinder(tip, settings, formerPaths),
-    withheldLines,
+    withheld,
     readText,
     listLegacyContents: createLegacyLayout(items, readText, files.exists),
     allowed: new Set(request.allowed),
@@ -257,10 +257,12 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     now: new Date(),
     hasPassed: request.lastCommit !== undefined,
   });
+  const unpublishedFiles = new Set([...plan.held, ...plan.problems].map(({ file }) => file));
   return {
     ...plan,
     ...describeTip(tip, items, chains, folder),
     baseline: facts.baseline,
+    templateLines,
     rereadCount: plan.versions.filter(isReread).length,
     problems: omitRepeats(
       [
@@ -274,7 +276,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     ),
     ...(request.guides &&
       (await planGuides(
-        { request, prefix: toPrefix(folder), tip, items, chains, withheldLines, readHistory },
+        { request, prefix: toPrefix(folder), tip, items, chains, withheld, readHistory, unpublishedFiles },
         request.guides,
       ))),
   };

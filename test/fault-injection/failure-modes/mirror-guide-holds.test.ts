@@ -63,6 +63,12 @@ describe('a mirror of a handbook', () => {
         assert.equal((stderr + stdout).match(line)?.length, 1, stderr + stdout);
       assert.doesNotMatch(stderr + stdout, /No decision records/);
 
+      shop.merge({ 'rfcs/001-cron/README.md': formatAdr('Use cron'), 'rfcs/001-cron/c.md': formatGuide('Cherries') });
+      succeeded(await hubCommand(dataDir, 'mirror', '--now'));
+      assert.equal(await listServedGuides(hub), 'shop/pay/b.md shop/rfcs/001-cron/c.md');
+      succeeded(await hubCommand(dataDir, 'hide', '1'));
+      await until('the chapter is gone', async () => (await listServedGuides(hub)) === 'shop/pay/b.md');
+
       shop.merge({ 'ops/a.md': undefined, 'operations/a.md': formatGuide('Apples') });
       succeeded(await hubCommand(dataDir, 'mirror', '--now'));
       await hub.stop();

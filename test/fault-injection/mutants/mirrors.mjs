@@ -31,6 +31,12 @@ export const mirrorPassMutants = [
     edits: [['traceGuides', 'if (isWithheld)', 'if (false)']],
   },
   {
+    name: "mirrored guides: a withheld record's chapter is published",
+    tests: ['test/unit/hub/mirror/guides.test.ts'],
+    grep: 'chapters',
+    edits: [['createRecordGuard', '!unpublishedFiles.has(path)', 'true']],
+  },
+  {
     name: 'mirrored guides: an excluded folder is published once it is renamed',
     tests: ['test/unit/hub/mirror/guides.test.ts'],
     grep: 'excluded folder',
@@ -40,6 +46,24 @@ export const mirrorPassMutants = [
     name: 'mirrored guides: an upgrade publishes new kinds of page',
     tests: ['test/compat/guides-with-0.9.0.test.ts'],
     edits: [['chooseGuides', '!hasFormerGuides(request.settings)', 'true']],
+  },
+  {
+    name: 'withholding: a release covers a secret that was added later',
+    tests: ['test/integration/hub/withholding.test.ts'],
+    grep: 'only what was listed',
+    edits: [['listSecrets', 'text: lines.slice(', 'text: [].slice(']],
+  },
+  {
+    name: "withholding: a redacted guide's lines are forgotten",
+    tests: ['test/integration/hub/withholding.test.ts'],
+    grep: 'redact of a guide',
+    edits: [['rememberGuide', 'listErasedLines(guide.content)', '[]']],
+  },
+  {
+    name: "withholding: an erasure names what its caller can't read",
+    tests: ['test/integration/hub/withholding.test.ts'],
+    grep: 'may read',
+    edits: [['EntryMarker.findRepeats', 'mayReadGuides(author, project)', 'true']],
   },
   {
     name: 'mirrored guides: a pass that is under way brings a hidden guide back',

@@ -1233,12 +1233,12 @@ export const mutants = [
     name: 'erasure: a mirror publishes an erased line',
     tests: ['test/integration/hub/erased-lines.test.ts'],
     grep: 'any markup',
-    edits: [['createHoldFinder', 'lines.length > 0', 'false']],
+    edits: [['listWithheldLines', 'withheld.isEmpty', 'true']],
   },
   {
     name: "erasure: the hub doesn't remember what it erases",
     tests: ['test/integration/hub/erased-lines.test.ts'],
     grep: 'share job',
-    edits: [['rememberLines', 'texts.size > 0', 'false']],
+    edits: [['rememberLines', 'texts.length > 0', 'false']],
   },
 ];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { listComparableLines, listErasedLines } from '../../../hub/erasure/comparable-lines';
+import { listComparableLines, listErasedLines } from '../../../hub/withholding/comparable-lines';
 
 describe('the lines that an erasure remembers', () => {
   it('include code that looks like a heading or a field, and a title that is the whole entry', () => {
@@ -17,6 +17,28 @@ describe('the lines that an erasure remembers', () => {
     const text =
       'A rather long title\n\n### A rather long heading\n\nDate: 2025-01-05\n\n**About**: `src/jobs/queue.ts`\n\n**Context**: Ünïcode *stays*, 42 times.';
     assert.deepEqual(listErasedLines(text), ['ünïcodestays42times']);
+  });
+
+  it('match a paragraph or list item however it is wrapped', () => {
+    const words = fc.array(fc.constantFrom('ledger', 'Vandelay,', '`close`', '2024.', '-', 'é'), { minLength: 12 });
+    const wrap = (text: string, width: number, indent: string): string =>
+      text.replaceAll(new RegExp(`(.{${width},}?) `, 'g'), `$1\n${indent}`);
+    const width = fc.integer({ min: 10, max: 200 });
+    const property = fc.property(
+      words,
+      width,
+      width,
+      fc.constantFrom('', '> ', '- '),
+      (list, before, after, marker) => {
+        // In a list, a line that starts like an item is one.
+        const text = `${marker}We close the quarter ${list.filter((word) => marker !== '- ' || !/^[\d-]/.test(word)).join(' ')}`;
+        const indent = marker === '- ' ? '  ' : marker;
+        const erased = listErasedLines(`Title\n\n${wrap(text, before, indent)}`);
+        const other = `# Other\n\n${marker === '- ' ? '- Another item\n' : ''}${wrap(text, after, indent)}`;
+        return listComparableLines(other).some((line) => erased.includes(line));
+      },
+    );
+    fc.assert(property, { seed: 1 });
   });
 
   it('are all found in the same text', () => {

@@ -55,6 +55,28 @@ describe("a mirror's guides", () => {
     assert.deepEqual(listGuides(mirror), ['README.md']);
   });
 
+  it('include the chapters of a record only while the record is published', async () => {
+    const chapters = ['docs/adr/0002-queue/limits.md', 'docs/adr/0003-review-notes.md', 'rfcs/001-habits/approvals.md'];
+    const records = ['docs/adr/0002-queue.md', 'docs/adr/0003-cron.md', 'rfcs/001-habits/README.md'];
+    const others = ['README.md', 'docs/adr/README.md', 'rfcs/README.md'];
+    const files = Object.fromEntries([
+      ...[...chapters, ...others].map((file) => [file, formatGuide(`Page ${file.length}`)] as const),
+      ...records.map((file) => [file, formatAdr(`Record ${file}`)] as const),
+    ]);
+    const mirror = new Mirror(files, { guides: true });
+    await mirror.pass();
+    assert.deepEqual(listGuides(mirror), [...chapters, ...others].sort());
+    redactAll(mirror);
+    await mirror.pass();
+    assert.deepEqual(listGuides(mirror), others);
+    await mirror.pass(Object.fromEntries(records.slice(0, 2).map((file) => [file, undefined])));
+    assert.ok(!listGuides(mirror).includes(chapters[0] ?? ''));
+
+    const partial = new Mirror(files, { guides: true, records: ['docs/adr'] });
+    await partial.pass();
+    assert.deepEqual(listGuides(partial), [...chapters.slice(0, 2), ...others].sort());
+  });
+
   const renames: Readonly<Record<string, readonly Files[]>> = {
     'is renamed': [{}],
     'is renamed, and the item is misspelled': [{ [SETTINGS]: 'excludeGuides: docs/operatons\n' }],

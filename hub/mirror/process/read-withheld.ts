@@ -1,0 +1,68 @@
+/** Gathers what a pass must keep from readers, and what they have anyway. */
+import { sha256Hex } from '../../../core/machine/files/sha256';
+import { isImportable } from '../../../core/records/formats/source-locations';
+import { convertToMarkdown } from '../../../core/records/formats/markup-to-markdown';
+import { decodeSource, normalizeText } from '../../../core/records/formats/source-text';
+import { findHome, getParent, isInFolder } from '../../../core/records/paths';
+import { listComparableLines } from '../../withholding/comparable-lines';
+import { WithheldText } from '../../withholding/withheld-text';
+import type { PlanRequest } from '../messages';
+import type { Tip } from './doubts';
+import type { LoggedVersion } from './tip';
+import { tryRead } from './tip-files';
+
+const MAX_TEMPLATES = 10;
+const MAX_TEMPLATE_BYTES = 32 * 1024;
+const MAX_TEMPLATE_LINES = 500;
+
+const hashLine = (line: string): string => sha256Hex(line).slice(0, 12);
+
+/** Reads only as many versions as it takes, since most matches are lines that many entries have. */
+function createReadableTest(versions: readonly LoggedVersion[]): (line: string) => boolean {
+  const lines = new Set<string>();
+  let readCount = 0;
+  return (line) => {
+    while (!lines.has(line) && readCount < versions.length)
+      for (const other of listComparableLines(versions[readCount++]?.content ?? '')) lines.add(other);
+    return lines.has(line);
+  };
+}
+
+async function readTemplateLines({ files, records }: Tip): Promise<readonly string[]> {
+  const isAmongRecords = (file: string): boolean =>
+    findHome(getParent(file)) !== undefined || records.folders.some((folder) => isInFolder(file, folder));
+  const recordFiles = new Set(records.files.taken);
+  const templates = files.paths.filter(
+    (file) => /template/i.test(file) && isImportable(file) && !recordFiles.has(file) && isAmongRecords(file),
+  );
+  const contents = await files.read(templates.slice(0, MAX_TEMPLATES), MAX_TEMPLATE_BYTES);
+  const texts = [...contents].map(([file, read]) =>
+    tryRead(
+      () => convertToMarkdown(file, normalizeText(decodeSource(read()))).markdown,
+      () => undefined,
+    ),
+  );
+  return [...new Set(texts.flatMap((text = '') => listComparableLines(text)))].slice(0, MAX_TEMPLATE_LINES);
+}
+
+/**
+ * Every record starts with its template's lines, so those don't count. A line that is added to the template after its
+ * erasure still does.
+ * @returns also the hashes of the template's lines that don't count, for the next pass
+ */
+export async function readWithheldText(
+  { log, settings }: PlanRequest,
+  tip: Tip,
+  versions: readonly LoggedVersion[],
+): Promise<{ readonly withheld: WithheldText; readonly templateLines: readonly string[] }> {
+  const templateHashes = new Set(settings.templateLines);
+  const isReadable = createReadableTest(versions);
+  const withheld = new WithheldText({
+    groups: log.erasedLines,
+    versions: versions.filter(({ isWithheld }) => isWithheld),
+    guideHolds: log.guideHolds ?? [],
+    isReadable: (line) => templateHashes.has(hashLine(line)) || isReadable(line),
+  });
+  const isHarmless = (line: string): boolean => withheld.find(line, false) === undefined || withheld.isReadable(line);
+  return { withheld, templateLines: (await readTemplateLines(tip)).filter(isHarmless).map(hashLine) };
+}

@@ -1,0 +1,53 @@
+/** Finds the published entries and guides that still have lines of a text that was just erased or hidden. */
+import { entryKey } from '../../core/entry/entry';
+import { canRead, type ReadFilter } from '../../core/protocol/read-access';
+import type { Repeat } from '../../core/protocol/responses';
+import { parseStoredEntry } from '../store/log-reader';
+import { listComparableLines } from '../withholding/comparable-lines';
+import type { HubContext } from './hub-context';
+
+const MAX_REPEATS = 100;
+
+export interface Match extends Omit<Repeat, 'lines'> {
+  readonly lines: readonly string[];
+}
+
+export const listSharedLines = (text: string, lines: ReadonlySet<string>): readonly string[] => [
+  ...new Set(listComparableLines(text).filter((line) => lines.has(line))),
+];
+
+/**
+ * @param ownKeys the erased entry's versions. The response lists those that remain separately.
+ * @returns one match for each entry, with its newest version that has such lines
+ */
+export async function findEntriesWith(
+  { lines: projectLines, hiddenEntries, summary }: HubContext,
+  project: string,
+  lines: ReadonlySet<string>,
+  filter: ReadFilter,
+  ownKeys: ReadonlySet<string>,
+): Promise<readonly Match[]> {
+  const matchesByEntry = new Map<string, Match>();
+  for await (const version of projectLines.listVersions(project, await projectLines.count(project))) {
+    const key = entryKey(version);
+    if (hiddenEntries.keys.has(key) || ownKeys.has(key)) continue;
+    const entry = parseStoredEntry(version);
+    const shared = canRead(filter, entry) ? listSharedLines(entry.content, lines) : [];
+    if (shared.length === 0) continue;
+    const [first = key] = [...(await summary.findVersions(key))].sort();
+    matchesByEntry.set(first, { kind: 'entry', name: String(version.sequence), lines: shared });
+  }
+  return [...matchesByEntry.values()];
+}
+
+/** Lists first what has a rare line, because a line that many texts have is most likely a template's. */
+export function toRepeats(matches: readonly Match[]): Repeat[] {
+  const counts = new Map<string, number>();
+  for (const line of matches.flatMap(({ lines }) => lines)) counts.set(line, (counts.get(line) ?? 0) + 1);
+  const ranked = matches.map((match) => ({
+    repeat: { kind: match.kind, name: match.name, lines: match.lines.length },
+    rarity: match.lines.reduce((least, line) => Math.min(least, counts.get(line) ?? 0), Infinity),
+  }));
+  ranked.sort((a, b) => a.rarity - b.rarity || b.repeat.lines - a.repeat.lines);
+  return ranked.slice(0, MAX_REPEATS).map(({ repeat }) => repeat);
+}

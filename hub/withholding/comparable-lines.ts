@@ -1,0 +1,98 @@
+/**
+ * Reduces a text to the lines, list items and paragraphs by which erased text is recognized. Hubs store hashes of the result, so a change to
+ * `reduceLine` makes them forget lines.
+ */
+import { blankFencedCode } from '../../core/base/code-fence';
+import { REMOVED_STATUS } from '../../core/lifecycle/verdicts';
+import { isBookkeepingField, readLabelKey } from '../../core/text/labels';
+import { parseRecordContent, splitDocument } from '../../core/text/record-content';
+
+/** Shorter lines, such as "Accepted", occur in unrelated texts. Counting bytes suits Chinese and Japanese too. */
+const MIN_LINE_BYTES = 12;
+
+const HEADING = /^ {0,3}#{1,6}\s/;
+const UNDERLINE = /^(?:={3,}|-{3,})\s*$/;
+const FENCE = /^\s*(?:```|~~~)\S*\s*$/;
+const LIST_MARKERS = /^[\s>]*(?:(?:[-*+]|\d+[.)])\s+(?:\[.\]\s+)?)?/;
+/** A field's value is a paragraph of its own in an ADR. Only the usual labels are dropped, since others may be secret. */
+const USUAL_LABEL = /^\W*(?:status|date|context|decision|rationale|consequences?|lesson|application)\W{0,3}:/;
+/** ctx fills these with paths, IDs and days, which unrelated entries have too. */
+const GENERATED_FIELDS: readonly string[] = ['about', 'confirmed', 'record', 'replaces', 'source'];
+
+/** Keeps a line's letters and digits, so that spacing, letter case and markup make no difference. */
+export const reduceLine = (line: string): string =>
+  line
+    .normalize('NFKC')
+    .toLowerCase()
+    .replace(LIST_MARKERS, '')
+    .replace(USUAL_LABEL, '')
+    .replaceAll(/[^\p{L}\p{N}]+/gu, '');
+
+const isGenerated = (line: string): boolean =>
+  GENERATED_FIELDS.includes(readLabelKey(line)) || line.includes(REMOVED_STATUS) || line.includes('Superseded by (');
+
+/** A line, or a list item or paragraph of several. Those are the same however they are wrapped. */
+export interface Passage {
+  readonly reduced: string;
+  /** Its first line, as written. */
+  readonly lineText: string;
+  readonly parts: readonly Passage[];
+}
+
+/** Whether a line starts a list item, a table's row or a field. */
+function startsItem(line: string): boolean {
+  const text = line.replace(/^[\s>]+/, '');
+  return /^(?:(?:[-*+]|\d+[.)])\s|\|)/.test(text) || readLabelKey(text) !== '';
+}
+
+function toPassages(lines: readonly string[], parts: readonly Passage[] = []): readonly Passage[] {
+  const reduced = reduceLine(lines.join(' '));
+  if (Buffer.byteLength(reduced) < MIN_LINE_BYTES) return [];
+  return parts.length === 1 && parts[0]?.reduced === reduced ? parts : [{ reduced, lineText: lines[0] ?? '', parts }];
+}
+
+const listLinePassages = (lines: readonly string[]): readonly Passage[] => lines.flatMap((line) => toPassages([line]));
+
+function listBlockPassages(lines: readonly string[]): readonly Passage[] {
+  if (lines.length <= 1) return listLinePassages(lines);
+  const items: string[][] = [];
+  for (const line of lines) {
+    if (items.length === 0 || startsItem(line)) items.push([]);
+    items.at(-1)?.push(line);
+  }
+  const passages = items.flatMap((item) =>
+    item.length === 1 ? toPassages(item) : toPassages(item, listLinePassages(item)),
+  );
+  // A wrapped sentence can have a line that only looks like an item, such as "2024. Then".
+  return items.length === 1 || startsItem(lines[0] ?? '') ? passages : toPassages(lines, passages);
+}
+
+/** @param content an entry's content, or a document */
+export function listPassages(content: string): readonly Passage[] {
+  const record = parseRecordContent(content);
+  const { frontMatter, body } = splitDocument(record?.document ?? content);
+  // In code, `#` starts a comment.
+  const proseLines = blankFencedCode(body).split('\n');
+  const blocks: string[][] = [[]];
+  for (const [index, line] of body.split('\n').entries()) {
+    const prose = proseLines[index] ?? '';
+    const isHeading = HEADING.test(prose) || UNDERLINE.test(proseLines[index + 1] ?? '');
+    const isSkipped = isHeading || FENCE.test(line) || (record === undefined && isGenerated(prose));
+    // Nothing wraps code, so each of its lines is a block.
+    if (!isSkipped && /[^\s>]/.test(prose)) blocks.at(-1)?.push(line);
+    else blocks.push(isSkipped ? [] : [line], []);
+  }
+  return [...listLinePassages(frontMatter.split('\n')), ...blocks.flatMap(listBlockPassages)];
+}
+
+const flatten = ({ reduced, parts }: Passage): string[] => [...parts.flatMap(flatten), reduced];
+
+export const listComparableLines = (content: string): string[] => listPassages(content).flatMap(flatten);
+
+/** Lists the lines that are remembered of a version. Its title is a heading too, unless that is all that it says. */
+export function listErasedLines(content: string): string[] {
+  if (parseRecordContent(content) !== undefined) return listComparableLines(content);
+  const body = content.replace(/^.*\n\n/, '');
+  const prose = body.split('\n').filter((line) => !isBookkeepingField(readLabelKey(line)));
+  return listComparableLines(listComparableLines(prose.join('\n')).length > 0 ? body : content);
+}

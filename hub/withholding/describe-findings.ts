@@ -1,0 +1,27 @@
+/** Says where a text is held back, and why, without repeating any of it. No I/O. */
+import { groupBy } from '../../core/base/group-by';
+import { pluralize } from '../../core/base/units';
+import { formatLineNumbers } from '../../core/protocol/secret-scanner';
+import { capitalize } from '../../core/text/labels';
+import type { Finding } from './find-holds';
+
+function formatPlaces(findings: readonly Finding[]): { readonly places: string; readonly count: number } {
+  const lines = [...new Set(findings.flatMap(({ line }) => line ?? []))];
+  const otherCount = findings.filter(({ line }) => line === undefined).length;
+  const parts = [
+    ...(lines.length > 0 ? [formatLineNumbers(lines)] : []),
+    ...(otherCount > 0 ? [`${pluralize(otherCount, 'line')} that ctx can't locate`] : []),
+  ];
+  return { places: parts.join(', and '), count: lines.length + otherCount };
+}
+
+function describeGroup(findings: readonly Finding[]): string {
+  const { cause, detail, isFinal = false } = findings[0] ?? {};
+  const { places, count } = formatPlaces(findings);
+  if (cause === 'secret') return `It may contain a secret (${detail}) on ${places}.${isFinal ? ' Remove it.' : ''}`;
+  const verb = `${count === 1 ? 'was' : 'were'} ${cause === 'hidden' ? 'hidden' : 'retracted or redacted'}`;
+  return `${capitalize(places)} ${verb}${detail === undefined ? '' : ` with ${detail}`}.`;
+}
+
+export const describeFindings = (findings: readonly Finding[]): string =>
+  [...groupBy(findings, ({ cause, detail }) => `${cause} ${detail}`).values()].map(describeGroup).join(' ');

@@ -1,0 +1,78 @@
+/** Hashes what a project's erasures remember, and looks it up. No I/O. */
+import { createHmac } from 'node:crypto';
+import { lazy } from '../../core/base/lazy';
+import type { ClientTable } from '../state/client-table';
+import { HASH_LENGTH, type HashGroup, splitHashes } from '../state/erased-lines';
+import type { GuideHold } from '../state/guide-holds';
+
+/**
+ * - `line` is an erased line, paragraph or list item, and `page` all of a redacted guide.
+ * - `release` is a hold of the share job that an operator has released.
+ * - `kept` is a guide's path and a line that it had when that line was erased or hidden.
+ * - `start` and `end` have an erasure's ID, and enclose the hashes that it added.
+ */
+export type Remembered = `${'line' | 'page' | 'release' | 'kept' | 'start' | 'end'} ${string}`;
+
+export const hashWithKey = (key: string, text: Remembered): string =>
+  createHmac('sha256', key).update(text).digest('base64url').slice(0, HASH_LENGTH);
+
+/** Sorted, so that their order says nothing about the text. */
+export const hashAll = (key: string, texts: Iterable<Remembered>): string =>
+  Array.from(texts, (text) => hashWithKey(key, text))
+    .sort()
+    .join('');
+
+/** A group keeps the order in which hashes were added, so two more of them let a hold name its erasure. */
+export const encloseHashes = (key: string, erasureId: string, hashes: string): string =>
+  hashWithKey(key, `start ${erasureId}`) + hashes + hashWithKey(key, `end ${erasureId}`);
+
+export const toGuideErasureId = ({ path, at = '' }: Pick<GuideHold, 'path' | 'at'>): string => `${path} ${at}`;
+
+export const toKeptLine = (path: string, line: string): Remembered => `kept ${path} ${line}`;
+
+export const listHashGroups = ({ erasedLines = [] }: ClientTable, project: string): readonly HashGroup[] =>
+  erasedLines.filter((group) => group.project === project);
+
+/** Maps each hash to the name of the erasure that added it. Those that 0.9.0 added have none. */
+function nameHashes({ key, hashes }: HashGroup, erasures: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+  const list = splitHashes(hashes);
+  const positions = new Map(list.map((hash, position) => [hash, position]));
+  const names = new Map<string, string>();
+  for (const [id, name] of erasures) {
+    const start = positions.get(hashWithKey(key, `start ${id}`));
+    if (start === undefined) continue;
+    const end = positions.get(hashWithKey(key, `end ${id}`)) ?? start;
+    for (const hash of list.slice(start, end)) names.set(hash, name);
+  }
+  return names;
+}
+
+export class ErasedHashes {
+  /** Most passes have no new text to look up. */
+  private readonly listSets = lazy(() =>
+    this.groups.map((group) => ({
+      by: group.by,
+      key: group.key,
+      hashes: new Set(splitHashes(group.hashes)),
+      getNames: lazy(() => nameHashes(group, this.listErasures())),
+    })),
+  );
+
+  /** @param listErasures maps the erasures' IDs to their names */
+  constructor(
+    private readonly groups: readonly HashGroup[],
+    private readonly listErasures: () => ReadonlyMap<string, string> = () => new Map(),
+  ) {}
+
+  /** @param isForRule otherwise, any writer could block a merged rule by sharing and retracting a line of it */
+  has(text: Remembered, isForRule = false): boolean {
+    return this.listSets().some(
+      ({ by, key, hashes }) => (by === 'operator' || !isForRule) && hashes.has(hashWithKey(key, text)),
+    );
+  }
+
+  /** @returns the name of an erasure that added the text, if that is known */
+  findErasure(text: Remembered): string | undefined {
+    return this.listSets().flatMap(({ key, getNames }) => getNames().get(hashWithKey(key, text)) ?? [])[0];
+  }
+}

@@ -1,0 +1,11 @@
+/** The keys by which a mirror remembers what an operator has released in a guide. No I/O. */
+import { sha256Hex } from '../../core/machine/files/sha256';
+import type { GuideHold } from '../state/guide-holds';
+
+export const toReleaseKey = (path: string, text: string): string => sha256Hex(`guide ${path}\n${text}`).slice(0, 32);
+
+/** Releases a redacted guide's path, until it is redacted again. Its lines need keys of their own. */
+export const toPathReleaseKey = ({ path, at = '' }: GuideHold): string => toReleaseKey(path, `\0redacted ${at}`);
+
+export const isReleasedHold = (hold: GuideHold, allowed: readonly string[]): boolean =>
+  hold.cause === 'redacted' && allowed.includes(toPathReleaseKey(hold));

@@ -1,0 +1,31 @@
+/** Finds a text's lines in the file that it came from, whose markup and comments may differ. No I/O. */
+import { groupBy } from '../../core/base/group-by';
+import { reduceLine } from './comparable-lines';
+
+/** Each search reads the whole file. */
+const MAX_SEARCHES = 100;
+/** A converter may join a line with the next, but rarely changes its first words. */
+const PREFIX_LENGTH = 40;
+
+/** Creates a function that returns a line's number, counting from 1. A repeated line gets its next occurrence. */
+export function createLineFinder(fileText: string): (lineText: string) => number | undefined {
+  const lines = fileText.split(/\r\n?|\n/).map(reduceLine);
+  const indexesByLine = groupBy([...lines.keys()], (index) => lines[index] ?? '');
+  const useCounts = new Map<string, number>();
+  let searchCount = 0;
+  const search = (reduced: string): number | undefined => {
+    if (reduced === '' || searchCount++ >= MAX_SEARCHES) return undefined;
+    const prefix = reduced.slice(0, PREFIX_LENGTH);
+    const whole = lines.findIndex((line) => line.includes(reduced));
+    const index = whole === -1 ? lines.findIndex((line) => line.includes(prefix)) : whole;
+    return index === -1 ? undefined : index;
+  };
+  return (lineText) => {
+    const reduced = reduceLine(lineText);
+    const indexes = indexesByLine.get(reduced) ?? [];
+    const useCount = useCounts.get(reduced) ?? 0;
+    useCounts.set(reduced, useCount + 1);
+    const index = indexes[useCount] ?? indexes.at(-1) ?? search(reduced);
+    return index === undefined ? undefined : index + 1;
+  };
+}

@@ -1,0 +1,85 @@
+/** What was taken from a project's readers: its erased lines, and those of its hidden entries and guides. No I/O. */
+import { lazy } from '../../core/base/lazy';
+import { type HashGroup, splitHashes } from '../state/erased-lines';
+import type { GuideHold } from '../state/guide-holds';
+import { listErasedLines } from './comparable-lines';
+import { ErasedHashes, hashWithKey, toGuideErasureId } from './erased-hashes';
+
+export interface WithheldVersion {
+  readonly id: string;
+  readonly sequence: number;
+  /** Empty if it is erased. A hidden version is still in the log, so it needs no hashes. */
+  readonly hiddenContent?: string | undefined;
+}
+
+export interface WithheldFacts {
+  readonly groups: readonly HashGroup[];
+  readonly versions: readonly WithheldVersion[];
+  readonly guideHolds: readonly GuideHold[];
+  /** Whether readers have a line anyway, so that it doesn't count. */
+  readonly isReadable: (line: string) => boolean;
+}
+
+export interface Withholding {
+  readonly cause: 'erased' | 'hidden';
+  /** The entry or guide that had the line, if that is known. */
+  readonly source: string | undefined;
+}
+
+const nameEntry = ({ sequence }: WithheldVersion): string => `entry #${sequence}`;
+const nameGuide = ({ project, path }: GuideHold): string => `${project}/${path}`;
+
+export class WithheldText {
+  readonly erased: ErasedHashes;
+
+  /** Maps each line of a hidden entry to that entry. */
+  private readonly getHiddenLines = lazy(
+    () =>
+      new Map(
+        this.facts.versions.flatMap((version) =>
+          (version.hiddenContent ? listErasedLines(version.hiddenContent) : []).map(
+            (line) => [line, nameEntry(version)] as const,
+          ),
+        ),
+      ),
+  );
+
+  /** For each key, maps a hash to the hidden guide that has it. A project's holds usually share one key. */
+  private readonly getHiddenHashes = lazy(() => {
+    const namesByKey = new Map<string, Map<string, string>>();
+    for (const hold of this.facts.guideHolds) {
+      if (hold.lines === undefined) continue;
+      const names = namesByKey.get(hold.lines.key) ?? new Map<string, string>();
+      namesByKey.set(hold.lines.key, names);
+      for (const hash of splitHashes(hold.lines.hashes)) names.set(hash, nameGuide(hold));
+    }
+    return namesByKey;
+  });
+
+  constructor(private readonly facts: WithheldFacts) {
+    const listErasures = (): ReadonlyMap<string, string> =>
+      new Map([
+        ...facts.versions.map((version) => [version.id, nameEntry(version)] as const),
+        ...facts.guideHolds.map((hold) => [toGuideErasureId(hold), nameGuide(hold)] as const),
+      ]);
+    this.erased = new ErasedHashes(facts.groups, listErasures);
+  }
+
+  get isEmpty(): boolean {
+    return this.facts.groups.length === 0 && this.getHiddenLines().size === 0 && this.getHiddenHashes().size === 0;
+  }
+
+  isReadable(line: string): boolean {
+    return this.facts.isReadable(line);
+  }
+
+  /** @param line as `listPassages` reduces it */
+  find(line: string, isForRule: boolean): Withholding | undefined {
+    if (this.erased.has(`line ${line}`, isForRule))
+      return { cause: 'erased', source: this.erased.findErasure(`line ${line}`) };
+    const [source = this.getHiddenLines().get(line)] = [...this.getHiddenHashes()].flatMap(
+      ([key, names]) => names.get(hashWithKey(key, `line ${line}`)) ?? [],
+    );
+    return source === undefined ? undefined : { cause: 'hidden', source };
+  }
+}
