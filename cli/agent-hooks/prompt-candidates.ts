@@ -1,7 +1,7 @@
 /** Chooses what the prompt hook offers from local entries, rules, guidelines and other projects' entries. */
 import path from 'node:path';
 import { GUIDELINE_FILES, splitGuidelines } from '../../core/agent/guideline-passages';
-import { formatPractice, isOtherProjectConvention } from '../../core/agent/precedence';
+import { formatPractice, isOtherProjectConvention } from '../../core/agent/practice';
 import {
   type PromptCandidate,
   type PromptQuery,

@@ -12,6 +12,7 @@ import { syncBeforeRead } from '../common/sync-before-read';
 import type { CommandContext } from './command-context';
 import { onHubError } from '../../core/base/errors';
 import { openCatalog } from '../common/open-catalog';
+import { getWaitMs } from '../../core/machine/wait-setting';
 import { requireHubProject } from '../../core/client/setup/reader-project';
 
 type ListedProject = ProjectTotals & { readonly mirror: MirrorInfo | undefined };
@@ -48,7 +49,12 @@ async function runProjects(flags: JsonFlag, { io }: CommandContext): Promise<voi
   });
   const totals = await (await openCatalog(paths, io)).listProjects().catch(warn);
   // A mirror goes stale without any change to the log.
-  const session = openProjectSession({ paths, env: io.env }, connection, MIRRORS_TIMEOUT_MS, io.signal);
+  const session = openProjectSession(
+    { paths, env: io.env },
+    connection,
+    getWaitMs(io.env, MIRRORS_TIMEOUT_MS),
+    io.signal,
+  );
   const status = await withSession(session, (hub) => hub.status()).catch(
     onHubError(() => createNoticePrinter(io)("The hub didn't answer, so this list can't show the state of mirrors.")),
   );

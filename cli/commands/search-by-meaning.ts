@@ -33,7 +33,7 @@ export async function syncAndFindSimilar(
     const { requestSimilar } = await import('../../core/client/catalog/similar-request');
     const response = requestSimilar(access, text, query, deadline.signal);
     return () => {
-      const timer = setTimeout(() => deadline.abort(), MAX_WAIT_MS);
+      const timer = setTimeout(() => deadline.abort(), Math.max(MAX_WAIT_MS, access.minWaitMs));
       return response.finally(() => clearTimeout(timer));
     };
   };

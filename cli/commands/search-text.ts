@@ -1,86 +1,165 @@
 /** Formats the results of `ctx search` for people. */
-import { describeHit, DETAILED_RESULTS } from '../../core/search/passage';
+import { stripVTControlCharacters } from 'node:util';
+import type { ProgramIo } from '../../core/base/program-io';
+import type { Catalog } from '../../core/client/catalog/catalog';
+import { listShortIds } from '../../core/client/catalog/short-ids';
+import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
+import { escapeLine, toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
+import { describeChange, type GuideView } from '../../core/guides/guide';
+import { isGuideHit, listEntryHits, type MixedHit } from '../../core/search/guide-hits';
+import { findGuidePassage } from '../../core/search/guide-passage';
+import { findExcerpts, listEntryLines } from '../../core/search/entry-passage';
+import { DETAILED_RESULTS, listPassageLines } from '../../core/search/passage';
+import type { PassageLine } from '../../core/search/passage-lines';
 import type { Hit } from '../../core/search/rank';
-import type { EntryView } from '../../core/view/entry-view';
+import type { EntryQuery } from '../../core/view/entry-query';
+import { type EntryView, isInCheckout } from '../../core/view/entry-view';
+import { formatEntryRows, formatLabels, getCheckbox } from '../common/entry-output';
 import {
   fitToWidth,
   formatRow,
+  getTerminalStyle,
   measureWidth,
+  paint,
   type RowPart,
+  TERMINAL_ROWS,
   type TerminalStyle,
   wrapParts,
 } from '../common/terminal-style';
-import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
-import type { GuideView } from '../../core/guides/guide';
-import { isGuideHit, type MixedHit } from '../../core/search/guide-hits';
-import { findGuidePassage } from '../../core/search/guide-passage';
 
 const INDENT = '    ';
 /** Longer lines are hard to read. */
 const MAX_WIDTH = 120;
 /** The command, the notices and the next prompt need lines too. */
 const RESERVED_ROWS = 5;
-const MIN_TITLE_WIDTH = 20;
+const MIN_HEADING_WIDTH = 30;
+/** A blank line, the title, the place and a line of text. */
+const MIN_RESULT_ROWS = 4;
 
-function formatExcerpts(excerpts: readonly string[], position: number, style: TerminalStyle): string {
-  const texts = excerpts.filter(Boolean);
-  const width = Math.min(style.width, MAX_WIDTH) - INDENT.length;
-  if (position >= DETAILED_RESULTS)
-    return texts.map((text) => formatRow([[INDENT + fitToWidth(text, width), 'dim']], style)).join('');
-  const lines =
-    style.width === Infinity
-      ? texts
-      : texts.flatMap((text, index) => wrapParts([[text, index === 0 ? undefined : 'dim']], { ...style, width }));
-  return lines.map((line) => `${INDENT}${line}\n`).join('');
+type Result = MixedHit<EntryView>;
+
+/** Wraps prose below the text of its list item. Code is left to the terminal, so that it can be copied in one piece. */
+function formatLines(lines: readonly PassageLine[], style: TerminalStyle): string {
+  const rows = lines.flatMap(({ text, isCode }) => {
+    if (isCode || style.width === Infinity) return paint(text, isCode ? 'cyan' : undefined, style);
+    const [opening = ''] = /^ *(?:(?:-|\d+\.) )?/.exec(text) ?? [];
+    const width = Math.min(style.width, MAX_WIDTH) - INDENT.length - opening.length;
+    return wrapParts([[text.slice(opening.length)]], { ...style, width }).map(
+      (row, index) => (index === 0 ? opening : ' '.repeat(opening.length)) + row,
+    );
+  });
+  return rows.map((row) => `${INDENT}${row}\n`).join('');
 }
 
-function formatEntryExcerpts(hit: Hit<EntryView>, position: number, style: TerminalStyle): string {
-  const [first = '', ...others] = describeHit(hit, position);
-  return formatExcerpts([`${hit.via === 'meaning' ? '(related) ' : ''}${first}`.trimEnd(), ...others], position, style);
+function listBody(hit: Hit<EntryView>, position: number): readonly PassageLine[] {
+  const lines = listEntryLines(findExcerpts(hit, position), position);
+  if (hit.via !== 'meaning') return lines;
+  const [first = { text: '', isCode: false }, ...others] = lines;
+  return [{ ...first, text: `(related) ${first.text}`.trimEnd() }, ...others];
 }
 
-/** The place is never cut off, because people click and copy it. If it doesn't fit, it goes on its own line. */
-function formatGuide(hit: Hit<GuideView>, position: number, style: TerminalStyle): string {
-  const { passage, line } = findGuidePassage(hit, position);
-  const project = `${escapeLine(hit.entry.project)}  `;
-  const title = toSingleLine(hit.entry.title);
-  const place = `${escapeLine(hit.entry.id)}:${line}`;
-  const label: RowPart[] = [
-    [project, 'cyan'],
-    ['guide  ', 'dim'],
+/** The place is never cut off, because people click and copy it. */
+const formatPlace = (place: string, details: readonly string[], style: TerminalStyle): string =>
+  `${paint(place, 'yellow', style)}${paint(details.map((text) => ` · ${text}`).join(''), 'dim', style)}\n`;
+
+/** The labels come before the title, so that a title can't push them out of view. */
+function formatTerminalEntry(hit: Hit<EntryView>, id: string, position: number, style: TerminalStyle): string {
+  const { entry } = hit;
+  const { kind, origin, title, date } = entry;
+  const project = origin === undefined || isInCheckout(entry) || id.startsWith(`${origin}/`) ? [] : [origin];
+  const titleParts: RowPart[] = [
+    [formatLabels(entry), 'yellow'],
+    [getCheckbox(entry) + toTitleLine(title), 'bold'],
   ];
-  const room = style.width - measureWidth(`${project}guide    ${place}`);
-  const rows =
-    room >= Math.min(measureWidth(title), MIN_TITLE_WIDTH)
-      ? formatRow([...label, [`${fitToWidth(title, room)}  `], [place, 'yellow']], style)
-      : formatRow([...label, [title]], style) + formatRow([[INDENT], [place, 'yellow']], { ...style, width: Infinity });
-  return rows + formatExcerpts([passage], position, style);
+  return [
+    formatRow(titleParts, style),
+    formatPlace(id, [...project, kind, ...(date === undefined ? [] : [date.slice(0, 'YYYY-MM-DD'.length)])], style),
+    ...getWarnings(entry).map((warning) => formatRow([[INDENT + formatWarning(warning), 'yellow']], style)),
+    formatLines(listBody(hit, position), style),
+  ].join('');
+}
+
+function formatTerminalGuide(hit: Hit<GuideView>, position: number, style: TerminalStyle): string {
+  const { headings, lines, line } = findGuidePassage(hit, position);
+  const title = toSingleLine(hit.entry.title);
+  const room = Math.max(MIN_HEADING_WIDTH, style.width - measureWidth(` · ${title}`));
+  // The innermost heading says the most, so the outer ones give way.
+  const paths = headings.map((_, index) => headings.slice(index).join(' › '));
+  const heading = paths.find((path) => measureWidth(path) <= room) ?? fitToWidth(paths.at(-1) ?? '', room);
+  const titleParts: RowPart[] =
+    heading === '' || heading === title ? [[title, 'bold']] : [[heading, 'bold'], [` · ${title}`]];
+  return (
+    formatRow(titleParts, style) +
+    formatPlace(`${escapeLine(hit.entry.id)}:${line}`, describeChange(hit.entry), style) +
+    formatLines(lines, style)
+  );
+}
+
+const countRows = (text: string, { width }: TerminalStyle): number =>
+  stripVTControlCharacters(text)
+    .split('\n')
+    .slice(0, -1)
+    .reduce((count, line) => count + Math.max(1, Math.ceil(measureWidth(line) / width)), 0);
+
+/** @param screenRows the results that would push the best one off the screen are left out */
+function formatForTerminal(
+  results: readonly Result[],
+  ids: readonly string[],
+  style: TerminalStyle,
+  screenRows: number,
+) {
+  const texts: string[] = [];
+  let freeRows = screenRows - RESERVED_ROWS;
+  let entryCount = 0;
+  for (const [position, result] of results.entries()) {
+    const id = isGuideHit(result) ? '' : (ids[entryCount++] ?? '');
+    const format = (detail: number): string =>
+      (position === 0 ? '' : '\n') +
+      (isGuideHit(result)
+        ? formatTerminalGuide(result, detail, style)
+        : formatTerminalEntry(result, id, detail, style));
+    // On a small screen, a few brief results help more than one long passage.
+    const share = position === 0 ? freeRows - 2 * MIN_RESULT_ROWS : freeRows / 2;
+    let text = format(position);
+    for (let detail = position + 1; detail <= DETAILED_RESULTS && countRows(text, style) > share; detail++)
+      text = format(detail);
+    freeRows -= countRows(text, style);
+    if (freeRows < 0 && position > 0) break;
+    texts.push(text);
+  }
+  return texts;
+}
+
+function formatPipedGuide(hit: Hit<GuideView>, position: number, style: TerminalStyle): string {
+  const passage = findGuidePassage(hit, position);
+  const { project, title, id } = hit.entry;
+  const row = `${escapeLine(project)}  guide  ${toSingleLine(title)}  ${escapeLine(id)}:${passage.line}\n`;
+  const day = describeChange(hit.entry).map((text) => `${INDENT}(${text})\n`);
+  return [row, formatLines(listPassageLines(passage), style), ...day].join('');
 }
 
 /**
- * @param titleRows the lines that name each of the entries
- * @param screenRows if set, the results that would push the best one off the screen are left out
+ * Scripts read the first line of each result, so piped output has a layout of its own.
+ * @returns the text of each result that is to be shown
  */
-export function formatResults(
-  hits: readonly MixedHit<EntryView>[],
-  titleRows: readonly string[],
-  style: TerminalStyle,
-  screenRows = Infinity,
-): string[] {
-  const results: string[] = [];
-  let freeRows = screenRows - RESERVED_ROWS;
-  const countRows = (text: string): number => text.split('\n').length - 1;
-  let entryCount = 0;
-  for (const [position, hit] of hits.entries()) {
-    const titleRow = isGuideHit(hit) ? '' : (titleRows[entryCount++] ?? '');
-    const format = (detail: number): string =>
-      isGuideHit(hit) ? formatGuide(hit, detail, style) : titleRow + formatEntryExcerpts(hit, detail, style);
-    const detailed = format(position);
-    // On a small screen, a few brief results help more than a second passage.
-    const result = position > 0 && countRows(detailed) > freeRows / 2 ? format(DETAILED_RESULTS) : detailed;
-    freeRows -= countRows(result);
-    if (freeRows < 0 && position >= DETAILED_RESULTS) break;
-    results.push(result);
+export async function formatResults(
+  catalog: Catalog,
+  results: readonly Result[],
+  query: EntryQuery,
+  io: ProgramIo,
+): Promise<string[]> {
+  const style = getTerminalStyle(io);
+  const entries = listEntryHits(results).map(({ entry }) => entry);
+  if (io.stdoutIsTty) {
+    const { stdoutRows = 0 } = io;
+    const height = stdoutRows === 0 ? TERMINAL_ROWS : Math.min(stdoutRows, TERMINAL_ROWS);
+    const screenRows = query.limit === undefined ? height : Infinity;
+    return formatForTerminal(results, await listShortIds(catalog, entries), style, screenRows);
   }
-  return results;
+  const rows = await formatEntryRows(catalog, entries, query, io);
+  return results.map((result, position) =>
+    isGuideHit(result)
+      ? formatPipedGuide(result, position, style)
+      : (rows.shift() ?? '') + formatLines(listBody(result, position), style),
+  );
 }

@@ -13,6 +13,16 @@ import { isDocument } from '../../core/entry/stage-notes';
 
 const TASK_CHECKBOXES = { open: '[ ] ', done: '[x] ', skipped: '[-] ' } as const;
 
+export const getCheckbox = ({ state }: EntryView): string => (state === undefined ? '' : TASK_CHECKBOXES[state]);
+
+/** Formats an entry's stage and warnings to stand before its title, as in `[proposed] `. */
+export function formatLabels(entry: EntryView): string {
+  const staleLabels = getStaleNote(entry.content) === undefined ? [] : ['not confirmed'];
+  // A task's checkbox already shows that it is finished.
+  const labels = listLabels(entry.state === undefined ? entry : { content: '' }, getWarnings(entry));
+  return [...labels, ...staleLabels].map((label) => `[${label}] `).join('');
+}
+
 /** The length of a UUID. A longer ID shifts only its own row. */
 const MAX_ID_WIDTH = 36;
 
@@ -37,20 +47,16 @@ export function formatEntryLines(
   );
   const originWidth = origins.reduce((width, { length }) => Math.max(width, length), 0);
   return entries.map((entry, index) => {
-    const { kind, date = '', title, state, content } = entry;
-    const warnings = getWarnings(entry);
-    const staleLabels = getStaleNote(content) === undefined ? [] : ['not confirmed'];
-    // A task's checkbox already shows that it is finished.
-    const labels = [...listLabels(state === undefined ? entry : { content: '' }, warnings), ...staleLabels];
+    const { kind, date = '', title } = entry;
     const columns: RowPart[] = [
       [`${(ids[index] ?? '').padEnd(idWidth)}  `, 'yellow'],
       [showsType ? `${kind.padEnd(10)}  ` : '', 'dim'],
       [`${date.slice(0, 10).padEnd(10)}  `, 'dim'],
       [originWidth === 0 ? '' : `${(origins[index] ?? '').padEnd(originWidth)}  `, 'cyan'],
-      [labels.map((label) => `[${label}] `).join(''), 'yellow'],
-      [`${state === undefined ? '' : TASK_CHECKBOXES[state]}${toTitleLine(title)}`],
+      [formatLabels(entry), 'yellow'],
+      [getCheckbox(entry) + toTitleLine(title)],
     ];
-    const warningRows = warnings.map((warning): RowPart[] => [[`    ${formatWarning(warning)}`, 'dim']]);
+    const warningRows = getWarnings(entry).map((warning): RowPart[] => [[`    ${formatWarning(warning)}`, 'dim']]);
     return [columns, ...warningRows].map((parts) => formatRow(parts, style)).join('');
   });
 }

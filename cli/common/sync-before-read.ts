@@ -21,6 +21,7 @@ import {
 import { onHubError } from '../../core/base/errors';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import { type Env, isProcessAlive, PRIVATE_FILE_MODE } from '../../core/machine/files/platform';
+import { describeInvalidWait, getWaitMs, WAIT_ADVICE } from '../../core/machine/wait-setting';
 import type { ProgramIo } from '../../core/base/program-io';
 import { LEADERLESS_WARNING } from '../../core/sync/sync-state';
 import { createNoticePrinter } from './output';
@@ -94,13 +95,23 @@ export async function warnIfNeverConnected(localPaths: ProjectPaths, io: Io): Pr
   if (!isConnectedElsewhere(readerPaths, io.env)) await printMissingConnection(readerPaths, io);
 }
 
+function warnIfWaitIsInvalid(io: Io): void {
+  const warning = describeInvalidWait(io.env);
+  if (warning !== undefined) createNoticePrinter(io)(warning);
+}
+
 /** Syncs, or warns about the cache's age if the hub is unreachable. @returns the project to read entries from */
-export async function syncBeforeRead(localPaths: ProjectPaths, io: Io, timeoutMs = TIMEOUT_MS): Promise<ProjectPaths> {
+export async function syncBeforeRead(
+  localPaths: ProjectPaths,
+  io: Io,
+  timeoutMs = getWaitMs(io.env, TIMEOUT_MS),
+): Promise<ProjectPaths> {
   const paths = await resolveReaderProject(localPaths, io.env);
   // Connection errors are reported later, when the entries are read.
   const connection = await readConnection(paths, io.env).catch(() => undefined);
   if (connection === undefined && isConnectedElsewhere(paths, io.env)) await printMissingConnection(paths, io);
   if (connection === undefined) return paths;
+  warnIfWaitIsInvalid(io);
   const promote = async (): Promise<ProjectPaths> => {
     await promoteDrafts(paths, toCheckoutOptions(io, 'ctx'));
     return paths;
@@ -126,8 +137,10 @@ export async function syncBeforeRead(localPaths: ProjectPaths, io: Io, timeoutMs
     if (syncResult.snapshot?.isLeaderless === true) io.stderr(`ctx: warning: ${LEADERLESS_WARNING}\n`);
     if (failure === undefined) return promote();
     // Back off only after a timeout, because a sync that fails immediately doesn't slow commands down.
-    if (durationMs >= timeoutMs)
+    if (durationMs >= timeoutMs) {
+      failure = `${failure} ${WAIT_ADVICE}`;
       await fsp.writeFile(backoffFile, failure, { mode: PRIVATE_FILE_MODE }).catch(() => undefined);
+    }
   }
   const progress = await readSyncProgress(paths, io.env).catch(onHubError(() => undefined));
   io.stderr(`ctx: warning: ${escapeLine(`${describeCacheAge(progress?.at)} ${failure}`)}\n`);
@@ -139,6 +152,7 @@ export async function syncBeforeRead(localPaths: ProjectPaths, io: Io, timeoutMs
  * @returns a function that resolves to whether a project is up to date
  */
 export function createBackgroundSync(io: Io): (paths: ProjectPaths) => Promise<CacheFreshness> {
+  warnIfWaitIsInvalid(io);
   const syncsByRoot = new Map<string, (timeoutMs: number) => Promise<CacheFreshness>>();
   return async (paths) => {
     // The sync reports an unusable connection.
@@ -147,7 +161,7 @@ export function createBackgroundSync(io: Io): (paths: ProjectPaths) => Promise<C
     const { keepInSync } = await import('./hub-operations');
     const waitForSync = syncsByRoot.get(paths.root) ?? keepInSync(paths.root, io);
     syncsByRoot.set(paths.root, waitForSync);
-    const freshness = await waitForSync(TIMEOUT_MS);
+    const freshness = await waitForSync(getWaitMs(io.env, TIMEOUT_MS));
     if (freshness.isCurrent) await promoteDrafts(paths, toCheckoutOptions(io, 'mcp'));
     return freshness;
   };

@@ -1,8 +1,12 @@
 /** The MCP tools that search and read entries and guides. */
-import type { RequestedGuide } from '../../core/agent/guide-results';
-import { orderByPrecedence } from '../../core/agent/precedence';
+import { parseGuideId, type RequestedGuide } from '../../core/agent/guide-results';
 import type { READ_INPUT, SEARCH_INPUT } from '../../core/agent/tool-definitions';
-import { formatFullEntries, formatHitList, formatNothingFound, NO_SUCH_ENTRY } from '../../core/agent/tool-results';
+import {
+  formatFullEntries,
+  formatNothingFound,
+  formatSearchAnswer,
+  NO_SUCH_ENTRY,
+} from '../../core/agent/tool-results';
 import { HubError, onHubError } from '../../core/base/errors';
 import { type Catalog, checkProjectName } from '../../core/client/catalog/catalog';
 import { getRequestedVersion } from '../../core/machine/lookup/find-entry';
@@ -11,8 +15,9 @@ import { type QueryAccess, readQueryAccess } from '../../core/client/catalog/que
 import { resolveTitles } from '../../core/client/catalog/reference-titles';
 import { AGENT_POLICY } from '../../core/client/operations/change';
 import { isRuleReference } from '../../core/entry/rule-id';
-import { parseGuideReference } from '../../core/guides/guide';
-import { insertGuideHits, listEntryHits, type MixedHit } from '../../core/search/guide-hits';
+import { parseSectionReference } from '../../core/page/sections';
+import { SHORT_ANSWER_RESULTS } from '../../core/search/answer';
+import { listEntryHits, type MixedHit } from '../../core/search/guide-hits';
 import { parseQuery } from '../../core/search/search';
 import type { EntryView } from '../../core/view/entry-view';
 import type { KnowledgeBase } from './knowledge-base';
@@ -21,8 +26,8 @@ import type { ToolArgs } from './register-tool';
 import { parseAgentSearch } from '../../core/machine/lookup/agent-search';
 import { describeExpiredDrafts } from '../../core/search/expired-drafts';
 
-/** The minimum number of results to fetch, so that a local entry is found even if many others match better. */
-const MIN_CANDIDATES = 30;
+/** The entries about a file all apply to it, so an agent gets more of them than of a search's matches. */
+const MAX_FILE_HITS = 8;
 
 const readAccess = ({ reader, options }: Catalog): Promise<QueryAccess | undefined> =>
   readQueryAccess(reader, options.env, 'agent-guide-search');
@@ -32,36 +37,49 @@ export async function runSearchTool(
   knowledgeBase: KnowledgeBase,
 ): Promise<string> {
   const { catalog, freshnessNote: syncNote, isOffline } = await knowledgeBase.openWithGuides(folder);
-  const search = parseAgentSearch(args);
-  const { query, project, limit, isGuidesOnly = false } = search;
-  const entryQuery = { ...search, limit: Math.max(limit, MIN_CANDIDATES) };
-  const pathResult = isGuidesOnly ? { hits: [], note: '' } : await searchByPath(catalog, query, entryQuery);
-  const fileHits = pathResult.hits.slice(0, limit);
+  const { query, ...filters } = parseAgentSearch(args);
+  const { project, limit, isGuidesOnly = false } = filters;
+  const pathResult = isGuidesOnly ? { hits: [], note: '' } : await searchByPath(catalog, query, filters);
+  const fileHits = pathResult.hits.slice(0, limit ?? MAX_FILE_HITS);
   const access = await readAccess(catalog);
   const hubGuides = access && new HubGuideSearch(access, { text: query, isOffline });
+  const answer = await catalog.answer(parseQuery(query), filters, {
+    rules: 'in effect',
+    hubGuides,
+    order: 'precedence',
+  });
   const isNew = ({ entry }: MixedHit<EntryView>): boolean =>
     !fileHits.some((hit) => hit.entry.id === entry.id && hit.entry.origin === entry.origin);
-  let expiredCount = 0;
-  const ranked = (
-    await catalog.searchWithGuides(parseQuery(query), entryQuery, {
-      rules: 'in effect',
-      hubGuides,
-      onExpiredDrafts: (count) => (expiredCount = count),
-    })
-  ).filter(isNew);
-  const freshnessNote = [describeExpiredDrafts(expiredCount), pathResult.note + syncNote, hubGuides?.notice]
-    .join(' ')
-    .trim();
-  const wordLimit = limit - fileHits.length;
-  const entryHits = orderByPrecedence(listEntryHits(ranked), wordLimit);
-  const hits = [...fileHits, ...insertGuideHits(entryHits, ranked.slice(0, wordLimit))];
-  const isReordered = new Set(entryHits.map(({ entry }) => entry.source === 'hub')).size > 1;
-  const firstLabel = fileHits.length > 0 ? 'those about this file' : isReordered ? "this project's" : undefined;
-  const orderLabel = `${firstLabel === undefined ? '' : `${firstLabel} first, then `}most relevant first`;
-  if (hits.length > 0) return `${formatHitList(hits, orderLabel)}\n\n${freshnessNote}`;
-  const projectWarning =
-    project === undefined || hubGuides?.mayHaveGuides === true ? undefined : await checkProjectName(catalog, project);
-  return `${formatNothingFound(projectWarning)} ${freshnessNote}`;
+  const room = Math.max(0, (limit ?? SHORT_ANSWER_RESULTS) - fileHits.length);
+  const results = fileHits.length === 0 ? answer.results : answer.results.filter(isNew).slice(0, room);
+  const notes = [describeExpiredDrafts(answer.notices.expiredDrafts), pathResult.note + syncNote, hubGuides?.notice];
+  const note = notes.filter(Boolean).join(' ');
+  if (fileHits.length + results.length === 0) {
+    const projectWarning =
+      project === undefined || hubGuides?.mayHaveGuides === true ? undefined : await checkProjectName(catalog, project);
+    return `${formatNothingFound(projectWarning)} ${note}`;
+  }
+  const shortIds = await catalog.findShortIds(
+    [...fileHits, ...listEntryHits<EntryView>(results)].map(({ entry }) => entry),
+  );
+  const hasMore = answer.hasMore || pathResult.hits.length > fileHits.length;
+  return `${formatSearchAnswer({ ...answer, results, hasMore }, { shortIds, fileHits })}\n\n${note}`;
+}
+
+/** @returns for each ID, its entry, with the heading that the ID asks for */
+async function findEntries(catalog: Catalog, ids: readonly string[]) {
+  const ruleQuery = { types: ['convention'], kind: 'rule' } as const;
+  const rules = ids.some(isRuleReference) ? (await catalog.list(ruleQuery, 'in effect')).entries : [];
+  const findRule = (id: string) => rules.find((entry) => entry.rule !== undefined && (entry.name ?? entry.id) === id);
+  const references = ids.map((id) => parseSectionReference(id) ?? { page: id, heading: undefined });
+  // The rule in effect takes precedence over its copy on the hub.
+  const names = references.map(({ page }) => page).filter((name) => findRule(name) === undefined);
+  const results = await catalog.get(names, AGENT_POLICY);
+  return references.map(({ page, heading }) => {
+    const found = results[names.indexOf(page)];
+    const entry = findRule(page) ?? (found && getRequestedVersion(page, found));
+    return entry && { ...entry, heading };
+  });
 }
 
 export async function runReadTool(
@@ -69,26 +87,18 @@ export async function runReadTool(
   knowledgeBase: KnowledgeBase,
 ): Promise<string> {
   const { catalog, connectionProblem } = await knowledgeBase.openWithGuides(folder);
-  const ruleQuery = { types: ['convention'], kind: 'rule' } as const;
-  const rules = ids.some(isRuleReference) ? (await catalog.list(ruleQuery, 'in effect')).entries : [];
-  const findRule = (id: string) => rules.find((entry) => entry.rule !== undefined && (entry.name ?? entry.id) === id);
-  // The rule in effect takes precedence over its copy on the hub.
-  const otherIds = ids.filter((id) => findRule(id) === undefined);
-  const results = await catalog.get(otherIds, AGENT_POLICY);
-  const entriesByPosition = ids.map((id) => {
-    const found = results[otherIds.indexOf(id)];
-    return findRule(id) ?? (found && getRequestedVersion(id, found));
-  });
+  const entriesByPosition = await findEntries(catalog, ids);
   const foundEntries = entriesByPosition.flatMap((entry) => entry ?? []);
   const guides: RequestedGuide[] = [];
   const missingIds: string[] = [];
   const problems: string[] = [];
   for (const id of ids.filter((_, index) => entriesByPosition[index] === undefined)) {
+    const { name, ...place } = parseGuideId(id);
     const guide = await catalog
-      .getGuide(id, () => readAccess(catalog))
+      .getGuide(name, () => readAccess(catalog))
       .catch(onHubError(({ message }) => void problems.push(message)));
     if (guide === undefined) missingIds.push(id);
-    else guides.push({ ...guide, line: parseGuideReference(id).line });
+    else guides.push({ ...guide, ...place });
   }
   const [problem] = problems;
   if (missingIds.length === ids.length && problem !== undefined) throw new HubError('bad_data', problem);

@@ -11,7 +11,7 @@ import { findGuidelineSources } from '../../core/client/project/guideline-source
 import { findProject } from '../../core/client/project/project-directory';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { ENTRY_TYPES, FLAG_KINDS } from '../../core/entry/entry';
-import { formatHitList } from '../../core/agent/tool-results';
+import { formatRecentEntries } from '../../core/agent/tool-results';
 import { READ_INPUT, READ_ONLY, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/tool-definitions';
 import {
   type AddedItem,
@@ -88,8 +88,7 @@ async function runRecentTool(
   const freshnessNote = syncNote + (isPartial ? ` ${OLDER_ENTRIES_NOTE}` : '');
   if (recentEntries.length === 0) return `Nothing new in ${days} days. ${freshnessNote}`;
   const mark = await catalog.checkSources(recentEntries.slice(0, MAX_CHECKED_SOURCES));
-  const hits = recentEntries.map((entry) => ({ entry: mark(entry), line: '' }));
-  return `${formatHitList(hits, 'newest first')}\n\n${freshnessNote}`;
+  return `${formatRecentEntries(recentEntries.map(mark))}\n\n${freshnessNote}`;
 }
 
 const ADD_TOOL = {

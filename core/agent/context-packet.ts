@@ -10,7 +10,7 @@ import { addShareNote, formatShareNote, getShareNote, renderNewerVersion } from 
 import { DAY_MS } from '../base/units';
 import type { SearchableEntry } from '../search/search';
 import { toCodeSpan } from '../rules/base/inline-markdown';
-import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE } from './precedence';
+import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE } from './practice';
 import { compareNewestFirst } from '../entry/entry-time';
 import { listLabels, renderSharedEntry } from '../entry/entry-warnings';
 import { getStage } from '../entry/stage';

@@ -1,21 +1,41 @@
 /** Formats guides for a model. Like an entry, a guide is quoted data, and so is its path. No I/O. */
 import { utf8Length } from '../entry/entry';
 import { escapeInvisible, escapeLine, toSafeName, toSingleLine, wrapInFence } from '../entry/untrusted-text';
-import type { GuideView } from '../guides/guide';
+import { describeChange, type GuideView, parseGuideReference } from '../guides/guide';
 import { toDocumentLine, toFileLine } from '../guides/line-map';
+import { parseSectionReference } from '../page/sections';
 import { findGuidePassage } from '../search/guide-passage';
+import { listPassageLines } from '../search/passage';
 import type { Hit } from '../search/rank';
+import { findPagePart, offerGuideSection } from './page-sections';
 
-/** A guide that was asked for, perhaps at a line of its file. */
-export interface RequestedGuide extends GuideView {
+/** Where in a guide an agent wants to read. */
+interface GuidePlace {
+  /** A line of its file. */
   readonly line?: number | undefined;
+  readonly heading?: string | undefined;
+}
+
+export interface RequestedGuide extends GuideView, GuidePlace {}
+
+/** Splits an ID such as `docs/jobs.md:41` or `docs/jobs.md#retries`. */
+export function parseGuideId(id: string): GuidePlace & { readonly name: string } {
+  const { page = id, heading } = parseSectionReference(id) ?? {};
+  return { ...parseGuideReference(page), heading };
 }
 
 export function formatGuideSummary(hit: Hit<GuideView>, position: number): string {
-  const { id, origin = 'this project', title } = hit.entry;
-  const { passage, line } = findGuidePassage(hit, position);
-  const lines = [`${escapeLine(id)}:${line} · guide · ${origin}`, toSingleLine(title), passage];
-  return `${lines.filter(Boolean).join('\n  ')}\n`;
+  const { id, origin, title } = hit.entry;
+  const passage = findGuidePassage(hit, position);
+  const fields = [
+    offerGuideSection(hit.entry, passage) ?? `${escapeLine(id)}:${passage.line}`,
+    'guide',
+    // Another project's ID starts with its name.
+    ...(origin === undefined ? ['this project'] : []),
+    ...describeChange(hit.entry),
+  ];
+  const lines = [fields.join(' · '), toSingleLine(title), ...listPassageLines(passage).map(({ text }) => text)];
+  return `${lines.join('\n  ')}\n`;
 }
 
 /** Cuts text at the end of a line, unless the first line is already too long. */
@@ -27,21 +47,25 @@ function takeLines(text: string, maxBytes: number): string {
 
 /** A guide that doesn't fit is shown from the requested line on, so that an agent can read it in parts. */
 export function formatFullGuide(guide: RequestedGuide, maxBytes = Infinity): string {
-  const { id, origin, title, lineMap, line = 1 } = guide;
+  const { id, origin, title, document, lineMap } = guide;
+  const line = guide.line && toDocumentLine(lineMap, guide.line);
+  const { section, outline, note } = findPagePart(title, document, { heading: guide.heading, line }, maxBytes);
   const heading = origin === undefined ? "This project's guide" : `Guide · \`${toSafeName(origin)}\``;
   const opening = `${toSingleLine(title)} (${toSingleLine(id, 200)})\n\n`;
-  const document = escapeInvisible(guide.document);
-  const render = (text: string): string => `## ${heading}\n\n${wrapInFence(opening + text)}\n\n`;
+  const closing = outline === '' ? '' : `\n\n${outline}`;
+  const render = (text: string): string => `## ${heading}\n\n${wrapInFence(opening + text + closing)}\n\n${note}`;
   // Both fences grow with the longest run of backticks.
   const measure = (text: string): number => utf8Length(render(text));
-  if (measure(document) <= maxBytes) return render(document);
-  const lines = document.split('\n');
-  const start = Math.min(toDocumentLine(lineMap, line), lines.length);
+  const whole = escapeInvisible(document.slice(section?.start, section?.end).trimEnd());
+  if (measure(whole) <= maxBytes) return render(whole);
+  const lines = whole.split('\n');
+  const firstLine = section?.line ?? 1;
+  const start = section === undefined ? Math.min(Math.max(line ?? 1, 1), lines.length) - 1 : 0;
   const room = maxBytes - measure('');
-  const part = takeLines(lines.slice(start - 1).join('\n'), room);
+  const part = takeLines(lines.slice(start).join('\n'), room);
   const text = measure(part) <= maxBytes ? part : takeLines(part, Math.floor(room / 3));
   const next = start + text.split('\n').length;
-  const advice = next > lines.length ? '' : ` To read on, end its ID with :${toFileLine(lineMap, next)}.`;
-  const cutNote = text.length < (lines[start - 1]?.length ?? 0) ? ' That line is too long, and was cut off.' : '';
-  return `${render(text)}This is only a part of the guide, from line ${toFileLine(lineMap, start)}.${cutNote}${advice}\n\n`;
+  const advice = next >= lines.length ? '' : ` To read on, end its ID with :${toFileLine(lineMap, firstLine + next)}.`;
+  const cutNote = text.length < (lines[start]?.length ?? 0) ? ' That line is too long, and was cut off.' : '';
+  return `${render(text)}This is only a part of the guide, from line ${toFileLine(lineMap, firstLine + start)}.${cutNote}${advice}\n\n`;
 }

@@ -21,13 +21,13 @@ export const SEARCH_INPUT = {
     .describe('only results of this type'),
   project: z.string().max(100).optional().describe('only results from this project'),
   since: z.iso.date().optional().describe('only entries since this date, YYYY-MM-DD'),
-  limit: z.int().min(1).max(50).default(8).describe('maximum number of entries'),
+  limit: z.int().min(1).max(50).optional().describe('maximum number of entries; omit it for the best few results'),
 };
 
 export const READ_TOOL = {
   title: 'Read team entries',
   description:
-    'Read entries in full, by number or by the IDs that other tools return. Cite the source when you rely on an entry.',
+    'Read entries and guides by the IDs that other tools return. Add #heading to an ID to read one section. Cite the ID when you rely on it.',
   annotations: READ_ONLY,
 };
 export const READ_INPUT = { ids: z.array(z.string().min(1).max(200)).min(1).max(20) };

@@ -21,20 +21,22 @@ import { getStageNotes } from '../entry/stage-notes';
 import { toCodeSpan } from '../rules/base/inline-markdown';
 import { describeCorrections } from '../entry/search-corrections';
 import type { PacketEntry } from './context-packet';
-import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE } from './precedence';
+import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE } from './practice';
 import type { Hit } from '../search/rank';
 import { getEntryKind } from '../entry/entry-kind';
 import type { RuleProvenance } from '../view/entry-view';
-import { describeHit } from '../search/passage';
+import type { SearchAnswer } from '../search/answer';
+import { findExcerpts, listEntryLines } from '../search/entry-passage';
+import { getRecordBody, replaceDocument } from '../text/record-content';
+import { findPagePart, offerSection } from './page-sections';
 import { describeWeakMatch } from '../search/weak-match';
-import { type GuideView, isGuideView } from '../guides/guide';
 import { isGuideHit } from '../search/guide-hits';
 import { formatFullGuide, formatGuideSummary, type RequestedGuide } from './guide-results';
 import { pluralize } from '../base/units';
 
 interface ResultEntry extends PacketEntry {
-  /** Set if the entry has none of the query's words, but a similar meaning. */
-  readonly isRelated?: boolean;
+  /** The section that was asked for. */
+  readonly heading?: string | undefined;
   readonly label?: string | undefined;
   readonly replaced_for?: readonly { readonly project: string; readonly date: string }[] | undefined;
 }
@@ -98,74 +100,120 @@ function getName(entry: ResultEntry): string {
   return origin !== undefined && getEntryKind(entry) === 'rule' ? entryKey({ origin, id }) : (name ?? id);
 }
 
-function formatSummary(entry: ResultEntry, excerpts: readonly string[]): string {
+/** @param remarks what to say about this result, after the entry's date */
+function formatSummary(
+  entry: ResultEntry,
+  name: string,
+  excerpts: readonly string[],
+  remarks: readonly string[] = [],
+): string {
   const { type, origin = 'this project', date, title, superseded_by: newerId, flag, replaced_for } = entry;
   const stageLabel = getStageLabel(entry);
   const staleNote = getStaleNote(entry.content);
   const fields = [
-    getName(entry),
+    name,
     ...(entry.rule === undefined ? [type, origin, date?.slice(0, 10) ?? 'no date'] : describeRule(entry.rule)),
     ...(isOtherProjectConvention(entry) ? [formatPractice(origin)] : []),
-    ...(entry.isRelated === true ? ['related by meaning'] : []),
+    ...remarks,
     ...(newerId === undefined ? [] : [`newer: ${newerId}`]),
     ...(stageLabel === undefined || newerId !== undefined ? [] : [stageLabel]),
     ...(staleNote === undefined ? [] : [`not confirmed: ${toSingleLine(staleNote)}`]),
     ...(flag === undefined ? [] : [formatFlag(flag)]),
     ...(replaced_for === undefined ? [] : [formatReplacedBy(replaced_for)]),
   ];
-  const lines = [(entry.label === undefined ? '' : `${entry.label}: `) + toTitleLine(title), ...excerpts].filter(
-    Boolean,
-  );
+  const label = entry.label === undefined || name.endsWith(entry.label) ? '' : `${entry.label}: `;
+  const lines = [label + toTitleLine(title), ...excerpts].filter(Boolean);
   const shareNote = getShareNote(entry);
   const notes = [...getStageNotes(entry), ...(shareNote === undefined ? [] : [shareNote])];
   const noteLine = notes.map((note) => `\n  Note: ${formatWarning(note)}`).join('');
   return `${fields.join(' · ')}${noteLine}\n  ${lines.join('\n  ')}\n`;
 }
 
-/** Formats a list of results. @param orderDescription describes the list, such as `most relevant first` */
-export function formatHitList(
-  hits: readonly (Hit<ResultEntry> | Hit<GuideView> | { readonly entry: ResultEntry; readonly line: string })[],
-  orderDescription: string,
-  reportHint = FLAG_HINT,
-): string {
-  const parts = fitToBudget(
-    hits.map((hit, position) =>
-      isGuideHit(hit)
-        ? formatGuideSummary(hit, position)
-        : formatSummary(
-            hit.entry,
-            'match' in hit ? describeHit(hit, position) : [toSingleLine(hit.line, MAX_LINE_LENGTH)],
-          ),
-    ),
-  );
-  const searchHits = hits.slice(0, parts.length).filter((hit) => 'match' in hit);
-  const weakNote =
-    searchHits.length === parts.length
-      ? describeWeakMatch(searchHits.toSorted((a, b) => b.score - a.score))
-      : undefined;
-  const omittedCount = hits.length - parts.length;
-  // The spellings come from entries, so they belong inside the fence.
-  const correctionNote = describeCorrections(searchHits);
-  const omittedNote = omittedCount === 0 ? '' : ` ${omittedCount} more did not fit. Narrow the search.`;
-  const guideCount = searchHits.filter(isGuideHit).length;
+function formatHit(hit: Hit<ResultEntry>, name: string, position: number): string {
+  const { entry, match, via } = hit;
+  const excerpts = findExcerpts(hit, position);
+  // A match in a newer version or a draft has no place in the text that the agent would get.
+  const line = match.content === entry.content ? excerpts.line : undefined;
+  const section = line === undefined ? undefined : offerSection(name, getRecordBody(entry.content) ?? '', line);
+  const remarks = [via === 'meaning' ? 'related by meaning' : [], section === undefined ? [] : `section: ${section}`];
+  const lines = listEntryLines(excerpts, position).map(({ text }) => text);
+  return formatSummary(entry, name, lines, remarks.flat());
+}
+
+interface ListItem {
+  /** Absent for a guide. */
+  readonly entry?: ResultEntry;
+  readonly text: string;
+}
+
+interface ListNotes {
+  /** Describes the list, such as `most relevant first`. */
+  readonly order: string;
+  readonly reportHint?: string | undefined;
+  readonly remarks?: readonly (string | undefined)[];
+  /** The spellings come from entries, so they belong inside the fence. */
+  readonly corrections?: string;
+}
+
+function formatList(items: readonly ListItem[], notes: ListNotes): string {
+  const { order, reportHint = FLAG_HINT, remarks = [], corrections = '' } = notes;
+  const parts = fitToBudget(items.map(({ text }) => text));
+  const entries = items.slice(0, parts.length).flatMap(({ entry }) => entry ?? []);
+  const guideCount = parts.length - entries.length;
+  const omittedCount = items.length - parts.length;
   const counts = [
-    ...(guideCount < parts.length || guideCount === 0
-      ? [pluralize(parts.length - guideCount, 'entry', 'entries')]
-      : []),
+    ...(entries.length > 0 || guideCount === 0 ? [pluralize(entries.length, 'entry', 'entries')] : []),
     ...(guideCount > 0 ? [pluralize(guideCount, 'guide')] : []),
   ];
-  return [
-    `${counts.join(' and ')}, ${orderDescription}.${omittedNote}${weakNote === undefined ? '' : ` ${weakNote}`} Read them in full by ID with get_team_entries. ${describeTrust(
-      hits.flatMap(({ entry }) => (isGuideView(entry) ? [] : entry)),
-      reportHint,
-    )}`,
-    '',
-    wrapInFence(
-      [...(correctionNote === '' ? [] : [`${toSingleLine(correctionNote, MAX_NOTE_LENGTH)}\n`]), ...parts]
-        .join('\n')
-        .trimEnd(),
+  const sentences = [
+    `${counts.join(' and ')}, ${order}.`,
+    omittedCount === 0 ? '' : `${omittedCount} more did not fit. Narrow the search.`,
+    ...remarks,
+    'Read them by ID with get_team_entries.',
+    describeTrust(entries, entries.length === 0 ? '' : reportHint).trimEnd(),
+  ];
+  const texts = [...(corrections === '' ? [] : [`${toSingleLine(corrections, MAX_NOTE_LENGTH)}\n`]), ...parts];
+  return `${sentences.filter(Boolean).join(' ')}\n\n${wrapInFence(texts.join('\n').trimEnd())}`;
+}
+
+export const formatRecentEntries = (entries: readonly ResultEntry[]): string =>
+  formatList(
+    entries.map((entry) => ({ entry, text: formatSummary(entry, getName(entry), []) })),
+    { order: 'newest first' },
+  );
+
+interface AnswerOptions<E> extends Pick<ListNotes, 'reportHint'> {
+  readonly shortIds: ReadonlyMap<E, string>;
+  /** The entries about the file that the query names. They come first. */
+  readonly fileHits?: readonly { readonly entry: E; readonly line: string }[];
+}
+
+export function formatSearchAnswer<E extends ResultEntry>(
+  { results, hasMore, notices }: SearchAnswer<E>,
+  { shortIds, fileHits = [], reportHint }: AnswerOptions<E>,
+): string {
+  const getId = (entry: E): string => shortIds.get(entry) ?? getName(entry);
+  const items = [
+    ...fileHits.map(({ entry, line }) => ({
+      entry,
+      text: formatSummary(entry, getId(entry), [toSingleLine(line, MAX_LINE_LENGTH)]),
+    })),
+    ...results.map((result, index) =>
+      isGuideHit(result)
+        ? { text: formatGuideSummary(result, fileHits.length + index) }
+        : { entry: result.entry, text: formatHit(result, getId(result.entry), fileHits.length + index) },
     ),
-  ].join('\n');
+  ];
+  const isReordered = results.some(({ relevance }, index) => relevance > (results[index - 1]?.relevance ?? Infinity));
+  const first =
+    fileHits.length > 0 ? 'those about this file first, then ' : isReordered ? "this project's first, then " : '';
+  const weakNote = fileHits.length === 0 ? describeWeakMatch(notices.missingWords) : undefined;
+  return formatList(items, {
+    order: `${first}most relevant first`,
+    reportHint,
+    remarks: [weakNote, hasMore ? 'A higher limit gives more.' : undefined],
+    corrections: describeCorrections([notices]),
+  });
 }
 
 function formatEntryText(entry: ResultEntry, maxBytes: number): string {
@@ -178,6 +226,15 @@ function formatEntryText(entry: ResultEntry, maxBytes: number): string {
   if (sequence === undefined || origin === undefined || client === undefined)
     return renderFencedEntry(`This project's ${type} · ${date.slice(0, 10)}`, content, name, maxBytes);
   return renderSharedEntry({ ...entry, kind: undefined, content, sequence, origin, client, timestamp: date }, maxBytes);
+}
+
+/** Leaves only the requested section of a record's document. Its title and status stay. */
+function formatEntrySection(entry: ResultEntry, maxBytes: number): string {
+  const body = getRecordBody(entry.content) ?? '';
+  const { section, outline, note } = findPagePart(entry.title, body, { heading: entry.heading }, maxBytes);
+  if (section === undefined) return formatFullEntry(entry, maxBytes) + note;
+  const document = `${body.slice(section.start, section.end).trimEnd()}\n\n${outline}`;
+  return formatFullEntry({ ...entry, content: replaceDocument(entry.content, document) }, maxBytes);
 }
 
 function formatFullEntry(entry: ResultEntry, maxBytes: number): string {
@@ -211,7 +268,7 @@ export function formatFullEntries(
     ...missingLines,
     ...outdatedLines,
     ...results.map((result) =>
-      result.type === 'guide' ? formatFullGuide(result, bytesPerEntry) : formatFullEntry(result, bytesPerEntry),
+      result.type === 'guide' ? formatFullGuide(result, bytesPerEntry) : formatEntrySection(result, bytesPerEntry),
     ),
   ]
     .join('\n')

@@ -1,4 +1,5 @@
 /** A guide is a page that ctx finds and shows. It is never a decision, never news, and never in the hub's log. */
+import type { Abridgment } from '../protocol/guide-search';
 import type { LineMap } from './line-map';
 import { removeExtension } from './page-names';
 
@@ -11,10 +12,13 @@ export interface Guide {
   readonly document: string;
   /** Where the document's lines are in the file. */
   readonly lineMap: LineMap;
+  /** The day of its last commit, as `YYYY-MM-DD`, if Git knows it. */
+  readonly changed?: string | undefined;
 }
 
 /** A guide as a search ranks it and a reader gets it. */
 export interface GuideView extends Guide {
+  readonly abridged?: Abridgment | undefined;
   readonly type: 'guide';
   readonly project: string;
   /** The absolute path, if the guide is in this checkout. */
@@ -43,6 +47,10 @@ export const toGuideView = (guide: Guide, project: string, file?: string): Guide
   origin: file === undefined ? project : undefined,
   id: file === undefined ? `${project}/${guide.path}` : guide.path,
 });
+
+/** Returns `changed 2026-11-02` as a list's item, or no item. */
+export const describeChange = ({ changed }: Pick<Guide, 'changed'>): string[] =>
+  changed === undefined ? [] : [`changed ${changed}`];
 
 export const isGuideView = (result: { readonly type: string }): result is GuideView => result.type === 'guide';
 

@@ -16,6 +16,8 @@ export interface GuideSearchRequest {
   /** Whether every word must occur, as with `--all-words`. */
   readonly all_words?: boolean | undefined;
   readonly limit: number;
+  /** Asks for only the parts of a large guide that may match. Versions up to 0.9.0 need whole guides, and send them. */
+  readonly abridge?: boolean | undefined;
   /** The only projects to search. */
   readonly projects?: readonly string[] | undefined;
   /** The asking project, and the guides that its checkout has itself, which the hub leaves out. */
@@ -31,6 +33,16 @@ export interface WireGuide extends GuideReadRequest {
   readonly title: string;
   readonly document: string;
   readonly line_map: readonly (readonly [number, number])[];
+  /** The day of its last commit. */
+  readonly changed?: string | undefined;
+}
+
+/** What is known about the whole of a large guide, of which a search has kept only the parts that may match. */
+export interface Abridgment {
+  /** That of its title and document, in characters. */
+  readonly length: number;
+  /** The remaining headings that it has more than once, as lowercase Markdown. */
+  readonly repeated_headings: readonly string[];
 }
 
 export interface GuideCoverage {
@@ -42,7 +54,10 @@ export interface GuideCoverage {
 export interface GuideSearchResponse extends GuideCoverage {
   /** The query's terms, to which `counts` and `frequencies` refer by position. */
   readonly terms: readonly string[];
-  readonly guides: readonly (WireGuide & { readonly counts: readonly number[] })[];
+  readonly guides: readonly (WireGuide & {
+    readonly counts: readonly number[];
+    readonly abridged?: Abridgment | undefined;
+  })[];
   /** How many guides have each term. */
   readonly frequencies: readonly number[];
   /** Set if the hub reached a limit before it had as many results as were requested. */
@@ -64,18 +79,21 @@ const isCount = (value: unknown): value is number => Number.isSafeInteger(value)
 const isPair = (value: unknown): value is readonly [number, number] =>
   Array.isArray(value) && value.length === 2 && value.every(Number.isSafeInteger);
 
+const isAbridgment = objectOf<Abridgment>({ length: isCount, repeated_headings: arrayOf(isString) });
+
 const GUIDE_FIELDS = {
   project: isProject,
   path: isString,
   title: isString,
   document: isString,
   line_map: arrayOf(isPair),
+  changed: optional((value): value is string => isString(value) && /^\d{4}-\d\d-\d\d$/.test(value)),
 };
 
 export const isGuideSearchResponse = objectOf<GuideSearchResponse>({
   unsearched: arrayOf(isProject),
   terms: arrayOf(isString),
-  guides: arrayOf(objectOf({ ...GUIDE_FIELDS, counts: arrayOf(isCount) })),
+  guides: arrayOf(objectOf({ ...GUIDE_FIELDS, counts: arrayOf(isCount), abridged: optional(isAbridgment) })),
   frequencies: arrayOf(isCount),
   partial: optional((value): value is true => value === true),
   total: isCount,

@@ -186,6 +186,8 @@ export interface GuideRow extends Omit<GuideLink, 'title'>, Pick<EntryRow, 'titl
   readonly position: number;
   /** The passage's line in the file. */
   readonly line: number;
+  /** The day of its last commit, as `YYYY-MM-DD`. */
+  readonly changed?: string | undefined;
 }
 
 /**

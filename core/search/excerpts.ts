@@ -1,5 +1,6 @@
 /** Extracts fields and short plain-text excerpts from an entry's text, in linear time. */
 import { isOpaque } from '../markdown/outline';
+import { nameOptions } from './chosen-option';
 import { removeLineLabel } from './field-labels';
 import { scanBlocks } from '../base/blocks';
 import { isBookkeepingField } from '../text/labels';
@@ -44,7 +45,11 @@ const MAX_SUMMARY_CHARS = 400;
 /** Returns a one-line summary that doesn't repeat the entry's title. */
 export function extractSummary(content: string): string {
   const record = parseRecordContent(content);
-  if (record !== undefined) return toSingleLine(toPlainText(record.summary), MAX_SUMMARY_CHARS);
+  if (record !== undefined)
+    return toSingleLine(
+      nameOptions(toPlainText(record.summary), () => record.document),
+      MAX_SUMMARY_CHARS,
+    );
   const { raw, fields } = parseEntryText(content.slice(0, MAX_CONVERTED_CHARS));
   const title = getTitle(raw);
   const ownFields = fields.filter(({ key, span }) => span.start > 0 && !isBookkeepingField(key));
@@ -58,7 +63,10 @@ export function extractSummary(content: string): string {
   for (const text of texts) {
     const summary = toPlainText(text);
     if (summary !== '' && !summary.toLowerCase().startsWith(plainTitle))
-      return toSingleLine(summary, MAX_PASSAGE_CHARS);
+      return toSingleLine(
+        nameOptions(summary, () => raw),
+        MAX_PASSAGE_CHARS,
+      );
   }
   return '';
 }

@@ -1,10 +1,11 @@
 /** Narrows a set of guides to the best candidates for a search, from their stored terms. No I/O. */
 import type { GuideView } from '../guides/guide';
 import { containsPhrases } from './field-labels';
-import type { Query } from './query';
+import { type Query, toTitleKey } from './query';
 import {
   type CorpusStats,
   EMPTY_CORPUS_STATS,
+  getLength,
   getSearchLabels,
   listPositions,
   type Postings,
@@ -14,11 +15,23 @@ import {
 import { classifyAlternatives, MAX_CORRECTED_WORDS } from './spelling';
 import { classifyByTerms, type TermClassifier } from './term-table';
 
+export type GuideName = Pick<GuideView, 'project' | 'path' | 'title'>;
+
+/** Many pages are called "Authentication", and they would bury the answer. */
+const MIN_TITLE_WORDS = 3;
+
+/** Whether a query is a guide's path, or its title if that is long enough to be a name. */
+export function namesGuide({ text = '', titleKey = '' }: Query, { project, path, title }: GuideName): boolean {
+  if (text === `${project}/${path}` || (text === path && path.includes('/'))) return true;
+  return titleKey.split(' ').length >= MIN_TITLE_WORDS && toTitleKey(title) === titleKey;
+}
+
 /** Guides that are known by their position. */
 export interface GuideCorpus {
   readonly lengths: readonly number[];
   readonly findPostings: (groupCount: number, classify: TermClassifier) => readonly Postings[];
   readonly load: (position: number) => GuideView;
+  readonly getName: (position: number) => GuideName;
   /** Lists the guides that may have the query's phrases, if there are too many to read them all. */
   readonly listPhraseCandidates?: () => Iterable<number>;
   /** How many guides to read in search of a phrase. */
@@ -34,7 +47,7 @@ export interface GuideCandidates extends Pick<CorpusStats, 'entries' | 'length' 
 }
 
 /** The final ranking also counts the entries' terms, which changes the order a little. */
-const SPARE_CANDIDATES = 5;
+export const SPARE_CANDIDATES = 5;
 
 function rank({ lengths }: GuideCorpus, postings: readonly Postings[], positions: Iterable<number>): number[] {
   const { scores } = scoreEntries(postings, lengths, EMPTY_CORPUS_STATS);
@@ -63,6 +76,9 @@ export function selectGuideCandidates(corpus: GuideCorpus, query: Query, limit =
   // A phrase can match parts of words, so a guide may match even if it contains none of the terms.
   const matches = rank(corpus, postings, phrases.length > 0 ? listPhraseCandidates() : postings.flatMap(listPositions));
   addBest(matches);
+  // A long page can rank far below others that repeat its title's words.
+  const [rarestPostings = []] = postings.filter(({ length }) => length > 0).sort((a, b) => a.length - b.length);
+  addBest(listPositions(rarestPostings).filter((position) => namesGuide(query, corpus.getName(position))));
   const unknownWords = words.filter(({ term }) => !postings[terms.indexOf(term)]?.length).slice(-MAX_CORRECTED_WORDS);
   const lastWords = words.filter(({ isLast }) => isLast && selected.size < limit);
   for (const word of new Set([...unknownWords, ...lastWords])) {
@@ -94,7 +110,7 @@ export function addGuideStats(stats: CorpusStats, guides: GuideCandidates, { ter
     termCounts: new Map<Searchable, readonly number[]>([...termCounts, ...candidates]),
     omitted: {
       entries: omitted.entries + guides.entries - candidates.length,
-      length: candidates.reduce((rest, [{ content }]) => rest - content.length, omitted.length + guides.length),
+      length: candidates.reduce((rest, [guide]) => rest - getLength(guide), omitted.length + guides.length),
       documentFrequencies: addFrequencies(omitted.documentFrequencies).map(
         (frequency, index) => frequency - candidates.filter(([, counts]) => counts[index] !== 0).length,
       ),

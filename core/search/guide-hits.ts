@@ -4,18 +4,13 @@ import type { Hit, Searchable } from './rank';
 
 export type MixedHit<E> = Hit<E> | Hit<GuideView>;
 
+export type SearchResult<E> = MixedHit<E> & {
+  /** Unlike `score`, this never rises down a list that is ordered by relevance, so such lists can be merged by it. */
+  readonly relevance: number;
+};
+
 export const isGuideHit = (hit: { readonly entry: Pick<Searchable, 'type'> }): hit is Hit<GuideView> =>
   isGuideView(hit.entry);
 
 export const listEntryHits = <E extends Searchable>(hits: readonly MixedHit<E>[]): Hit<E>[] =>
   hits.filter((hit): hit is Hit<E> => !isGuideHit(hit));
-
-/** Adds the guides of a ranked list to entries that were put in another order, each at its own position. */
-export function insertGuideHits<E extends Searchable>(
-  entryHits: readonly Hit<E>[],
-  ranked: readonly MixedHit<E>[],
-): MixedHit<E>[] {
-  const hits: MixedHit<E>[] = [...entryHits];
-  for (const [position, hit] of ranked.entries()) if (isGuideHit(hit)) hits.splice(position, 0, hit);
-  return hits;
-}

@@ -5,8 +5,10 @@ import {
   type Candidate,
   type SearchFilter,
   type Hit,
+  getLength,
   getProjectFactor,
   getSearchLabels,
+  listPositions,
   EMPTY_CORPUS_STATS,
   type CorpusStats,
   matchesFilter,
@@ -20,6 +22,10 @@ import {
 import { getRecordNumber, hasRecordNumber } from '../records/number';
 import { type Alternative, correctWords, findCompletions, listVocabulary } from './spelling';
 import { getTitle } from '../entry/entry';
+import { isGuideView } from '../guides/guide';
+import { namesGuide } from './guide-candidates';
+import { getAt } from '../base/get-at';
+import { toWordTerm } from './terms';
 import { lazy } from '../base/lazy';
 
 /**
@@ -72,6 +78,16 @@ function collectPostings(
   return groupPostings;
 }
 
+function keepEntriesWith(word: string, postings: readonly number[], entries: readonly Searchable[]): number[] {
+  const pattern = new RegExp(word, 'i');
+  return listPositions(postings).flatMap((entryIndex, position) => {
+    const entry = getAt(entries, entryIndex);
+    return pattern.test(entry.content) || pattern.test(getSearchLabels(entry))
+      ? [entryIndex, getAt(postings, 2 * position + 1)]
+      : [];
+  });
+}
+
 /** The scores that the entries get for some alternatives to the typed words. */
 interface AlternativeScores extends Scores {
   readonly termGroups: readonly (readonly string[])[];
@@ -92,12 +108,12 @@ class Search<E extends Searchable> {
     private readonly filter: SearchFilter,
     private readonly corpusStats: CorpusStats,
   ) {
-    this.entryLengths = entries.map(({ content }) => content.length);
-    this.postings = collectPostings(
-      query.terms.map((term) => [term]),
-      entries,
-      corpusStats.termCounts,
-    );
+    this.entryLengths = entries.map(getLength);
+    const termGroups = query.terms.map((term) => [term]);
+    this.postings = collectPostings(termGroups, entries, corpusStats.termCounts).map((postings, index) => {
+      const acronym = query.acronyms?.find((word) => toWordTerm(word) === query.terms[index]);
+      return acronym === undefined ? postings : keepEntriesWith(acronym, postings, entries);
+    });
     this.typed = scoreEntries(this.postings, this.entryLengths, corpusStats);
   }
 
@@ -136,9 +152,9 @@ class Search<E extends Searchable> {
     return this.hits;
   }
 
-  private scoreName({ type, content, origin = this.filter.ownProject }: E): number {
-    // Many pages are called "Authentication", and they would bury the answer.
-    if (type === 'guide') return 0;
+  private scoreName(entry: E): number {
+    if (isGuideView(entry)) return namesGuide(this.query, entry) ? NAME_SCORES.title : 0;
+    const { type, content, origin = this.filter.ownProject } = entry;
     const { titleKey = '', numbers = [] } = this.query;
     const title = getTitle(content);
     if (titleKey !== '' && title.length <= MAX_TYPED_TITLE_LENGTH && toTitleKey(title) === titleKey)
@@ -220,6 +236,7 @@ class Search<E extends Searchable> {
     const weights = new Map(terms.map((term, index) => [term, typed.termWeights[index] ?? 0]));
     for (const [index, group] of alternativeScores.termGroups.entries())
       for (const term of group) weights.set(term, alternativeScores.termWeights[index] ?? 0);
+    const unknownTerms = new Set(terms.filter((_, index) => typed.documentFrequencies[index] === 0));
     const getFinder = lazy(() => createTermFinder([...weights.keys()]));
     const findTerms = (text: string): readonly string[] => getFinder()(text);
     for (const { entry, entryIndex, score } of ranked) {
@@ -233,7 +250,7 @@ class Search<E extends Searchable> {
         score: scale * score,
         ...(corrections.length === 0 ? {} : { corrections, ...origin }),
         ...(this.scoreName(entry) > 0 && { isNamed: true }),
-        match: { content: entry.content, keywords, isSynonymList, phrases, weights, findTerms },
+        match: { content: entry.content, keywords, isSynonymList, phrases, weights, unknownTerms, findTerms },
       });
     }
   }

@@ -1,21 +1,20 @@
-/** Chooses what a search result says: what was decided, and then the passage that matches best. No I/O. */
+/** Finds the passage of a text that matches a search best. No I/O. */
 import { getTitle } from '../entry/entry';
-import { getEntryKind, getPreviewText } from '../entry/entry-kind';
-import { parseRecordContent, toProse } from '../text/record-content';
-import { isBookkeepingField, renderLabel } from '../text/labels';
-import { removeQuestions } from '../text/edit';
+import { renderLabel } from '../text/labels';
 import { toSingleLine } from '../entry/untrusted-text';
-import { extractSentences } from './excerpts';
-import type { Hit, Match, SearchableEntry } from './rank';
-import { findLine, type Sentence, readSentences } from './sentences';
-import { parseEntryText } from '../text/parse';
+import { type PassageLine, toLabel, widenPassage } from './passage-lines';
+import type { Match } from './rank';
+import type { Sentence } from './sentences';
 
-/** The first results get a passage of up to this many characters. The others get one line. */
-const PASSAGE_LENGTHS = [560, 320, 320];
-export const DETAILED_RESULTS = PASSAGE_LENGTHS.length;
-const LINE_LENGTH = 200;
+/** How many rows of a terminal the text of each result gets. With their titles, the first five fit on a screen. */
+const RESULT_ROWS = [10, 5, 3];
+export const MIN_ROWS = 2;
+/** Later entries show only what was decided. */
+export const DETAILED_RESULTS = RESULT_ROWS.length;
+/** Words that are within this many characters count as one match. */
+const MATCH_LENGTHS = [560, 320, 320];
+const MIN_MATCH_LENGTH = 200;
 const MAX_HEADING_LENGTH = 80;
-const MAX_SCANNED_LENGTH = 64 * 1024;
 
 /** A word that the title has is all over the text, so the query's other words say more about where the answer is. */
 const TITLE_TERM_FACTOR = 0.5;
@@ -30,19 +29,17 @@ const SECTION_FACTORS: readonly (readonly [RegExp, number])[] = [
   [/\b(?:decisions?|outcome|solution|proposal|lesson)\b/i, 1.2],
 ];
 
-/** The lines of a record's header describe the record, and answer nothing. */
-const HEADER_FIELD =
-  /^(?:status|date|deciders|authors?|supersedes|superseded by|feature name|start date|rfc pr|issue tracking|tracking issue):/i;
-
-interface Passage {
-  readonly sentences: readonly Sentence[];
-  readonly score: number;
+export interface Passage {
+  /** The escaped headings that it stands under. They keep a rejected option from passing for the decision. */
+  readonly headings: readonly string[];
+  /** What matches, with as much of its section as fits. */
+  readonly lines: readonly PassageLine[];
+  /** One escaped line for a list with little room: the headings, and the text from the match on. */
+  readonly brief: string;
 }
 
-const toComparable = (text: string): string => text.toLowerCase().replaceAll(/[\s\p{P}]+/gu, '');
-
 /** Returns the sentences from `start` on that fit, within one section. */
-export function takeSentences(sentences: readonly Sentence[], start: number, maxLength: number): readonly Sentence[] {
+function takeSentences(sentences: readonly Sentence[], start: number, maxLength: number): readonly Sentence[] {
   const { headings, isCode, text = '' } = sentences[start] ?? {};
   let end = start + 1;
   let length = text.length;
@@ -53,7 +50,8 @@ export function takeSentences(sentences: readonly Sentence[], start: number, max
   return sentences.slice(start, end);
 }
 
-export const getPassageLength = (position: number): number => PASSAGE_LENGTHS[position] ?? LINE_LENGTH;
+export const getMatchLength = (position: number): number => MATCH_LENGTHS[position] ?? MIN_MATCH_LENGTH;
+export const getResultRows = (position: number): number => RESULT_ROWS[position] ?? MIN_ROWS;
 
 /** Returns a function that says how strongly some of the query's terms point to a passage. */
 export function weighTerms({ findTerms, weights, content }: Match): (terms?: readonly string[]) => number {
@@ -65,16 +63,18 @@ export function weighTerms({ findTerms, weights, content }: Match): (terms?: rea
     );
 }
 
-export function findBestPassage(
+/** Returns the sentences that match best, up to the last one that adds a word of the query. */
+export function findBestMatch(
   sentences: readonly Sentence[],
   match: Match,
   maxLength: number,
   sectionFactors = SECTION_FACTORS,
-): Passage | undefined {
+): readonly Sentence[] | undefined {
   const { findTerms, phrases } = match;
   const termsBySentence = new Map(sentences.map((sentence) => [sentence, findTerms(sentence.text)]));
   const weigh = weighTerms(match);
-  let best: Passage | undefined;
+  let best = { sentences: [] as readonly Sentence[], score: 0 };
+  let headingTerms: readonly string[] = [];
   for (const [start, first] of sentences.entries()) {
     const phraseCount = phrases.filter((phrase) => phrase.test(first.text)).length;
     const ownWeight = weigh(termsBySentence.get(first)) + PHRASE_WEIGHT * phraseCount;
@@ -82,75 +82,79 @@ export function findBestPassage(
     if (ownWeight === 0 && !startsSection) continue;
     const taken = takeSentences(sentences, start, maxLength);
     // A standard heading such as "Context" says nothing about the topic, and the finder ignores it as a label.
-    const headingTerms = findTerms(`\n${renderLabel(first.headings.at(-1) ?? '')}`);
+    if (startsSection) headingTerms = findTerms(first.headings.map((name) => `\n${renderLabel(name)}`).join(''));
     const weight = weigh([...headingTerms, ...taken.flatMap((sentence) => termsBySentence.get(sentence) ?? [])]);
     const [, factor = 1] = sectionFactors.find(([pattern]) => first.headings.some((name) => pattern.test(name))) ?? [];
     // A section that is named after the subject says more than a line that mentions it.
     const leadWeight = Math.max(ownWeight / 4, startsSection ? weigh(headingTerms) / 3 : 0);
     const score = (weight + leadWeight) * factor * (first.isCode ? CODE_FACTOR : 1);
-    if (score > (best?.score ?? 0)) best = { sentences: taken, score };
+    if (score > best.score) best = { sentences: taken, score };
   }
-  return best;
+  const seenTerms = new Set<string>();
+  const addsTerm = best.sentences.map((sentence) => {
+    const { size } = seenTerms;
+    for (const term of termsBySentence.get(sentence) ?? []) seenTerms.add(term);
+    return seenTerms.size > size;
+  });
+  return best.score === 0 ? undefined : best.sentences.slice(0, Math.max(0, addsTerm.lastIndexOf(true)) + 1);
 }
 
-/** The headings come first, so that a rejected option or an old state can't pass for the decision. */
-export function formatPassage(sentences: readonly Sentence[], maxLength: number): string {
+const toHeading = (name: string): string => toSingleLine(name, MAX_HEADING_LENGTH);
+
+/** A line of a list, a table or a script has no period at its end. */
+const joinLines = (lines: readonly PassageLine[]): string =>
+  lines
+    .map(({ text, isCode }, index) =>
+      isCode || index === lines.length - 1 || /[.!?:;,。…]["”)]?$/.test(text) ? text : `${text};`,
+    )
+    .join(' ');
+
+function formatBrief(sentences: readonly Sentence[], maxLength: number): string {
   const { headings = [], leadIns = [] } = sentences[0] ?? {};
-  const names = [...headings, ...leadIns.map(({ text }) => text.replace(/[:.]$/, ''))];
-  const heading = names.map((name) => toSingleLine(name, MAX_HEADING_LENGTH)).join(' › ');
+  const heading = [...headings, ...leadIns.map(({ text }) => text.replace(/[:.]$/, ''))].map(toHeading).join(' › ');
   const isDangling = sentences.length > 1 && sentences.at(-1)?.text.endsWith(':') === true;
-  const texts = (isDangling ? sentences.slice(0, -1) : sentences).map(({ text, isCode }, index, all) =>
-    isCode || index === all.length - 1 || /[.!?:;,。]["”)]?$/.test(text) ? text : `${text};`,
-  );
-  return (heading === '' ? '' : `${heading}: `) + toSingleLine(texts.join(' '), maxLength + sentences.length);
+  const text = joinLines(isDangling ? sentences.slice(0, -1) : sentences);
+  return (heading === '' ? '' : `${heading}: `) + toSingleLine(text, maxLength + sentences.length);
 }
 
-interface Excerpts {
-  readonly texts: string[];
-  /** Where a record's matching passage starts. Line 1 is the first of its document, after any front matter. */
-  readonly line?: number | undefined;
+/** In a guide, the answer is often the command that follows the matching words. */
+function addCode(taken: readonly Sentence[], sentences: readonly Sentence[], maxLength: number): readonly Sentence[] {
+  const last = taken.at(-1);
+  if (last === undefined || last.isCode) return taken;
+  const start = sentences.indexOf(last) + 1;
+  const next = sentences[start];
+  const room = taken.reduce((rest, { text }) => rest - text.length, maxLength);
+  const fits = next?.isCode === true && next.headings === last.headings && next.text.length <= room;
+  return fits ? [...taken, ...takeSentences(sentences, start, room)] : taken;
 }
 
-export function findExcerpts({ entry, match }: Hit<SearchableEntry>, position: number): Excerpts {
-  const label = (text: string): string => (match.isDraft === true ? `(draft) ${text}` : text);
-  const content = getPreviewText(getEntryKind(entry), match.content);
-  const title = getTitle(content);
-  const record = parseRecordContent(content);
-  const hasConclusion =
-    record !== undefined ||
-    parseEntryText(content).fields.some(
-      ({ key, value }) => key === 'lesson' || (key === 'decision' && !value.startsWith(title)),
-    );
-  const summary = hasConclusion ? extractSentences(content) : '';
-  if (summary !== '' && position >= DETAILED_RESULTS) return { texts: [label(summary)] };
-  const body = toProse(removeQuestions(content)).slice(title.length).replace(/^\n\n/, '');
-  const shownText = toComparable(title + summary);
-  const sentences = readSentences(body.slice(0, MAX_SCANNED_LENGTH)).filter(
-    ({ text, isCode }) => (isCode || !HEADER_FIELD.test(text)) && !shownText.includes(toComparable(text)),
-  );
-  const maxLength = getPassageLength(position);
-  const opening = sentences.findIndex(({ headings }) => !isBookkeepingField(headings.at(-1)?.toLowerCase() ?? ''));
-  const best = findBestPassage(sentences, match, maxLength)?.sentences;
-  const passage = best ?? (summary === '' && opening !== -1 ? takeSentences(sentences, opening, maxLength) : []);
+/** @param matching consecutive sentences of one section */
+export function buildPassage(
+  sentences: readonly Sentence[],
+  matching: readonly Sentence[],
+  position: number,
+  rows = getResultRows(position),
+): Passage {
+  const [first] = matching;
+  const maxLength = getMatchLength(position);
+  const following = first === undefined ? [] : takeSentences(sentences, sentences.indexOf(first), maxLength);
   return {
-    texts: [summary, formatPassage(passage, maxLength)].filter((text) => text !== '').map(label),
-    line: record && best?.[0] && findLine(body, best[0]),
+    headings: (first?.headings ?? []).map(toHeading),
+    lines: widenPassage(sentences, matching, rows),
+    brief: formatBrief(addCode(following, sentences, maxLength), maxLength),
   };
 }
 
-/**
- * Returns up to two escaped lines to show below a result's title.
- * @param position the result's place in its list, from 0
- */
-export const describeHit = (hit: Hit<SearchableEntry>, position: number): string[] => findExcerpts(hit, position).texts;
-
-/** Chooses one line for a result: the decision, unless the passage adds more of the query than the title has. */
-export function summarizeHit(hit: Hit<SearchableEntry>, position: number): string {
-  const { findTerms, weights, content } = hit.match;
-  const [decision = '', passage = ''] = describeHit(hit, position);
-  const weigh = (terms: readonly string[]): number =>
-    [...new Set(terms)].reduce((sum, term) => sum + (weights.get(term) ?? 0), 0);
-  const titleTerms = findTerms(getTitle(content));
-  const shownTerms = new Set([...titleTerms, ...findTerms(decision)]);
-  return weigh(findTerms(passage).filter((term) => !shownTerms.has(term))) > weigh(titleTerms) ? passage : decision;
+/** Lists a passage's lines with its heading at their start. */
+export function listPassageLines({ headings, lines }: Passage): readonly PassageLine[] {
+  const heading = headings.join(' › ');
+  const [first, ...others] = lines;
+  if (heading === '' || first === undefined) return lines;
+  const startsWithProse = !first.isCode && !/^(?:[- ]|\d+\. )| \| /.test(first.text);
+  if (!startsWithProse) return [{ text: toLabel(heading), isCode: false }, ...lines];
+  return [{ text: `${toLabel(heading)} ${first.text}`, isCode: false }, ...others];
 }
+
+/** Returns a whole passage as one line. */
+export const toPassageText = (passage: Passage): string =>
+  joinLines(listPassageLines(passage).map((line) => ({ ...line, text: line.text.trim() })));

@@ -25,12 +25,14 @@ export function computeSimilarity(textA: string, textB: string): number {
 /** Returns every occurrence of the search terms in a text, other than in field labels below its first line. */
 export type TermFinder = (text: string) => readonly string[];
 
+/** Returns what all words with a term start with. A stem is a prefix of its word, except possibly for its last letter. */
+export const toStemPrefix = (term: string, maxLength = 8): string =>
+  term.slice(0, Math.min(maxLength, term.length - 1 || 1));
+
 /** Builds a pattern that captures each run of tokens that could contain one of the terms. */
 function buildCandidatePattern(terms: readonly string[]): RegExp {
-  // A stem is a prefix of its word, except possibly for its last letter. Use shorter prefixes for long queries to keep
-  // the pattern small.
-  const maxPrefixLength = terms.length > 100 ? 1 : 8;
-  const stemPrefixes = new Set(terms.map((term) => term.slice(0, Math.min(maxPrefixLength, term.length - 1 || 1))));
+  // Use shorter prefixes for long queries to keep the pattern small.
+  const stemPrefixes = new Set(terms.map((term) => toStemPrefix(term, terms.length > 100 ? 1 : undefined)));
   const prefixes = [...stemPrefixes]
     .map((prefix) => prefix.replaceAll(VERSION_DOT, '.'))
     .filter((prefix) => ASCII_ONLY.test(prefix))
@@ -139,9 +141,13 @@ export interface Query {
   readonly isOneName?: boolean;
   /** What may be the numbers of records, as in `ADR 12`. Those records come first. */
   readonly numbers?: readonly RecordNumber[];
+  /** The whole query, which may be an identifier or a path. */
+  readonly text?: string;
   /** The whole query, as {@link toTitleKey} gives it. An entry with this title comes first. */
   readonly titleKey?: string;
   readonly keywords?: readonly Keyword[];
+  /** Words whose term counts only in a text that has the whole word. */
+  readonly acronyms?: readonly string[];
   /** Whether the query is a list of synonyms, as agents send it, of which no entry is expected to have most. */
   readonly isSynonymList?: boolean;
 }
@@ -197,8 +203,15 @@ const TECHNICAL_TOKEN = /[\d_.#+]/;
 /** Matches camelCase names such as `getUser`, and short names with capitals such as `JSONB`. */
 const TECHNICAL_WORD = /^[a-z]+[A-Z]|^(?=.{1,6}$).+[A-Z]/;
 
+/** `SLA` is neither a typo nor the start of `slack`. */
+const ACRONYM = /^[A-Z]{2,5}$/;
+/** Stemming takes the last letter of `TLS` or `iOS` for a plural, and leaves a term that `TL;DR` or `github.io` has too. */
+const STEMMED_ACRONYM = /^[A-Za-z][A-Z]S$/;
+
 function listQueryWords(text: string): readonly QueryWord[] {
-  const words = splitTokens(text).flatMap((token) => (TECHNICAL_TOKEN.test(token) ? [''] : splitWords(token)));
+  const words = splitTokens(text)
+    .flatMap((token) => (TECHNICAL_TOKEN.test(token) ? [''] : splitWords(token)))
+    .map((word) => (ACRONYM.test(word) ? '' : word));
   const queryWords = words.flatMap((typed, index): QueryWord[] => {
     const { length } = typed;
     if (length < MIN_PREFIX_LENGTH || length > MAX_WORD_LENGTH || isStopWord(typed) || isUnspaced(typed)) return [];
@@ -236,7 +249,7 @@ function isSynonymList(text: string): boolean {
 
 /** Parses a search such as `how do we store dates "in UTC"`. Quoted text must match exactly. */
 export function parseQuery(text: string): Query {
-  const query = { ...parseStrictQuery(text), titleKey: toTitleKey(text) };
+  const query = { ...parseStrictQuery(text), text: text.trim(), titleKey: toTitleKey(text) };
   if (query.phrases.length > 0) return query;
   // Symbols such as `@>` have no terms. A wildcard or an unfinished quotation asks for nothing in particular.
   if (query.terms.length === 0 && !/^\*?[\s"“”„«»]*$/.test(text.trim())) return parseAllWordsQuery(text);
@@ -244,6 +257,7 @@ export function parseQuery(text: string): Query {
     ...query,
     words: listQueryWords(text),
     keywords: listKeywords(text),
+    acronyms: splitWords(text).filter((word) => STEMMED_ACRONYM.test(word)),
     isSynonymList: isSynonymList(text),
     isOneName: !/\s/.test(text.trim()),
     numbers: findQueryNumbers(text),

@@ -3,6 +3,7 @@ import { type EntryType, type Flag, getTitle } from '../entry/entry';
 import { type EntryKind, getEntryKind } from '../entry/entry-kind';
 import { isLeftBehind, type ShareFields } from '../entry/share-notes';
 import { getStage, type LifecycleFields } from '../entry/stage';
+import type { Abridgment } from '../protocol/guide-search';
 import type { EntryStatus } from '../text/status';
 import { containsPhrases } from './field-labels';
 import type { Alternative } from './spelling';
@@ -16,6 +17,7 @@ export interface Searchable extends ShareFields, LifecycleFields {
   readonly supersedes?: string | undefined;
   /** The first line is the title. */
   readonly content: string;
+  readonly abridged?: Abridgment | undefined;
   /** The source project. Absent for local entries. */
   readonly origin?: string | undefined;
   /** A date or timestamp that starts with `YYYY-MM-DD`. */
@@ -72,6 +74,8 @@ export interface Match {
   readonly phrases: readonly RegExp[];
   /** How rare each term is that was searched for. */
   readonly weights: ReadonlyMap<string, number>;
+  /** Those of the terms that no entry or guide has. */
+  readonly unknownTerms?: ReadonlySet<string> | undefined;
   readonly findTerms: TermFinder;
 }
 
@@ -87,6 +91,8 @@ export interface Hit<E> {
   readonly corrections?: readonly Alternative[] | undefined;
   /** Set if the query is the entry's title or has its number. */
   readonly isNamed?: boolean | undefined;
+  /** Set if the query is the entry's ID, or its number on the hub. */
+  readonly isIdentified?: boolean | undefined;
   readonly match: Match;
 }
 
@@ -97,13 +103,18 @@ export const NO_KEYWORDS: Omit<Match, 'content'> = {
   findTerms: () => [],
 };
 
-/** Presents an entry that was looked up by its number on the hub as the best result. */
-export const toNamedHit = <E extends Searchable>(entry: E): Hit<E> => ({
+/** It is above every score that the ranking gives. */
+const IDENTIFIED_SCORE = 1_000_000;
+
+export const toIdentifiedHit = <E extends Searchable>(entry: E): Hit<E> => ({
   entry,
-  score: Infinity,
+  score: IDENTIFIED_SCORE,
   isNamed: true,
+  isIdentified: true,
   match: { ...NO_KEYWORDS, content: entry.content },
 });
+
+export const getLength = ({ content, abridged }: Searchable): number => abridged?.length ?? content.length;
 
 export interface Candidate {
   readonly entryIndex: number;
@@ -319,6 +330,7 @@ export interface Scores {
   /** The total weight of the terms that any entry contains. */
   readonly queryWeight: number;
   readonly termWeights: readonly number[];
+  readonly documentFrequencies: readonly number[];
 }
 
 /** @param entryLengths the length of each entry, by index */
@@ -335,10 +347,12 @@ export function scoreEntries(
   const scores = new Float64Array(entryLengths.length);
   const matchedWeights = new Float64Array(entryLengths.length);
   const termWeights: number[] = [];
+  const documentFrequencies: number[] = [];
   let queryWeight = 0;
   for (const [termIndex, postings] of termPostings.entries()) {
     const { weight, documentFrequency } = weighTerm(termIndex, postings.length / 2, entryLengths.length, corpusStats);
     termWeights.push(weight);
+    documentFrequencies.push(documentFrequency);
     // Ignore terms that no entry contains. Agents often add synonyms that the team doesn't use.
     if (documentFrequency > 0) queryWeight += weight;
     for (let offset = 0; offset < postings.length; offset += 2) {
@@ -351,5 +365,5 @@ export function scoreEntries(
       matchedWeights[entryIndex] = (matchedWeights[entryIndex] ?? 0) + weight;
     }
   }
-  return { scores, matchedWeights, queryWeight, termWeights };
+  return { scores, matchedWeights, queryWeight, termWeights, documentFrequencies };
 }

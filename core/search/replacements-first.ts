@@ -4,6 +4,25 @@ import { getStage, type RelatedEntry } from '../entry/stage';
 import { type Hit, isEntry, type Searchable } from './rank';
 
 /**
+ * Appends the successors that didn't make the list by themselves, so that they can come before their predecessors.
+ * @param search returns those of the given entries that match at all
+ */
+export function addSuccessors<E extends Searchable>(
+  hits: readonly Hit<E>[],
+  entries: readonly E[],
+  search: (successors: readonly E[]) => readonly Hit<E>[],
+  project = '',
+): Hit<E>[] {
+  const toKey = ({ origin = project, id }: E): string => `${origin}/${id}`;
+  const missingKeys = new Set(
+    hits.flatMap(({ entry: { successor } }) => (successor ? `${successor.project}/${successor.id}` : [])),
+  );
+  for (const { entry } of hits) missingKeys.delete(toKey(entry));
+  const successors = entries.filter((entry) => missingKeys.has(toKey(entry)));
+  return [...hits, ...(successors.length === 0 ? [] : search(successors))];
+}
+
+/**
  * Moves the best current replacement of each hit directly above it. The replaced entry drops by only one position, so a
  * project can't bury another project's entry by replacing it. An entry that was asked for by name stays first.
  * @param project the project of entries that have no origin

@@ -1,5 +1,5 @@
 /**
- * The search API. `ctx search`, agent context, the MCP search tool and the extension all share this ranking. No I/O.
+ * Ranks entries by keywords. A search that people or agents ask for goes through `answerSearch` instead. No I/O.
  *
  *     const hits = searchInMemory(parseQuery('how do we store dates'), entries, { types: ['decision'], limit: 8 });
  *

@@ -50,10 +50,8 @@ export function findMissingWords(hits: readonly Hit<Searchable>[]): readonly str
 }
 
 /** Returns the notice that goes above weak results. It quotes only the query, and no entry. */
-export function describeWeakMatch(hits: readonly Hit<Searchable>[]): string | undefined {
-  const words = findMissingWords(hits)
-    ?.slice(0, MAX_LISTED_WORDS)
-    .map((word) => `"${toSingleLine(word, 40)}"`);
+export function describeWeakMatch(missingWords: readonly string[] | undefined): string | undefined {
+  const words = missingWords?.slice(0, MAX_LISTED_WORDS).map((word) => `"${toSingleLine(word, 40)}"`);
   if (words === undefined) return undefined;
   const list = [words.slice(0, -1).join(', '), words.at(-1)].filter(Boolean).join(' or ');
   return `Only weak matches: the best one doesn't mention ${list}. ctx searches entries, decision records and guides, not code.`;

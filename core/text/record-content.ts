@@ -101,6 +101,20 @@ export function toPageMarkdown({ document }: RecordContent): string {
   return frontMatter === '' ? body : `${frontMatter.replaceAll(/^/gm, '    ')}\n\n${body}`;
 }
 
+/** Returns a record's document without its front matter, or undefined for any other entry. */
+export function getRecordBody(content: string): string | undefined {
+  const record = parseRecordContent(content);
+  return record && splitDocument(record.document).body;
+}
+
+/** Returns a record with another text in place of its document, for display. */
+export function replaceDocument(content: string, document: string): string {
+  const { start = 0, end = 0 } = parseRecordContent(content)?.documentSpan ?? {};
+  return start === 0
+    ? content
+    : `${content.slice(0, start)}> ${document.replaceAll('\n', '\n> ')}${content.slice(end)}`;
+}
+
 /** Returns any entry's title and text. A record's text has neither its facts nor its front matter. */
 export function toProse(content: string): string {
   const record = parseRecordContent(content);
@@ -110,7 +124,5 @@ export function toProse(content: string): string {
 /** Returns a record with its summary in place of its document, for a preview. */
 export function toSummaryContent(content: string): string | undefined {
   const record = parseRecordContent(content);
-  if (record === undefined) return undefined;
-  const quoteStart = content.indexOf(DOCUMENT_START) + DOCUMENT_START.length;
-  return `${content.slice(0, quoteStart)}> ${record.summary}${content.slice(content.indexOf('\n\n', quoteStart))}`;
+  return record && replaceDocument(content, record.summary);
 }

@@ -3,7 +3,7 @@ import { getPersonName } from '../entry/entry';
 import type { EntryKind } from '../entry/entry-kind';
 import type { EntryType } from '../entry/entry-types';
 import type { Stage } from '../entry/stage';
-import { type EntryView, getNewestSequence } from './entry-view';
+import { type EntryView, getNewestSequence, isInCheckout } from './entry-view';
 
 /** The value that each filter takes. */
 interface FilterValues {
@@ -45,6 +45,8 @@ const FILTERS: { readonly [Name in FilterName]: Predicate<Name> } = {
 type Filters = { readonly [Name in FilterName]?: FilterValues[Name] | undefined };
 
 export interface EntryQuery extends Filters {
+  /** Makes the source `local` include the checkout's decision records. */
+  readonly includesRecords?: boolean | undefined;
   readonly includesEarlierVersions?: boolean | undefined;
   /** Includes expired and withdrawn drafts. By default, only a query for drafts, an author or earlier versions does. */
   readonly includesDormant?: boolean | undefined;
@@ -75,7 +77,10 @@ const bindFilter =
 
 /** Creates the test that an entry must pass. @param project the reader's project */
 export function createEntryTest(query: EntryQuery, project = ''): (entry: Filterable) => boolean {
-  const tests = listActiveFilters(query).map((name) => bindFilter(name, query[name]));
+  const wantsCheckout = query.source === 'local' && query.includesRecords === true;
+  const tests = listActiveFilters(query).map((name) =>
+    name === 'source' && wantsCheckout ? isInCheckout : bindFilter(name, query[name]),
+  );
   const includesDormant =
     query.includesDormant === true ||
     query.stage === 'draft' ||

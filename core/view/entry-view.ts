@@ -277,7 +277,8 @@ export const getNewestSequence = ({ sequence, shared_as }: EntryView): number | 
   sequence ?? shared_as?.at(-1);
 
 /** Whether the reader's own files have the entry. That includes a record for which the hub's entry stands. */
-export const isInCheckout = ({ source, isRecord }: EntryView): boolean => source !== 'hub' || isRecord === true;
+export const isInCheckout = ({ source, isRecord }: Partial<EntryView>): boolean =>
+  source !== 'hub' || isRecord === true;
 
 /** Whether an agent may act on the entry after reading only its title. */
 export const isReliable = (entry: EntryView): boolean =>

@@ -9,7 +9,7 @@ import { prepareGuideSearches, toggleGuideSearch } from './guide-search';
 import { MAX_SEARCH_HITS } from './search-batches';
 import { describeResults, type HitItem, toActionItem, toHitItem } from './search-items';
 import { findProjectToOffer, findSimilar, toggleSemanticSearch } from './semantic-search';
-import { ENTRY_NUMBER, getHitKey, type ProjectHit, type WindowSearch } from './window-search';
+import { getHitKey, type ProjectHit, type WindowSearch } from './window-search';
 
 /** A query goes to the hub only once the user pauses. */
 const PAUSE_MS = 150;
@@ -70,7 +70,7 @@ export async function addHubResults(
 ): Promise<readonly string[]> {
   const { projects } = windowSearch;
   const text = pick.value;
-  if (text.trim() === '' || ENTRY_NUMBER.test(text)) return [];
+  if (text.trim() === '') return [];
   const { searches, projectToOffer } = await prepareGuideSearches(projects, text);
   if (pick.value === text && pick.items.length === 0 && searches.size > 0)
     pick.title = "Searching other projects' guides…";

@@ -9,7 +9,7 @@ import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import type { GuideView } from '../../core/guides/guide';
 import { isGuideHit, type MixedHit } from '../../core/search/guide-hits';
 import { findGuidePassage } from '../../core/search/guide-passage';
-import { summarizeHit } from '../../core/search/passage';
+import { summarizeHit } from '../../core/search/entry-passage';
 import type { Hit } from '../../core/search/search';
 import { findMissingWords } from '../../core/search/weak-match';
 import { type EntryView, getShortName } from '../../core/view/entry-view';
@@ -74,7 +74,7 @@ const MAX_GUIDE_TITLE_LENGTH = 60;
 function toGuideItem(project: Project, hit: Hit<GuideView>, position: number): HitItem {
   const { entry: guide } = hit;
   const { file } = guide;
-  const { passage, line } = findGuidePassage(hit, position);
+  const { brief, line } = findGuidePassage(hit, position);
   const uri = file === undefined ? guideUri(project.id, guide, line) : vscode.Uri.file(file);
   return {
     uri,
@@ -83,7 +83,7 @@ function toGuideItem(project: Project, hit: Hit<GuideView>, position: number): H
       file === undefined ? showGuide(uri, preserveFocus) : showLocalEntry({ file, line }, preserveFocus),
     label: withoutIcons(toSingleLine(guide.title, MAX_GUIDE_TITLE_LENGTH)),
     description: withoutIcons(escapeLine(`guide · ${guide.project} · ${guide.path}:${line}`)),
-    detail: withoutIcons(passage),
+    detail: withoutIcons([guide.changed ?? [], brief].flat().join(' · ')),
     iconPath: new vscode.ThemeIcon('file-text'),
     alwaysShow: true,
   };

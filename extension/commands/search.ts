@@ -28,10 +28,9 @@ async function updateResults(
     text = pick.value;
     const isEmpty = text.trim() === '';
     if (isEmpty) pick.items = [];
-    const numberedHits = await windowSearch.findByNumber(text);
     const batches = searchAsTyped<ProjectHit, HitItem>(
       text,
-      async (query, knownHits) => dropDuplicates([...numberedHits, ...(await windowSearch.search(query))], knownHits),
+      async (query, knownHits) => dropDuplicates(await windowSearch.search(query), knownHits),
       toHitItem,
     );
     for await (const items of isEmpty ? [] : batches) {

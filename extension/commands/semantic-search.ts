@@ -25,7 +25,7 @@ export async function findSimilar(
   const ask = async (project: Project): Promise<void> => {
     const access = await readAccess(project, 'semantic-search');
     if (access?.state !== 'on') return;
-    const requestSignal = AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]);
+    const requestSignal = AbortSignal.any([signal, AbortSignal.timeout(Math.max(TIMEOUT_MS, access.minWaitMs))]);
     responses.set(project, await requestSimilar(access, text, {}, requestSignal));
   };
   if (isSemanticQuery(text)) await Promise.all(projects.map(ask));

@@ -1,17 +1,13 @@
 /** Searches the entries and guides of all projects in the window as one list. Does not import `vscode`. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { getRequestedVersion } from '../../core/machine/lookup/find-entry';
-import type { MixedOptions } from '../../core/client/catalog/mixed-search';
+import type { AnswerOptions } from '../../core/client/catalog/answer-query';
 import { entryKey } from '../../core/entry/entry';
 import { isGuideHit, type MixedHit } from '../../core/search/guide-hits';
-import { toNamedHit } from '../../core/search/rank';
 import type { Query } from '../../core/search/search';
 import type { EntryView } from '../../core/view/entry-view';
 import type { CatalogListeners, Project } from '../project/project';
 import { MAX_SEARCH_HITS } from './search-batches';
-
-export const ENTRY_NUMBER = /^\s*#?\d{1,15}\s*$/;
 
 /** A search hit and the workspace project it was found in. */
 export interface ProjectHit {
@@ -47,40 +43,23 @@ export class WindowSearch {
     return true;
   }
 
-  /** @returns hits ordered by score */
-  async search(query: Query, getOptions?: (project: Project) => MixedOptions): Promise<readonly ProjectHit[]> {
-    const expiredCounts: number[] = [];
-    const hitsByProject = await Promise.all(
+  /** @returns the best result first. Each project's results keep their order. */
+  async search(query: Query, getOptions?: (project: Project) => AnswerOptions): Promise<readonly ProjectHit[]> {
+    const answers = await Promise.all(
       this.projects.map(async (project) => {
         const catalog = project.openCatalog(this.listeners);
-        const hits = await catalog.searchWithGuides(
-          query,
-          { limit: MAX_SEARCH_HITS },
-          { ...getOptions?.(project), onExpiredDrafts: (count) => expiredCounts.push(count) },
-        );
-        return hits.map((hit): ProjectHit => ({ project, hit }));
+        return { project, ...(await catalog.answer(query, { limit: MAX_SEARCH_HITS }, getOptions?.(project))) };
       }),
     );
     // Projects on one hub leave out the same drafts.
-    this.expiredCount = Math.max(0, ...expiredCounts);
-    const hits = hitsByProject.flat().filter((result) => !this.isCopyOfOpenGuide(result));
+    this.expiredCount = Math.max(0, ...answers.map(({ notices }) => notices.expiredDrafts));
+    const hits = answers
+      .flatMap(({ project, results }) => results.map((hit) => ({ project, hit })))
+      .filter((result) => !this.isCopyOfOpenGuide(result));
     return dropDuplicates(
-      hits.toSorted((a, b) => b.hit.score - a.hit.score),
+      hits.sort((a, b) => b.hit.relevance - a.hit.relevance),
       [],
     );
-  }
-
-  /** Finds the entry with a number, such as `#320`. It comes before the entries that mention the number. */
-  async findByNumber(text: string): Promise<readonly ProjectHit[]> {
-    if (!ENTRY_NUMBER.test(text)) return [];
-    const hits = await Promise.all(
-      this.projects.map(async (project) => {
-        const [found] = await project.openCatalog().get([text], { requiresFullId: true });
-        const entry = found && getRequestedVersion(text, found);
-        return entry === undefined ? [] : { project, hit: toNamedHit(entry) };
-      }),
-    );
-    return dropDuplicates(hits.flat(), []);
   }
 
   /** A catalog prefers its own checkout's files to the hub's versions, but doesn't know the window's other folders. */

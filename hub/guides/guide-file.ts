@@ -35,8 +35,8 @@ export interface TextRange {
 const computeChecksum = (parts: readonly Uint8Array[]): Buffer =>
   parts.reduce((hash, part) => hash.update(part), createHash('sha256').update(`guides ${FORMAT}\n`)).digest();
 
-export const encodeGuide = ({ path, title, document, lineMap }: Guide): Buffer =>
-  Buffer.from(JSON.stringify({ path, title, document, lineMap }));
+export const encodeGuide = ({ path, title, document, lineMap, changed }: Guide): Buffer =>
+  Buffer.from(JSON.stringify({ path, title, document, lineMap, changed }));
 
 /** Doesn't wait for the disk, because the checksum reveals a torn file. */
 export function writeGuideFile(file: string, { guides, terms: { cells, ...table } }: GuideFile): void {

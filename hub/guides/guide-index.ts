@@ -7,6 +7,7 @@ import { getAt } from '../../core/base/get-at';
 import { type Guide, type GuideView, toGuideView } from '../../core/guides/guide';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { type GuideCoverage, type GuideSearchRequest, PATH_HASH_LENGTH } from '../../core/protocol/guide-search';
+import { abridgeCandidates } from '../../core/search/abridge';
 import { type GuideCandidates, type GuideCorpus, selectGuideCandidates } from '../../core/search/guide-candidates';
 import { parseAllWordsQuery, parseQuery, QUOTED_PHRASE } from '../../core/search/query';
 import { countEntryTerms, readTermCounts, TermTableBuilder } from '../../core/search/term-table';
@@ -112,9 +113,10 @@ export class GuideIndex {
   }
 
   /** Other projects have no effect on the result, not even on its statistics. */
-  search(projects: readonly string[], { query: text, all_words, limit, checkout }: GuideSearchRequest): FoundGuides {
+  search(projects: readonly string[], request: GuideSearchRequest): FoundGuides {
+    const { query: text, all_words, limit, abridge, checkout } = request;
     const ownHashes = new Set(checkout?.path_hashes);
-    const places: (readonly [project: string, range: TextRange])[] = [];
+    const places: { readonly project: string; readonly info: GuideInfo; readonly range: TextRange }[] = [];
     const lengths: number[] = [];
     const rows = new Map<string, (number | undefined)[]>();
     for (const project of projects) {
@@ -122,7 +124,7 @@ export class GuideIndex {
       const positions = loaded?.guides.map((guide, row) => {
         if (project === checkout?.project && ownHashes.has(sha256Hex(guide.path).slice(0, PATH_HASH_LENGTH)))
           return undefined;
-        places.push([project, getAt(loaded.ranges, row)]);
+        places.push({ project, info: guide, range: getAt(loaded.ranges, row) });
         return lengths.push(guide.length) - 1;
       });
       if (positions !== undefined) rows.set(project, positions);
@@ -131,13 +133,16 @@ export class GuideIndex {
     const corpus: GuideCorpus = {
       lengths,
       findPostings: (groupCount, classify) => this.terms.findPostings(rows, lengths.length, groupCount, classify),
-      load: (position) => this.readView(...getAt(places, position)),
+      load: (position) => this.readView(getAt(places, position).project, getAt(places, position).range),
+      getName: (position) => ({ ...getAt(places, position).info, project: getAt(places, position).project }),
       listPhraseCandidates: () => listPhraseCandidates(corpus, exactText),
       maxReads: MAX_PHRASE_READS,
     };
     const query = all_words === true ? parseAllWordsQuery(text) : parseQuery(text);
     const unsearched = projects.filter((project) => !rows.has(project));
-    return { ...selectGuideCandidates(corpus, query, limit), terms: query.terms, unsearched };
+    const found = { ...selectGuideCandidates(corpus, query, limit), terms: query.terms, unsearched };
+    // Passing megabytes to another thread takes longer than abridging them.
+    return abridge === true ? abridgeCandidates(found, query) : found;
   }
 
   private readView(project: string, range: TextRange): GuideView {

@@ -22,18 +22,20 @@ const SEARCH_REQUEST = z.object({
   all_words: z.boolean().optional(),
   limit: z.int().min(1).max(MAX_GUIDE_RESULTS),
   projects: z.array(z.string()).optional(),
+  abridge: z.boolean().optional(),
   checkout: z
     .object({ project: z.string(), path_hashes: z.array(z.string().length(PATH_HASH_LENGTH)).max(MAX_GUIDES) })
     .optional(),
 });
 const READ_REQUEST = z.object({ project: z.string(), path: z.string() });
 
-const toWireGuide = ({ project, path, title, document, lineMap }: GuideView): WireGuide => ({
+const toWireGuide = ({ project, path, title, document, lineMap, changed }: GuideView): WireGuide => ({
   project,
   path,
   title,
   document,
   line_map: lineMap,
+  changed,
 });
 
 /** Includes the comma or line end that follows the value. */
@@ -44,7 +46,11 @@ export async function answerGuideSearch(readable: ReadableGuides, body: unknown)
   const found = await readable.search(request);
   const { terms, documentFrequencies: frequencies, entries: total, length, unsearched } = found;
   const response = { terms, guides: [], frequencies, total, length, unsearched };
-  const candidates = [...found.termCounts].map(([guide, counts]) => ({ ...toWireGuide(guide), counts }));
+  const candidates = [...found.termCounts].map(([guide, counts]) => ({
+    ...toWireGuide(guide),
+    counts,
+    abridged: guide.abridged,
+  }));
   let bytes = measureJson({ ...response, partial: true });
   const guides = candidates.filter((guide) => (bytes += measureJson(guide)) <= MAX_GUIDE_RESPONSE_BYTES);
   return { ...response, guides, partial: guides.length < Math.min(candidates.length, request.limit) || found.partial };

@@ -6,14 +6,14 @@
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import {
   formatFullEntries,
-  formatHitList,
   formatNothingFound,
+  formatSearchAnswer,
   NO_SUCH_ENTRY,
   TELL_USER_HINT,
 } from '../../core/agent/tool-results';
 import { ENTRY_TYPES, entryKey, type StoredEntry, getTitle } from '../../core/entry/entry';
 import { getEntryKind, getPreviewText } from '../../core/entry/entry-kind';
-import { HubError, onHubError } from '../../core/base/errors';
+import { HubError } from '../../core/base/errors';
 import { toSingleLine, toTitleLine, escapeInvisible } from '../../core/entry/untrusted-text';
 import type { Cursor } from '../../core/protocol/log-line';
 import type { Sqlite, SqlValue } from '../../core/machine/database/sqlite';
@@ -66,31 +66,38 @@ import {
 import { listChainRows, ProjectIndex } from './project-index';
 import { readSharedRule } from './rule-details';
 import { buildTextDetails } from './text-details';
-import { countGuides, rankGuides, toGuideRows } from './guide-rows';
+import { countGuides, toGuideRows } from './guide-rows';
 import type { RequestedGuide } from '../../core/agent/guide-results';
 import { describeUnsearched, type GuideCoverage } from '../../core/protocol/guide-search';
 import type { GuideCandidates } from '../../core/search/guide-candidates';
-import { isGuideHit, listEntryHits, type MixedHit } from '../../core/search/guide-hits';
+import { listEntryHits } from '../../core/search/guide-hits';
 import { getStage } from '../../core/entry/stage';
 import { getUtcTimestamp } from '../../core/entry/entry-time';
 import { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import { pickLifecycleFields, toReleasedText } from '../../core/view/entry-json';
 import type { ReceivedView, EntryView } from '../../core/view/entry-view';
 import { findRetirementReason } from '../../core/view/retirement-reason';
-import { findExcerpts } from '../../core/search/passage';
+import { findExcerpts, toBriefLines } from '../../core/search/entry-passage';
+import {
+  answerSearch,
+  countWantedCandidates,
+  NO_ENTRIES,
+  type SearchAnswer,
+  type SearchCandidates,
+  type SearchRequest,
+} from '../../core/search/answer';
+import { findShortIds } from '../../core/machine/lookup/agent-ids';
+import { findIdentifiedEntry } from '../../core/machine/lookup/identified-entry';
+import { parseSectionReference } from '../../core/page/sections';
 import { describeWeakMatch } from '../../core/search/weak-match';
-import { toNamedHit, type Searchable } from '../../core/search/rank';
 import { selectReferencedRecords } from '../../core/machine/cache-db/record-queries';
-import { rankWithGuides } from '../../core/search/rank-with-guides';
 import { toEntryQuery, withAnyKind, withAnyProject } from './web-query';
-import { allowsGuides, createEntryTest, type EntryQuery } from '../../core/view/entry-query';
+import { createEntryTest, type EntryQuery, type MixedQuery } from '../../core/view/entry-query';
 import { toSearchFilter } from '../../core/search/search-filter';
 import type { AgentSearch } from '../../core/machine/lookup/agent-search';
 import type { EntrySource } from '../../core/machine/lookup/entry-source';
-import { type FoundEntry, getRequestedVersion, lookUpEntries } from '../../core/machine/lookup/find-entry';
-import { isGuideView } from '../../core/guides/guide';
-import { parseLabel } from '../../core/records/number';
-import { countExpiredDrafts, describeExpiredDrafts } from '../../core/search/expired-drafts';
+import { getRequestedVersion, lookUpEntries } from '../../core/machine/lookup/find-entry';
+import { describeExpiredDrafts } from '../../core/search/expired-drafts';
 import { TimelinePlaceFinder } from './timeline-places';
 import type { HeldFiles } from '../../core/entry/held-files';
 
@@ -152,34 +159,33 @@ type ShownEntry = StoredEntry & Omit<ReceivedView, 'supersedes'>;
 const toShownEntry = ({ entries }: ReaderView, entry: StoredEntry): ShownEntry =>
   ({ ...entry, ...entries.describeVersion(entry) }) as ShownEntry;
 
-interface SearchResult<E extends StoredEntry> {
-  readonly hits: readonly MixedHit<E>[];
-  readonly expiredNote?: string | undefined;
-}
-
-/** Searches the index and returns the most relevant entries first. */
-function search(
-  view: ReaderView,
-  searchQuery: Query,
-  query: EntryQuery,
-  guides: GuideCandidates | undefined,
-): SearchResult<ShownEntry> {
+/** Gathers the entries that may match, of those that the reader may see. */
+function findCandidates(view: ReaderView, searchQuery: Query, query: MixedQuery): SearchCandidates<ShownEntry> {
   const { sql, reader, meaning } = view;
   const types = (query.types ?? ENTRY_TYPES).filter((type) => reader.types?.has(type) !== false);
-  if (types.length === 0 || reader.origins?.size === 0) return { hits: [] };
-  const { limit } = query;
-  const filter = { ...toSearchFilter(query), types, origins: reader.origins, limit };
+  if (types.length === 0 || reader.origins?.size === 0 || query.isGuidesOnly === true) return NO_ENTRIES;
+  const filter = { ...toSearchFilter(query), types, origins: reader.origins, limit: countWantedCandidates(query) };
   const cacheView = { localSequences: [], types, archivedProjects: view.entries.getArchivedProjects() };
   const { candidates, corpusStats } = selectSearchCandidates(sql, searchQuery, filter, cacheView);
   const entries = view.entries.shared
     .addRelated(addSimilarCandidates(sql, candidates, meaning?.similar, cacheView))
     .filter(({ entry }) => canRead(reader, entry))
     .map(({ entry }) => toShownEntry(view, entry));
-  const matches = new Set<Searchable>(entries.filter(createEntryTest(query)));
-  const selections = allowsGuides(query) && guides !== undefined && guides.entries > 0 ? [guides] : [];
-  const isMatch = (result: Searchable): boolean => isGuideView(result) || matches.has(result);
-  const hits = rankWithGuides(searchQuery, { entries, corpusStats, meaning }, selections, { isMatch, limit });
-  return { hits, expiredNote: describeExpiredDrafts(countExpiredDrafts(searchQuery, entries, query)) };
+  return { entries, corpusStats, meaning };
+}
+
+/** @param identified an entry may have been redacted since its lookup, so its text is read again */
+function search(
+  view: ReaderView,
+  request: SearchRequest,
+  guides: GuideCandidates | undefined,
+  identified: EntryView | undefined,
+): SearchAnswer<ShownEntry> {
+  return answerSearch(request, {
+    ...findCandidates(view, request.query, request.filters),
+    guides: guides !== undefined && guides.entries > 0 ? [guides] : [],
+    identified: selectStoredEntry(view, identified).map((entry) => toShownEntry(view, entry))[0],
+  });
 }
 
 function parseLogLines(lines: Uint8Array): ReturnType<typeof classifyIncoming> {
@@ -195,10 +201,6 @@ const selectStoredEntry = ({ sql, reader }: ReaderView, entry: EntryView | undef
 function toAgentEntry({ sql, reader }: ReaderView, entry: ShownEntry): ShownEntry {
   return { ...entry, name: selectNamedVersions(sql, entry.id, reader).length > 1 ? entryKey(entry) : entry.id };
 }
-
-/** In a search, `404` and `retries` are words. The ranking finds a label such as `ADR-41`, and tells it from `UTF-8`. */
-const mayBeIdentifier = (text: string): boolean =>
-  text.includes('#') || (/\w[-/:._]\w/.test(text) && parseLabel(text) === undefined);
 
 function createRowBuilder(
   view: ReaderView,
@@ -219,7 +221,7 @@ function createRowBuilder(
     const hit = hits.find((candidate) => candidate.entry === version);
     const isRelated = hit?.via === 'meaning';
     const excerpts = hit && findExcerpts(hit, hits.indexOf(hit));
-    const [first = '', second] = excerpts?.texts ?? [extractSummary(content)];
+    const [first = '', second] = excerpts === undefined ? [extractSummary(content)] : toBriefLines(excerpts);
     const status = toReleasedText(entry).standing;
     const warnings = toWarningRows(view.sql, entry, view.reader);
     const corrections = listCorrections(hit === undefined ? [] : [hit]);
@@ -302,28 +304,22 @@ export class EntryIndex {
   ): Promise<Omit<EntryList, 'incomplete' | 'partial'>> {
     const { q, after } = query;
     const filters = { ...toEntryQuery(query), limit: after + MAX_SEARCH_RESULTS };
-    // An ambiguous name is left to the search, which can list several entries.
-    const [found] = mayBeIdentifier(q) ? await this.lookUp([q], reader).catch(onHubError(() => [])) : [];
+    const identified = await findIdentifiedEntry(this.createSource(reader), q);
     const searchQuery = parseQuery(q);
     const isSearch = searchQuery.terms.length > 0 || searchQuery.phrases.length > 0;
     return this.read((sql) => {
       const view = createReaderView(sql, reader, meaning);
       const allCounts = this.getEntryCounts(sql, reader);
-      const [named] = selectStoredEntry(view, found?.entry);
-      const findHits = (entryQuery: EntryQuery): SearchResult<StoredEntry> => {
-        const result = search(view, searchQuery, entryQuery, guides);
-        if (named === undefined || filterCounts([toEntryCount(named)], entryQuery).length === 0) return result;
-        const otherHits = result.hits.filter((hit) => isGuideHit(hit) || hit.entry.sequence !== named.sequence);
-        return { ...result, hits: [toNamedHit(named), ...otherHits] };
-      };
+      const findAnswer = (entryQuery: MixedQuery): SearchAnswer<ShownEntry> =>
+        search(view, { query: searchQuery, filters: entryQuery }, guides, identified);
       const getCounts = (entryQuery: EntryQuery): readonly EntryCount[] =>
         isSearch
-          ? listEntryHits(findHits(entryQuery).hits).map(({ entry }) => toEntryCount(entry))
+          ? findAnswer(entryQuery).entries.map(({ entry }) => toEntryCount(entry))
           : filterCounts(allCounts, entryQuery);
       const isGuidesOnly = query.guides === 'only';
-      const result = isSearch && !isGuidesOnly ? findHits(filters) : undefined;
-      const mixedHits = isGuidesOnly ? rankGuides(searchQuery, guides, MAX_SEARCH_RESULTS) : result?.hits;
-      const hits = mixedHits && listEntryHits<StoredEntry>(mixedHits);
+      const guideFilters = { isGuidesOnly, limit: MAX_SEARCH_RESULTS };
+      const answer = isGuidesOnly ? findAnswer(guideFilters) : isSearch ? findAnswer(filters) : undefined;
+      const { results = [], entries: hits, notices } = answer ?? {};
       const matchingEntries = hits?.map(({ entry }) => entry);
       const counts = matchingEntries?.map(toEntryCount) ?? getCounts(filters);
       const rows =
@@ -340,11 +336,11 @@ export class EntryIndex {
         rows: rows.map(createRowBuilder(view, isSearch ? searchQuery : undefined, hits ?? [])),
         ...(guides !== undefined &&
           guides.entries > 0 && {
-            guides: isGuidesOnly || after === 0 ? toGuideRows(mixedHits ?? [], after, OVERVIEW_ROWS) : [],
-            guide_total: isGuidesOnly ? mixedHits?.length : countGuides(guides, mixedHits ?? []),
+            guides: isGuidesOnly || after === 0 ? toGuideRows(results, after, OVERVIEW_ROWS) : [],
+            guide_total: isGuidesOnly ? results.length : countGuides(guides, results),
           }),
-        weak_notice: mixedHits && describeWeakMatch(mixedHits),
-        expired_notice: result?.expiredNote,
+        weak_notice: describeWeakMatch(notices?.missingWords),
+        expired_notice: describeExpiredDrafts(notices?.expiredDrafts ?? 0),
         first: firstEntry === undefined ? undefined : this.buildEntryDetail(view, firstEntry),
       };
     });
@@ -375,43 +371,33 @@ export class EntryIndex {
   }
 
   /** Runs an agent's search and returns the same text as `ctx mcp`. */
-  searchForAgent(
+  async searchForAgent(
     { query, ...filters }: AgentSearch,
     reader: IndexReader,
     meaning?: Meaning,
     guides?: GuideCandidates,
   ): Promise<AgentResult> {
-    return this.read((sql) => {
-      const view = createReaderView(sql, reader, meaning);
-      const { project, limit } = filters;
-      const { hits: searchHits, expiredNote }: SearchResult<ShownEntry> =
-        filters.isGuidesOnly === true
-          ? { hits: rankGuides(parseQuery(query), guides, limit) }
-          : search(view, parseQuery(query), filters, guides);
-      const hits = searchHits.map((hit: MixedHit<ShownEntry>) =>
-        isGuideHit(hit)
-          ? hit
-          : {
-              ...hit,
-              entry: { ...toAgentEntry(view, hit.entry), isRelated: hit.via === 'meaning' },
-            },
-      );
-      const { guideProjects = [] } = reader;
-      const projectWarning =
-        hits.length === 0 && project !== undefined
-          ? describeUnknownProject(project, [
-              ...new Set([...this.getEntryCounts(sql, reader).map(getOrigin), ...guideProjects]),
-            ])
-          : undefined;
-      const text =
-        hits.length === 0
-          ? formatNothingFound(projectWarning)
-          : formatHitList(hits, 'most relevant first', TELL_USER_HINT);
-      return {
-        text: [text, expiredNote].filter(Boolean).join('\n\n'),
-        sequences: listEntryHits<ShownEntry>(searchHits).map(({ entry }) => entry.sequence),
-      };
-    });
+    const source = this.createSource(reader);
+    const identified = await findIdentifiedEntry(source, query);
+    const request = { query: parseQuery(query), filters, order: 'precedence' } as const;
+    const answer = await this.read((sql) =>
+      search(createReaderView(sql, reader, meaning), request, guides, identified),
+    );
+    const entries = listEntryHits<ShownEntry>(answer.results).map(({ entry }) => entry);
+    const text =
+      answer.results.length === 0
+        ? formatNothingFound(await this.checkProjectName(filters.project, reader))
+        : formatSearchAnswer(answer, { shortIds: await findShortIds(source, entries), reportHint: TELL_USER_HINT });
+    return {
+      text: [text, describeExpiredDrafts(answer.notices.expiredDrafts)].filter(Boolean).join('\n\n'),
+      sequences: entries.map(({ sequence }) => sequence),
+    };
+  }
+
+  private async checkProjectName(project: string | undefined, reader: IndexReader): Promise<string | undefined> {
+    if (project === undefined) return undefined;
+    const origins = await this.read((sql) => this.getEntryCounts(sql, reader).map(getOrigin));
+    return describeUnknownProject(project, [...new Set([...origins, ...(reader.guideProjects ?? [])])]);
   }
 
   /**
@@ -424,15 +410,18 @@ export class EntryIndex {
     reader: IndexReader,
     lookups: readonly GuideLookup[] = [],
   ): Promise<AgentResult> {
-    const found = await Promise.all(ids.map((id) => this.findRequested(id, reader)));
+    const references = ids.map((id) => parseSectionReference(id) ?? { page: id, heading: undefined });
+    const found = await Promise.all(references.map(({ page }) => this.findRequested(page, reader)));
     return this.read((sql) => {
       const view = createReaderView(sql, reader);
       // An entry may have been redacted since the lookup, so its text is read again.
       const matchesById = found.map((matches) => matches.flatMap((match) => selectStoredEntry(view, match)));
-      const entries = matchesById.flat().map((version) => {
-        const entry = toAgentEntry(view, this.projectIndex.markForgotten(view, toShownEntry(view, version)));
-        return { ...entry, content: addReferenceTitles(sql, entry, reader) };
-      });
+      const entries = matchesById.flatMap((versions, index) =>
+        versions.map((version) => {
+          const entry = toAgentEntry(view, this.projectIndex.markForgotten(view, toShownEntry(view, version)));
+          return { ...entry, content: addReferenceTitles(sql, entry, reader), heading: references[index]?.heading };
+        }),
+      );
       const otherLookups = lookups.filter((_, index) => matchesById[index]?.length === 0);
       const results = [...entries, ...otherLookups.flatMap(({ guide }) => guide ?? [])];
       const notice = describeUnsearched([...new Set(otherLookups.flatMap(({ unsearched }) => unsearched))]);
@@ -449,17 +438,17 @@ export class EntryIndex {
   private async findRequested(id: string, reader: IndexReader): Promise<EntryView[]> {
     const versions = await this.read((sql) => selectNamedVersions(sql, id, reader));
     const names = versions.length > 1 && versions.every((version) => version.id === id) ? versions.map(entryKey) : [id];
-    return (await this.lookUp(names, reader)).flatMap((match) => (match ? getRequestedVersion(id, match) : []));
+    const matches = await lookUpEntries(this.createSource(reader), names, { requiresFullId: true });
+    return matches.flatMap((match) => (match ? getRequestedVersion(id, match) : []));
   }
 
-  /** @throws HubError `usage` if several entries match an identifier */
-  private lookUp(identifiers: readonly string[], reader: IndexReader): Promise<(FoundEntry | undefined)[]> {
+  private createSource(reader: IndexReader): EntrySource {
     const load = (select: (sql: Sqlite) => StoredEntry[]): Promise<EntryView[]> =>
       this.read((sql) => {
         const { entries } = createReaderView(sql, reader);
         return select(sql).map((entry) => ({ ...entries.describeVersion(entry), name: entryKey(entry) }));
       });
-    const source: EntrySource = {
+    return {
       loadEntries: (references) =>
         load((sql) => references.flatMap((name) => selectNamedVersions(sql, name.replace(/^.*\//, ''), reader))),
       loadRecords: (reference) =>
@@ -467,7 +456,6 @@ export class EntryIndex {
           selectReferencedRecords(sql, reference).flatMap(({ entry }) => (canRead(reader, entry) ? entry : [])),
         ),
     };
-    return lookUpEntries(source, identifiers, { requiresFullId: true });
   }
 
   private async read<T>(work: (sql: Sqlite) => T): Promise<T> {

@@ -5,17 +5,11 @@ import { type GuideRow, MAX_SEARCH_RESULTS } from '../../core/protocol/web-api';
 import type { GuideCandidates } from '../../core/search/guide-candidates';
 import { isGuideHit, type MixedHit } from '../../core/search/guide-hits';
 import { findGuidePassage } from '../../core/search/guide-passage';
-import { highlightTerms, type Query } from '../../core/search/query';
-import { EMPTY_CORPUS_STATS, type Searchable } from '../../core/search/rank';
-import { rankWithGuides } from '../../core/search/rank-with-guides';
+import { highlightTerms } from '../../core/search/query';
+import type { Searchable } from '../../core/search/rank';
 
 /** Finding the passage of a long page takes several milliseconds. */
 const MAX_GUIDE_ROWS = 12;
-
-export const rankGuides = (query: Query, guides: GuideCandidates | undefined, limit: number): MixedHit<never>[] =>
-  rankWithGuides<never>(query, { entries: [], corpusStats: EMPTY_CORPUS_STATS }, guides === undefined ? [] : [guides], {
-    limit,
-  });
 
 /** Estimates what a search for only guides finds, because ranking them again would double the cost of a typo. */
 export function countGuides({ termCounts }: GuideCandidates, hits: readonly MixedHit<Searchable>[]): number {
@@ -31,17 +25,18 @@ export const toGuideRows = (hits: readonly MixedHit<Searchable>[], start: number
     .slice(0, MAX_GUIDE_ROWS)
     .map((hit) => {
       const index = hits.indexOf(hit);
-      const { project, path, title } = hit.entry;
+      const { project, path, title, changed } = hit.entry;
       const terms = new Set(hit.match.weights.keys());
-      const { passage, line } = findGuidePassage(hit, index);
+      const { brief, line } = findGuidePassage(hit, index);
       const corrections = listCorrections([hit]);
       return {
         project,
         path,
         line,
+        changed,
         position: index + 1,
         title: highlightTerms(toTitleLine(title), terms),
-        passage: highlightTerms(passage, terms),
+        passage: highlightTerms(brief, terms),
         ...(corrections.length > 0 && { corrections }),
       };
     });

@@ -10,14 +10,15 @@ import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import type { StoredEntry } from '../../core/entry/entry';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { Cursor } from '../../core/protocol/log-line';
-import type {
-  EntryList,
-  IndexList,
-  IndexRows,
-  WebQuery,
-  Overview,
-  ProjectRow,
-  EntryDetail,
+import {
+  MAX_SEARCH_RESULTS,
+  type EntryList,
+  type IndexList,
+  type IndexRows,
+  type WebQuery,
+  type Overview,
+  type ProjectRow,
+  type EntryDetail,
 } from '../../core/protocol/web-api';
 import { isValidEntry } from '../../core/sync/validate-incoming';
 import type { AlertCause } from '../monitoring/alerts';
@@ -114,7 +115,7 @@ export class IndexService {
     const countedQueries = [filters, withAnyProject(filters), withAnyKind(filters)];
     const { meaning, notice } = await findMeaning(query.q, countedQueries, findSimilar);
     const entryList = await this.runQuery(async () => {
-      const guides = await findGuides(query.q, withAnyKind(filters), readable);
+      const guides = await findGuides(query.q, { ...withAnyKind(filters), limit: MAX_SEARCH_RESULTS }, readable);
       const list = await this.worker.call('list', query, this.toIndexReader(reader), meaning, guides);
       const showsGuides = guides !== undefined && allowsGuides(filters);
       return { ...list, guide_notice: showsGuides ? describeGaps(guides) : undefined };

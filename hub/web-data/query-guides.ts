@@ -1,10 +1,11 @@
 /** Gets the guides for a request from the web UI or `/mcp`. */
 import { HubError } from '../../core/base/errors';
 import { escapeInvisible, toTitleLine } from '../../core/entry/untrusted-text';
-import { parseGuideReference } from '../../core/guides/guide';
+import { parseGuideId } from '../../core/agent/guide-results';
+import { countWantedCandidates } from '../../core/search/answer';
 import { compareStrings } from '../../core/markdown/fields';
 import { describeUnsearched, type GuideReadRequest } from '../../core/protocol/guide-search';
-import { type GuideDetail, MAX_SEARCH_RESULTS, type ProjectHome } from '../../core/protocol/web-api';
+import type { GuideDetail, ProjectHome } from '../../core/protocol/web-api';
 import type { FoundGuides } from '../guides/guide-index';
 import type { ReadableGuides } from '../guides/readable-guides';
 import type { GuideLookup } from './entry-index';
@@ -15,16 +16,22 @@ export async function findGuides(
   query: EntryQuery,
   readable: ReadableGuides,
 ): Promise<FoundGuides | undefined> {
-  const { project, limit = MAX_SEARCH_RESULTS } = query;
+  const { project } = query;
+  const limit = countWantedCandidates(query);
   if (text.trim() === '' || !allowsGuides(query)) return undefined;
-  return readable.search({ query: text, limit, projects: project === undefined ? undefined : [project] });
+  return readable.search({
+    query: text,
+    limit,
+    abridge: true,
+    projects: project === undefined ? undefined : [project],
+  });
 }
 
 export async function lookUpGuide(id: string, readable: ReadableGuides): Promise<GuideLookup> {
-  const { name, line } = parseGuideReference(id);
+  const { name, ...place } = parseGuideId(id);
   const [project = '', ...segments] = name.split('/');
   const { guide, unsearched } = await readable.read({ project: project.toLowerCase(), path: segments.join('/') });
-  return { guide: guide && { ...guide, line }, unsearched };
+  return { guide: guide && { ...guide, ...place }, unsearched };
 }
 
 export async function listProjectGuides(

@@ -5,7 +5,7 @@ import { describeMirrorState } from '../../core/entry/mirror-notes';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import { toDocumentLine } from '../../core/guides/line-map';
 import type { GuideDetail, GuideLink, GuideRow } from '../../core/protocol/web-api';
-import { Highlighted, Icon, Link, Passage } from './components';
+import { formatShortDate, Highlighted, Icon, Link, Passage } from './components';
 import { MarkdownText } from './entry-body';
 import * as state from './state';
 import type { PageText } from './text-links';
@@ -19,6 +19,7 @@ export const GuideResult = ({ row }: { readonly row: GuideRow }): JSX.Element =>
       <span class="title">
         <Highlighted text={row.title} />
       </span>
+      {row.changed === undefined ? null : <time dateTime={row.changed}>{formatShortDate(row.changed)}</time>}
       <span class="passage">
         <b>{row.project}</b> <i>guide</i> <bdi>{`${escapeLine(row.path)}:${row.line}`}</bdi>
       </span>

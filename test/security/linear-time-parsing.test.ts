@@ -29,7 +29,7 @@ import { parseStrictJson } from '../../core/protocol/strict-json';
 import { scaled } from '../support/scale';
 import { WORST_TEXTS } from '../support/worst-case-texts';
 import { findBestLine } from '../../core/search/snippet';
-import { describeHit } from '../../core/search/passage';
+import { findExcerpts, toBriefLines } from '../../core/search/entry-passage';
 
 const draft = (type: EntryType, more: Partial<Draft> = {}): Draft => ({
   ...{ type, id: 'own', title: 'Own', date: '2026-01-01-000000', fields: {} },
@@ -53,7 +53,7 @@ function searchFor(content: string): void {
   for (const question of [parseAllWordsQuery('x'), parseQuery('a question about x')]) {
     for (const hit of searchInMemory(question, entries)) {
       assert.ok(findBestLine(hit).length <= content.length);
-      assert.ok(describeHit(hit, 0).length <= 2);
+      assert.ok(toBriefLines(findExcerpts(hit, 0)).length <= 2);
     }
   }
 }

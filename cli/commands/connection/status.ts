@@ -16,6 +16,7 @@ import { readCursor, readSyncProgress } from '../../../core/client/cache/project
 import { requireHubProject } from '../../../core/client/setup/reader-project';
 import { getTitle } from '../../../core/entry/entry';
 import { HubError, onHubError } from '../../../core/base/errors';
+import { getWaitMs } from '../../../core/machine/wait-setting';
 import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 import type { Cursor } from '../../../core/protocol/log-line';
 import { LEADERLESS_WARNING } from '../../../core/sync/sync-state';
@@ -87,7 +88,7 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
   const needsFreshHistory =
     isBrief || (cursor === undefined && (await readStates()).items.some(({ state }) => state === 'local'));
   const shouldSync = needsFreshHistory && !(hub instanceof HubError) && !isRestored(hub);
-  const syncResult = shouldSync ? await trySync(paths.root, io, SYNC_TIMEOUT_MS, true) : undefined;
+  const syncResult = shouldSync ? await trySync(paths.root, io, getWaitMs(io.env, SYNC_TIMEOUT_MS), true) : undefined;
   if (syncResult?.failure !== undefined) createNoticePrinter(io)(syncResult.failure);
   // A timeout doesn't matter if there was nothing to receive.
   const isHarmlessTimeout = syncResult?.isTimeout === true && !(hub instanceof HubError) && getLag(hub, cursor) === 0;

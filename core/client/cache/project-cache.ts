@@ -8,6 +8,7 @@ import { ENTRY_TYPES } from '../../entry/entry';
 import { buildVersionChains } from '../../entry/version-chains';
 import { sha256Hex } from '../../machine/files/sha256';
 import { ctxHome, type Env } from '../../machine/files/platform';
+import { readWaitSetting } from '../../machine/wait-setting';
 import type { Sqlite } from '../../machine/database/sqlite';
 import { selectPossiblyLocalEntries, type CacheView } from '../../machine/cache-db/queries';
 import { type SyncProgress, EntryCache } from '../../machine/cache-db/entry-cache';
@@ -58,7 +59,10 @@ export function getCachePath(env: Env, connection: Connection): string {
 }
 
 /** Returns the path of a file that records a recent timeout, so that other commands don't wait for the hub too. */
-export const getBackoffPath = (env: Env, connection: Connection): string => `${getCachePath(env, connection)}-away`;
+export function getBackoffPath(env: Env, connection: Connection): string {
+  // A hub that missed a shorter wait may respond within this one.
+  return `${getCachePath(env, connection)}-away${readWaitSetting(env) ?? ''}`;
+}
 
 /**
  * Part of the records that let a command skip its own session. Versions before 0.9.0 share the cache, but don't store

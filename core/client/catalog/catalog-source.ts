@@ -25,6 +25,7 @@ import { RecordIndex } from '../local-index/record-index';
 import { checkRecords, type RecordSet } from '../records/load-records';
 import { isReadOnlyProject } from '../setup/reader-project';
 import type { ProgressListener } from '../guides/indexed-guide';
+import { findGuideDays } from '../guides/guide-days';
 import { loadGuideIndex } from '../guides/guide-index';
 import { findRepository } from '../records/find-project';
 import { CheckoutGuides } from './checkout-guides';
@@ -79,7 +80,12 @@ export class CatalogSource {
     if (checkout === undefined) return undefined;
     const index = await loadGuideIndex(checkout, env, records ?? (await checkRecords(checkout, env)), onProgress);
     index.warnings.forEach(this.warn);
-    return new CheckoutGuides(project || getDefaultProjectName(checkout.root), checkout.root, index);
+    const days = await findGuideDays(
+      checkout,
+      env,
+      index.guides.map((guide) => guide.path),
+    );
+    return new CheckoutGuides(project || getDefaultProjectName(checkout.root), checkout.root, index, days);
   });
 
   private readonly loadFiles = lazy(async () => {
@@ -117,7 +123,7 @@ export class CatalogSource {
     const { project } = this.options;
     const { files, states, indexes } = await this.loadFiles();
     if (source !== 'hub') (await this.loadIndex()).listWarnings(types).forEach(this.warn);
-    if (source !== 'hub' && source !== 'local' && types.includes('decision'))
+    if ((source === undefined || (source === 'local' && query.includesRecords === true)) && types.includes('decision'))
       (await this.checkRecords())?.warnings.forEach(this.warn);
     const run = (sql?: Sqlite, cacheView: CacheView = { localSequences: [], types: [] }) => {
       const checkout = this.describeCheckout(files, states);

@@ -38,6 +38,7 @@ import { CatalogSource, type CatalogOptions } from './catalog-source';
 import { type SearchOptions, searchEntries, type Candidates, findCandidates } from './entry-search';
 import { type FeedQuery, type Feed, scanFeed, loadFeed, loadOpenProposals, loadSharedEntries } from './feed';
 import { type LookupPolicy, type FoundEntry, lookUpEntries } from '../../machine/lookup/find-entry';
+import { findShortIds } from '../../machine/lookup/agent-ids';
 import { loadByReferences, toEntrySource } from './lookup-source';
 import { type Listing, sortInFileOrder, listEntries } from './list-entries';
 import { type ProjectContents, loadProjectContents } from './project-contents';
@@ -47,8 +48,9 @@ import { preloadDatabase } from '../../machine/database/database';
 import { listSequences } from './snapshot';
 import { type GuideView, parseGuideReference } from '../../guides/guide';
 import { isImportable } from '../../records/formats/source-locations';
-import { isGuideHit, listEntryHits, type MixedHit } from '../../search/guide-hits';
-import { type MixedOptions, searchEntriesAndGuides } from './mixed-search';
+import { isGuideHit, listEntryHits } from '../../search/guide-hits';
+import type { SearchAnswer } from '../../search/answer';
+import { type AnswerOptions, answerQuery } from './answer-query';
 import { readHubGuide } from './hub-guides';
 import type { QueryAccess } from './query-access';
 import type { Lifecycle } from '../../lifecycle/lifecycle';
@@ -111,28 +113,29 @@ export class Catalog {
   }
 
   /** Searches only entries. @returns the best match first @throws HubError if nothing matches and the cache is unusable */
-  async search(text: Query, query: EntryQuery = {}, options: SearchOptions = {}): Promise<Hit<EntryView>[]> {
-    return listEntryHits(await this.runSearch(query, () => searchEntries(this.source, text, query, options)));
+  async search(text: Query, query: EntryQuery = {}, options: SearchOptions = {}): Promise<readonly Hit<EntryView>[]> {
+    return (await this.runSearch(query, () => searchEntries(this.source, text, query, options))).entries;
   }
 
-  /**
-   * Like {@link search}, for a question that a person or an agent asks. It also finds guides, and favors this project.
-   * @returns the best `limit` results, and then the entries whose places the guides took
-   */
-  searchWithGuides(text: Query, query: MixedQuery = {}, options: MixedOptions = {}): Promise<MixedHit<EntryView>[]> {
-    return this.runSearch(query, () => searchEntriesAndGuides(this.source, text, query, options));
+  /** Like {@link search}, for a question that a person or an agent asks. It also finds guides, and favors this project. */
+  answer(text: Query, query: MixedQuery = {}, options: AnswerOptions = {}): Promise<SearchAnswer<EntryView>> {
+    return this.runSearch(query, () => answerQuery(this.source, text, query, options));
   }
 
   private async runSearch(
     query: EntryQuery,
-    search: () => Promise<MixedHit<EntryView>[]>,
-  ): Promise<MixedHit<EntryView>[]> {
-    const listEntriesOf = (hits: readonly MixedHit<EntryView>[]): EntryView[] =>
-      listEntryHits(hits).map(({ entry }) => entry);
-    const hits = await this.source.withRuleStates(search, listEntriesOf);
-    if (listEntriesOf(hits).length === 0) await this.warnAboutDoubts(query);
-    const mark = await this.checkSources(listEntriesOf(hits));
-    return hits.map((hit) => (isGuideHit(hit) ? hit : { ...hit, entry: mark(hit.entry) }));
+    search: () => Promise<SearchAnswer<EntryView>>,
+  ): Promise<SearchAnswer<EntryView>> {
+    const listEntriesOf = ({ results, entries }: SearchAnswer<EntryView>): EntryView[] =>
+      [...listEntryHits<EntryView>(results), ...entries].map(({ entry }) => entry);
+    const answer = await this.source.withRuleStates(search, listEntriesOf);
+    if (answer.entries.length === 0) await this.warnAboutDoubts(query);
+    const mark = await this.checkSources(listEntriesOf(answer));
+    return {
+      ...answer,
+      results: answer.results.map((result) => (isGuideHit(result) ? result : { ...result, entry: mark(result.entry) })),
+      entries: answer.entries.map((hit) => ({ ...hit, entry: mark(hit.entry) })),
+    };
   }
 
   /**
@@ -146,6 +149,11 @@ export class Catalog {
     const guide = (await this.source.loadGuides())?.find(name, this.options.cwd);
     const access = guide === undefined && name.includes('/') ? await getAccess() : undefined;
     return access === undefined ? guide : readHubGuide(access, name);
+  }
+
+  /** Chooses the IDs that an agent's search results get. */
+  findShortIds(entries: readonly EntryView[]): Promise<ReadonlyMap<EntryView, string>> {
+    return findShortIds(toEntrySource(this.source), entries);
   }
 
   /** Counts this checkout's guides. */

@@ -20,6 +20,7 @@ export class CheckoutGuides {
     readonly project: string,
     private readonly root: string,
     private readonly index: GuideIndex,
+    private readonly changeDays: ReadonlyMap<string, string>,
   ) {}
 
   get paths(): string[] {
@@ -32,6 +33,7 @@ export class CheckoutGuides {
       lengths: guides.map(({ length }) => length),
       findPostings: (groupCount, classify) => findPostings(readTerms(), [...guides.keys()], groupCount, classify),
       load: (position) => this.describe(getAt(guides, position)),
+      getName: (position) => ({ ...getAt(guides, position), project: this.project }),
     };
     return selectGuideCandidates(corpus, query, limit);
   }
@@ -71,6 +73,10 @@ export class CheckoutGuides {
   }
 
   private describe(guide: IndexedGuide): GuideView {
-    return toGuideView(toGuide(guide), this.project, path.join(this.root, guide.path));
+    return toGuideView(
+      { ...toGuide(guide), changed: this.changeDays.get(guide.path) },
+      this.project,
+      path.join(this.root, guide.path),
+    );
   }
 }

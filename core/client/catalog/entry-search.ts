@@ -3,9 +3,9 @@ import { onHubError, HubError } from '../../base/errors';
 import { selectSearchCandidates } from '../../machine/cache-db/queries';
 import { addSimilarCandidates } from '../../machine/cache-db/similar-candidates';
 import type { Meaning } from '../../search/meaning';
-import { orderResults } from '../../search/order-results';
+import { answerSearch, type SearchAnswer } from '../../search/answer';
 import type { Query } from '../../search/query';
-import { type CorpusStats, EMPTY_CORPUS_STATS, type Hit, type Searchable } from '../../search/rank';
+import { type CorpusStats, EMPTY_CORPUS_STATS } from '../../search/rank';
 import { type EntryQuery, listActiveFilters, createEntryTest } from '../../view/entry-query';
 import type { EntryView } from '../../view/entry-view';
 import { type CandidateCounts, countReceivedTerms } from './candidate-counts';
@@ -96,27 +96,16 @@ export async function requireUsableCache(
   );
 }
 
-/** Creates the filter that tells the ranking which candidates can be results. */
-export function toResultFilter({ entries }: Candidates, query: EntryQuery, ownProject: string) {
-  const matches = new Set<Searchable>(entries.filter(createEntryTest(query, ownProject)));
-  return {
-    isMatch: (entry: Searchable) => matches.has(entry),
-    includesSuperseded: true,
-    limit: query.limit,
-    ownProject,
-  };
-}
-
 /** @throws HubError if nothing matches and the cache is unusable, since an empty result would be misleading */
 export async function searchEntries(
   source: CatalogSource,
   text: Query,
   query: EntryQuery,
   options: SearchOptions,
-): Promise<Hit<EntryView>[]> {
+): Promise<SearchAnswer<EntryView>> {
   const candidates = await findCandidates(source, [text], query, options);
-  const filter = toResultFilter(candidates, query, source.options.project);
-  const hits = orderResults(text, candidates.entries, filter, candidates.corpusStats, options.meaning);
-  if (hits.length === 0) await requireUsableCache(source, query, candidates);
-  return hits;
+  const filters = { ...query, limit: query.limit ?? Infinity };
+  const answer = answerSearch({ query: text, filters, project: source.options.project }, candidates);
+  if (answer.results.length === 0) await requireUsableCache(source, query, candidates);
+  return answer;
 }

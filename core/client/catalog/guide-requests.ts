@@ -1,4 +1,5 @@
 /** Asks a hub's nodes about mirrored guides. Each node has those of the mirrors that it runs. */
+import { WAIT_ADVICE } from '../../machine/wait-setting';
 import { describeUnsearched, type GuideCoverage } from '../../protocol/guide-search';
 import type { QueryAccess } from './query-access';
 import { describeRejection, sendQuery } from './send-query';
@@ -55,7 +56,7 @@ export async function requestGuides<T extends GuideCoverage>(
   });
   const response = await sendQuery(access, request.path, request.buildBody(), signal).catch(() => undefined);
   if (response === undefined)
-    return fail(signal.aborted ? "The hub didn't respond in time." : "The hub can't be reached.");
+    return fail(signal.aborted ? `The hub didn't respond in time. ${WAIT_ADVICE}` : "The hub can't be reached.");
   if (request.isResponse(response.value)) return askOtherNodes(access, request, response.value, signal);
   return fail(response.status === 404 ? 'The hub no longer offers them.' : describeRejection(response));
 }

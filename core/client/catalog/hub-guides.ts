@@ -31,14 +31,16 @@ const SEARCH_WAIT_MS = 1_000;
 /** A read has nothing else to show. */
 const READ_WAIT_MS = 10_000;
 
-const toView = ({ project, path, title, document, line_map: lineMap }: WireGuide): GuideView =>
-  toGuideView({ path, title, document, lineMap }, project);
+const toView = ({ project, path, title, document, line_map: lineMap, changed }: WireGuide): GuideView =>
+  toGuideView({ path, title, document, lineMap, changed }, project);
 
 /** Terms are matched by name, because another version of ctx may split a query differently. */
 function toCandidates(response: GuideSearchResponse, { terms }: Query): GuideCandidates {
   const align = (values: readonly number[]): number[] => terms.map((term) => values[response.terms.indexOf(term)] ?? 0);
   return {
-    termCounts: new Map(response.guides.map((guide) => [toView(guide), align(guide.counts)])),
+    termCounts: new Map(
+      response.guides.map((guide) => [{ ...toView(guide), abridged: guide.abridged }, align(guide.counts)]),
+    ),
     entries: response.total,
     length: response.length,
     documentFrequencies: align(response.frequencies),
@@ -62,7 +64,7 @@ function startRequest<T extends GuideCoverage>(
     requestGuides(access, request, deadline.signal),
   );
   return () => {
-    const timer = setTimeout(() => deadline.abort(), waitMs);
+    const timer = setTimeout(() => deadline.abort(), Math.max(waitMs, access.minWaitMs));
     return responses.finally(() => clearTimeout(timer));
   };
 }
@@ -106,6 +108,7 @@ export class HubGuideSearch {
       query: options.text.slice(0, MAX_GUIDE_QUERY_LENGTH).toWellFormed(),
       all_words: options.isAllWords,
       limit: Math.min(limit, MAX_GUIDE_RESULTS),
+      abridge: true,
       projects,
       checkout: checkout && {
         project: checkout.project,

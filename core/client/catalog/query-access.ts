@@ -1,6 +1,7 @@
 /** Decides whether a search may send its query to the hub, and to which of its addresses. */
 import { type Env } from '../../machine/files/platform';
 import { hashHostName } from '../../machine/host-name-hash';
+import { readWaitSetting } from '../../machine/wait-setting';
 import { isLoopbackHost, parseHubAddress } from '../../protocol/hub-address';
 import type { ProjectPaths } from '../project/project-directory';
 import { type Connection, readConnection } from '../state/connection-file';
@@ -12,6 +13,8 @@ export interface QueryAccess {
   readonly connection: Connection;
   /** Where queries may go. Empty unless the state is `on`. */
   readonly addresses: readonly string[];
+  /** How long the user wants to wait for the hub at least, or 0. */
+  readonly minWaitMs: number;
 }
 
 const getMachine = (connection: Connection, purpose: QueryPurpose): string | undefined =>
@@ -33,7 +36,7 @@ export const allowQueries = (
 
 export async function getQueryAccess(connection: Connection, env: Env, purpose: QueryPurpose): Promise<QueryAccess> {
   const { hub_addr, peers = [] } = connection;
-  const access = { purpose, connection, addresses: [] };
+  const access = { purpose, connection, addresses: [], minWaitMs: readWaitSetting(env) ?? 0 };
   if (getMachine(connection, purpose) === undefined) return { ...access, state: 'not_offered' };
   const consent = await readConsent(env, connection, purpose);
   if (consent === true) return { ...access, state: 'on', addresses: [...new Set([hub_addr, ...peers])] };

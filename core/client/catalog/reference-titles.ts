@@ -21,8 +21,8 @@ export async function loadReferencedEntries(
 }
 
 /** Inserts a title before each resolvable reference. The result is for display only: never save or share it. */
-export async function resolveTitles(catalog: Catalog, entries: readonly EntryView[]): Promise<EntryView[]> {
-  const titledEntries: EntryView[] = [];
+export async function resolveTitles<E extends EntryView>(catalog: Catalog, entries: readonly E[]): Promise<E[]> {
+  const titledEntries: E[] = [];
   for (const entry of entries) {
     const { content, origin = catalog.project } = entry;
     const findEntry = await loadReferencedEntries(catalog, findUntitledReferences(content), origin);

@@ -49,7 +49,10 @@ function dropForkCopies(entries: readonly ReceivedView[]): ReceivedView[] {
   );
 }
 
-export interface SnapshotQuery extends Pick<EntryQuery, 'source' | 'types' | 'project' | 'includesEarlierVersions'> {
+export interface SnapshotQuery extends Pick<
+  EntryQuery,
+  'source' | 'types' | 'project' | 'includesEarlierVersions' | 'includesRecords'
+> {
   /** Keeps the hub's versions of the checkout's records, so that their numbers and IDs can be looked up. */
   readonly includesTwins?: boolean;
 }

@@ -8,6 +8,7 @@ import type { WatchedPath } from '../records/watched-paths';
 
 export interface IndexedGuide {
   readonly path: string;
+  readonly title: string;
   /** The length of the text that is searched, in characters. */
   readonly length: number;
   /** A search needs the text of few guides, so it is decoded on demand. See {@link toGuide}. */

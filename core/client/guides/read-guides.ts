@@ -106,7 +106,12 @@ export async function readGuides(
         continue;
       }
       const text = toSearchableText(guide);
-      guides.push({ path: file, length: text.content.length, readJson: () => JSON.stringify(guide) });
+      guides.push({
+        path: file,
+        title: guide.title,
+        length: text.content.length,
+        readJson: () => JSON.stringify(guide),
+      });
       terms.addRow(countEntryTerms(text));
     } catch (error) {
       if (!(error instanceof HubError)) throw error;

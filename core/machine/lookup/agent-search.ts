@@ -6,7 +6,6 @@ import { parseProjectFilter } from './typed-names';
 
 export interface AgentSearch extends MixedQuery {
   readonly query: string;
-  readonly limit: number;
 }
 
 type SearchArgs = z.infer<z.ZodObject<typeof SEARCH_INPUT>>;

@@ -1,5 +1,6 @@
 /** Decides which guides a pass publishes, removes and holds back. It parses only those that the index lacks. */
 import { onHubError } from '../../../core/base/errors';
+import { readChangeDays } from '../../../core/git/change-days';
 import { requireHead } from '../../../core/git/revisions';
 import { shellCommand } from '../../../core/base/shell-quote';
 import { listPages, type Pages } from '../../../core/guides/find-guides';
@@ -147,8 +148,22 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
   };
 }
 
+async function addChangeDays(planned: GuidePlan, { request, prefix }: PassFacts): Promise<GuidePlan> {
+  const { guideUpdate: update } = planned;
+  if (update === undefined) return planned;
+  const days = await readChangeDays(
+    request.clone,
+    prefix,
+    update.changed.map(({ path }) => path),
+  );
+  const changed = update.changed.map((guide) => ({ ...guide, changed: days.get(guide.path) }));
+  return { ...planned, guideUpdate: { ...update, changed } };
+}
+
 /** For a mirror without `--guides`, this only counts them. A limit that guides exceed doesn't stop the entries. */
 export async function planGuides(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
   if (known.refusal !== undefined) return publishNone(known, [known.refusal]);
-  return plan(facts, known).catch(onHubError(({ message }) => publishNone(known, [message]), 'too_large'));
+  return plan(facts, known)
+    .then((planned) => addChangeDays(planned, facts))
+    .catch(onHubError(({ message }) => publishNone(known, [message]), 'too_large'));
 }

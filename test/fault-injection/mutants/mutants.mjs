@@ -879,6 +879,24 @@ export const mutants = [
     edits: [['DailyQuota.countLines', 'if (!received_at.startsWith(this.day)) continue;', '']],
   },
   {
+    name: 'pads a short answer with poor results',
+    tests: ['test/unit/core/search/answer.test.ts'],
+    edits: [['selectResults', 'relevance >= minRelevance', 'true']],
+  },
+  {
+    name: 'shows a part of a script as if it were all of it',
+    tests: ['test/unit/core/search/passages.test.ts'],
+    edits: [['layOut', 'splitsCode(end) ?', 'false ?']],
+  },
+  {
+    name: "dates a shallow clone's guides by its first commit",
+    tests: ['test/integration/cli/reading/guides.test.ts'],
+    edits: [
+      ['readLooseHead', "if (fs.existsSync(path.join(commonDir, 'shallow'))) return '';", ''],
+      ['readChangeDays', "!== 'false'", '=== undefined'],
+    ],
+  },
+  {
     name: "takes a spelling from an entry that the reader can't see",
     tests: ['test/unit/core/search/corrections.test.ts'],
     edits: [['Search.getVocabulary', 'matchesFilter(entry, [], this.filter)', 'true']],

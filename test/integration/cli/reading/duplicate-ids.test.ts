@@ -88,10 +88,10 @@ describe('an ID used by several projects', () => {
     const before = shop.read('CONVENTIONS.md');
     const agent = await startAgent(shop);
     const found = await agent.call('search_team_knowledge', { query: 'testing before a push' });
-    assert.ok(found.includes(`\nweb/${id} · `) && found.includes(`\nshop/${id} · `), found);
+    assert.match(found, /\n#1 · convention · this project[^]*\n#2 · convention · web/);
     const flag = { flag: 'outdated', reason: 'It is ninja' };
     assert.match(await agent.refusal('flag_team_entry', { id, ...flag }), new RegExp(`shop/${id}, web/${id}`));
-    await agent.call('flag_team_entry', { id: `web/${id}`, ...flag });
+    await agent.call('flag_team_entry', { id: '#2', ...flag });
     assert.equal(shop.read('CONVENTIONS.md'), before);
     assert.deepEqual(await flags(), [undefined, 'outdated']);
     assert.match(await agent.call('get_team_entries', { ids: [`web/${id}`] }), /make check/);
@@ -106,7 +106,7 @@ describe('an ID used by several projects', () => {
     );
     const { header } = JSON.parse(invited.stdout) as { header: string };
     const agent = await connectAgent(hub.address, header.replace('Authorization: Bearer ', ''));
-    assert.ok((await agent.call('search_team_knowledge', { query: 'make check' })).includes(`\nweb/${id} · `));
+    assert.match(await agent.call('search_team_knowledge', { query: 'make check' }), /\n#2 · convention · web/);
     const both = await agent.call('get_team_entries', { ids: [id] });
     assert.match(both, /npm test[^]*make check/);
     assert.doesNotMatch(await agent.call('get_team_entries', { ids: [`web/${id}`] }), /npm test/);

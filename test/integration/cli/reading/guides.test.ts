@@ -2,17 +2,20 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { ctxHome } from '../../../../core/machine/files/platform';
 import { startAgent } from '../../../support/agent-client';
 import { git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
+import { succeeded } from '../../../support/projects';
+import { hasTerminal, onTerminal } from '../../../support/terminal';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 import { createRepository, formatAdr, writeFiles } from '../../../support/record-repository';
 import { type Folder, joinTeam, openFolder, startProject } from '../../../support/team';
 
 interface Results {
   readonly entries: { title: string; origin?: string }[];
-  readonly guides: { path: string; position: number }[];
+  readonly guides: { path: string; position: number; changed?: string }[];
 }
 
 const ANSWER = 'A failed job is retried five times, and then parked.';
@@ -29,8 +32,8 @@ describe("a checkout's guides", () => {
   it('answers a question in a plain clone, and writes nothing there', async () => {
     const shop = createRepository(JOBS);
     assert.equal(
-      await shop.print('search', 'how often is a failed job retried'),
-      `shop  guide  Background jobs  docs/jobs.md:7\n    Retries: ${ANSWER}\n`,
+      (await shop.print('search', 'how often is a failed job retried')).replace(/\d{4}-\d\d-\d\d/, 'DAY'),
+      `shop  guide  Background jobs  docs/jobs.md:7\n    Retries: ${ANSWER}\n    (changed DAY)\n`,
     );
     assert.deepEqual((await search(shop, 'parked')).guides, [
       {
@@ -40,6 +43,7 @@ describe("a checkout's guides", () => {
         line: 7,
         passage: `Retries: ${ANSWER}`,
         position: 1,
+        changed: git(shop, 'log', '-1', '--format=%cs').trim(),
       },
     ]);
     for (const query of ['wrokers', 'backgr', '"five times"'])
@@ -95,7 +99,76 @@ describe("a checkout's guides", () => {
     assert.doesNotMatch(await shop.print('search', 'failed job', '--limit', '1'), /Use a queue/);
   });
 
-  it("doesn't put a guide first for its title alone", async () => {
+  it("gives each guide the day of its last commit, unless Git doesn't know it", async () => {
+    const shop = createRepository({ 'main.c': '' });
+    const commitOn = (day: string, files: Record<string, string>): void => {
+      writeFiles(shop, files);
+      git(shop, 'add', '-A');
+      git({ ...shop, env: { ...shop.env, GIT_COMMITTER_DATE: `${day}T12:00:00Z` } }, 'commit', '-qm', day);
+    };
+    const listDays = async (folder: Folder = shop): Promise<string> =>
+      (await search(folder, 'parked')).guides
+        .map((guide) => `${guide.path} ${guide.changed ?? 'none'}`)
+        .sort()
+        .join();
+    commitOn('2024-03-01', {
+      'docs/a.md': 'Parked.',
+      'docs/ü b.md': 'Parked too.',
+      'pay/.context/project.yml': '',
+      'pay/README.md': 'Parked here.',
+    });
+    writeFiles(shop, { 'docs/c.md': 'Parked now.' });
+    assert.equal(await listDays(), 'docs/a.md 2024-03-01,docs/c.md none,docs/ü b.md 2024-03-01');
+    assert.equal(await listDays(openFolder(path.join(shop.cwd, 'pay'), shop.env)), 'README.md 2024-03-01');
+    commitOn('2025-06-02', { 'docs/a.md': 'Parked again.' });
+    assert.equal(await listDays(), 'docs/a.md 2025-06-02,docs/c.md 2025-06-02,docs/ü b.md 2024-03-01');
+    assert.match(await shop.print('search', 'again'), /again\.\n {4}\(changed 2025-06-02\)\n$/);
+    const shallow = openFolder(tempDir(), shop.env);
+    git(shallow, 'clone', '-q', '--depth=1', pathToFileURL(shop.cwd).href, '.');
+    assert.equal(await listDays(shallow), 'docs/a.md none,docs/c.md none,docs/ü b.md none');
+    git(shop, 'checkout', '-q', 'HEAD~1');
+    assert.equal(await listDays(), 'docs/a.md 2024-03-01,docs/ü b.md 2024-03-01');
+  });
+
+  it("includes the project's ADRs with --local", async () => {
+    const { entries, guides } = await search(createRepository({ ...JOBS, ...ADR }), 'queue', '--local');
+    assert.deepEqual([entries.map(({ title }) => title), guides.length], [['Use a queue'], 1]);
+  });
+
+  it('has one layout in a terminal, which fits on a screen unless there is a limit (not run without script)', async function () {
+    if (!hasTerminal) this.skip();
+    const steps = Array.from({ length: 30 }, (_, index) => `- Step ${index} of a job ${'goes on and on '.repeat(9)}`);
+    const pages = Array.from(
+      { length: 9 },
+      (_, index) => [`docs/run${index}x.md`, `# Runs\n\n${steps.join('\n')}`] as const,
+    );
+    const shop = createRepository({
+      ...JOBS,
+      ...Object.fromEntries(pages),
+      'docs/adr/0001-queue.md': formatAdr('1. Park failed jobs', 'Proposed', 'A failed job waits.'),
+    });
+    const look = async (columns: number, ...args: string[]): Promise<string> => {
+      const env = { ...shop.env, NO_COLOR: '1', COLUMNS: String(columns) };
+      return succeeded(await onTerminal(['search', ...args], { cwd: shop.cwd, env })).stdout.replaceAll('\r', '');
+    };
+    assert.match(
+      await look(100, 'failed', 'parked'),
+      /^\[proposed\] Park failed jobs\nADR-1 · decision.*\n {4}A failed job waits\.\n\nRetries · Background jobs\ndocs\/jobs\.md:7.*\n {4}A failed job is retried/,
+    );
+    for (const columns of [100, 60]) {
+      const lines = (await look(columns, 'step')).trimEnd().split('\n');
+      assert.ok(
+        lines.length > 20 && lines.length < 40 && lines.every(({ length }) => length <= columns),
+        lines.join('\n'),
+      );
+      assert.match(lines.slice(2, 4).join('\n'), /^ {4}- Step 0 .*\n {6}\w/);
+    }
+    assert.equal((await look(100, 'step', '--limit', '8')).match(/^Runs$/gm)?.length, 8);
+    assert.equal((await shop.print('search', 'step')).match(/^shop /gm)?.length, 5);
+    assert.equal((await search(shop, 'step')).guides.length, 9);
+  });
+
+  it("doesn't put a guide first for a short title alone", async () => {
     const shop = createRepository({ ...ADR, 'docs/a.md': `# Queue\n\n${'Unrelated words. '.repeat(200)}` });
     assert.equal((await search(shop, 'queue')).guides[0]?.position, 2);
   });

@@ -8,13 +8,13 @@ import { preloading, removeTempDirs, until } from '../../../support/processes';
 import { succeeded } from '../../../support/projects';
 import { writeFiles } from '../../../support/record-repository';
 import { story } from '../../../support/story';
-import { type Folder, joinTeam, startProject } from '../../../support/team';
+import { type Folder, joinTeam, openFolder, startProject } from '../../../support/team';
 import { hasTerminal, startOnTerminal } from '../../../support/terminal';
 
 const NAME = 'shop/docs/scans.md';
 
 async function search(folder: Folder, ...args: string[]): Promise<string> {
-  const { stdout, stderr } = succeeded(await folder.run('search', 'uploads', ...args));
+  const { stdout, stderr } = succeeded(await folder.run('search', 'uploads', '--limit=5', ...args));
   return stdout + stderr;
 }
 
@@ -24,7 +24,7 @@ story("other projects' guides, on a hub on another machine", () => {
   let ada: Folder;
   let web: Folder;
   let agent: AgentClient;
-  const ask = () => agent.call('search_team_knowledge', { query: 'uploads' });
+  const ask = () => agent.call('search_team_knowledge', { query: 'uploads', limit: 5 });
 
   before(async () => {
     hub = await startHub({ env: preloading('other-host.cjs') });
@@ -58,12 +58,12 @@ story("other projects' guides, on a hub on another machine", () => {
     await web.print('connection', 'guide-search', 'on');
     assert.match(
       await search(web),
-      /use a form\.\nshop {2}guide {2}Virus scans {2}shop\/docs\/scans\.md:3\n.*quarantine\.\n$/,
+      /use a form\.\nshop {2}guide {2}Virus scans {2}shop\/docs\/scans\.md:3\n.*quarantine\.\n {4}\(changed [\d-]{10}\)\n$/,
     );
     assert.match(await web.print('show', `${NAME}:3`), /````text\n[^]*quarantine\.\n````/);
     for (const filter of ['--local', '--project=web', '--type=learning'])
       assert.doesNotMatch(await search(web, filter), /quarantine/);
-    assert.match(await search(web, '--hub'), /^shop .*\n.*\n$/);
+    assert.match(await search(web, '--hub'), /^shop .*\n( .*\n)+$/);
   });
 
   it("needs a separate yes for an agent's queries", async () => {
@@ -90,6 +90,19 @@ story("other projects' guides, on a hub on another machine", () => {
     writeFiles(clone, { 'docs/scans.md': '# Virus scans\n\nNo longer needed.\n' });
     assert.doesNotMatch(await search(clone), /quarantine/);
     assert.match(await clone.print('show', NAME), /No longer needed/);
+  });
+
+  it('waits longer for a hub that is far away, if the user asks for that', async () => {
+    const withWait = (seconds: string): Folder => openFolder(web.cwd, { ...web.env, CTX_WAIT_SECONDS: seconds });
+    assert.match(await search(withWait('soon')), /Ignored CTX_WAIT_SECONDS/);
+    if (process.platform === 'win32') return;
+    hub.process.process.kill('SIGSTOP');
+    const patient = search(withWait('30'));
+    // This one starts later, so the first has waited for more than a second when it gives up.
+    assert.match(await search(web), /set CTX_WAIT_SECONDS/);
+    const afterTimeout = search(withWait('30'));
+    hub.process.process.kill('SIGCONT');
+    for (const text of await Promise.all([patient, afterTimeout])) assert.match(text, /^(?![^]*warning)[^]*quarantine/);
   });
 
   it('shows the rest, and says what is missing, while the hub is frozen or offline', async () => {

@@ -61,7 +61,7 @@ story('reading drafts, edits and replacements', () => {
   it('labels a draft, ranks it lower, and lets it replace nothing', async () => {
     assert.match(
       await web.look('search', 'ship', 'parcels', 'freight'),
-      /#1 .*shop +Ship parcels by rail[^]*#2 .*\[draft\] Ship[^]*bob on the branch try-air/,
+      /Ship parcels by rail\n#1 · shop [^]*\[draft\] Ship.*\n#2 · [^]*bob on the branch try-air/,
     );
     for (const text of await askAgents('search_team_knowledge', { query: 'parcels' }))
       assert.match(text, /rail · decision · shop · [\d-]+\n[^]*air · .* · draft\n.*try-air/);

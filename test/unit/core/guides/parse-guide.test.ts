@@ -14,7 +14,8 @@ const parse = (path: string, text: string | Buffer) =>
 
 function findPassage(path: string, text: string | Buffer, query = 'failed job parked') {
   const [hit] = searchInMemory(parseQuery(query), [parse(path, text)]);
-  return findGuidePassage(hit ?? assert.fail('no result'), 0);
+  const { brief: passage, line } = findGuidePassage(hit ?? assert.fail('no result'), 0);
+  return { passage, line };
 }
 
 const ANSWER = 'A failed job is parked.';

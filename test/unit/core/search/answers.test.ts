@@ -2,26 +2,27 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import type { DecisionRecord } from '../../../../core/records/record';
 import { extractSummary } from '../../../../core/search/excerpts';
-import { orderResults } from '../../../../core/search/order-results';
-import { describeHit, summarizeHit } from '../../../../core/search/passage';
+import { type Answerable, answerSearch } from '../../../../core/search/answer';
+import { findExcerpts, summarizeHit, toBriefLines } from '../../../../core/search/entry-passage';
 import { EMPTY_CORPUS_STATS } from '../../../../core/search/rank';
-import { parseQuery, type SearchableEntry } from '../../../../core/search/search';
+import { parseQuery } from '../../../../core/search/search';
 import { describeWeakMatch, findMissingWords } from '../../../../core/search/weak-match';
 import { recordContent } from '../../../support/record-content';
 
-const record = (
-  id: string,
-  facts: Partial<DecisionRecord>,
-  fields: Partial<SearchableEntry> = {},
-): SearchableEntry => ({
+const record = (id: string, facts: Partial<DecisionRecord>, fields: Partial<Answerable> = {}): Answerable => ({
   id,
   type: 'decision',
+  kind: 'decision',
   origin: 'shop',
   content: recordContent(facts),
   ...fields,
 });
-const search = (text: string, entries: readonly SearchableEntry[], limit = 20) =>
-  orderResults(parseQuery(text), entries, { limit, ownProject: 'web' }, EMPTY_CORPUS_STATS, undefined);
+const search = (text: string, entries: readonly Answerable[], limit = 20) =>
+  answerSearch(
+    { query: parseQuery(text), filters: { limit }, project: 'web' },
+    { entries, corpusStats: EMPTY_CORPUS_STATS },
+  ).entries;
+const describeHit = (...args: Parameters<typeof findExcerpts>) => toBriefLines(findExcerpts(...args));
 const findIds = (...args: Parameters<typeof search>) => search(...args).map(({ entry }) => entry.id);
 
 describe('the order of records in a search', () => {
@@ -134,7 +135,7 @@ describe('the notice about weak matches', () => {
 
   it('names the missing words, and says what ctx searches', () => {
     assert.match(
-      describeWeakMatch(search('why is the payroll printer slow', entries)) ?? '',
+      describeWeakMatch(findMissingWords(search('why is the payroll printer slow', entries))) ?? '',
       /"payroll" or "printer".*not code/,
     );
   });

@@ -1,0 +1,57 @@
+/** Formats the results of `ctx search` for programs. */
+import { entryKey } from '../../core/entry/entry';
+import { listCorrections } from '../../core/entry/search-corrections';
+import type { SearchAnswer } from '../../core/search/answer';
+import { isGuideHit } from '../../core/search/guide-hits';
+import { findGuidePassage } from '../../core/search/guide-passage';
+import { toPassageText } from '../../core/search/passage';
+import type { Hit } from '../../core/search/rank';
+import { findBestLine } from '../../core/search/snippet';
+import { toEntryJson } from '../../core/view/entry-json';
+import type { EntryView } from '../../core/view/entry-view';
+
+type Answer = SearchAnswer<EntryView>;
+
+const isKeywordMatch = ({ via }: Hit<EntryView>): boolean => via === undefined;
+
+/** Returns the keyword matches whose places other results took. A program that reads only `entries` still needs them. */
+async function findDisplacedHits({ entries, hasMore }: Answer, searchKeywords: () => Promise<Answer>) {
+  const displacedCount = entries.length - entries.filter(isKeywordMatch).length;
+  if (!hasMore || displacedCount === 0) return [];
+  const getKey = ({ entry: { origin = '', id } }: Hit<EntryView>): string => entryKey({ origin, id });
+  const shownKeys = new Set(entries.map(getKey));
+  return (await searchKeywords()).entries.filter((hit) => !shownKeys.has(getKey(hit))).slice(0, displacedCount);
+}
+
+const toGuidesJson = ({ results }: Answer) =>
+  results.flatMap((result, index) => {
+    if (!isGuideHit(result)) return [];
+    const { project, path, title, changed } = result.entry;
+    const passage = findGuidePassage(result, index);
+    return { project, path, title, line: passage.line, passage: toPassageText(passage), position: index + 1, changed };
+  });
+
+/**
+ * Keeps `entries` to the keyword matches and their scores, which is what released versions put there.
+ * @param searchKeywords repeats the search with only the words as they were typed
+ */
+export async function toSearchJson(answer: Answer, searchKeywords: () => Promise<Answer>) {
+  const hits = [...answer.entries, ...(await findDisplacedHits(answer, searchKeywords))];
+  const toJson = (hit: Hit<EntryView>, score: number) => ({
+    ...toEntryJson(hit.entry),
+    score: Number(score.toFixed(3)),
+    match: findBestLine(hit),
+  });
+  const entries = hits.filter(isKeywordMatch).map((hit) => toJson(hit, hit.keywordScore ?? hit.score));
+  if (hits.some(({ keywordScore }) => keywordScore !== undefined)) entries.sort((a, b) => b.score - a.score);
+  const { missingWords, expiredDrafts } = answer.notices;
+  return {
+    entries,
+    related: hits.filter(({ via }) => via !== undefined).map((hit) => ({ ...toJson(hit, hit.score), via: hit.via })),
+    order: hits.map(({ entry }) => entry.name ?? entry.id),
+    guides: toGuidesJson(answer),
+    corrections: listCorrections([answer.notices, ...hits]),
+    ...(missingWords && { weak: true, missing_words: missingWords }),
+    ...(expiredDrafts > 0 && { expired_drafts: expiredDrafts }),
+  };
+}

@@ -1,0 +1,70 @@
+/** Gathers the candidates for the search that people and agents ask for: entries and guides, here and on the hub. */
+import { getRuleEntryId } from '../../entry/rule-id';
+import { findIdentifiedEntry } from '../../machine/lookup/identified-entry';
+import {
+  answerSearch,
+  countWantedCandidates,
+  NO_ENTRIES,
+  type SearchAnswer,
+  type SearchRequest,
+} from '../../search/answer';
+import type { Query } from '../../search/query';
+import { allowsGuides, type MixedQuery } from '../../view/entry-query';
+import type { EntryView } from '../../view/entry-view';
+import type { CatalogSource } from './catalog-source';
+import { findCandidates, requireUsableCache, type SearchOptions } from './entry-search';
+import type { HubGuideSearch } from './hub-guides';
+import { toEntrySource } from './lookup-source';
+
+export interface AnswerOptions extends SearchOptions, Pick<SearchRequest, 'order'> {
+  /** Adds other projects' guides. Without it, the query stays on this machine. */
+  readonly hubGuides?: HubGuideSearch | undefined;
+}
+
+/** If the rules in effect are wanted, one of them takes the place of its copy on the hub. */
+async function findIdentified(
+  source: CatalogSource,
+  { text = '' }: Query,
+  filters: MixedQuery,
+  { rules }: AnswerOptions,
+): Promise<EntryView | undefined> {
+  const entry = await findIdentifiedEntry(toEntrySource(source), text);
+  if (entry?.kind !== 'rule' || rules !== 'in effect') return entry;
+  const { project } = source.options;
+  const isSame = ({ id, origin = project }: EntryView): boolean =>
+    getRuleEntryId(id) === getRuleEntryId(entry.id) && origin === (entry.origin ?? project);
+  return (await source.loadRuleMerger(filters, rules))([entry]).find(isSame);
+}
+
+/** @throws HubError if nothing matches and the cache is unusable */
+export async function answerQuery(
+  source: CatalogSource,
+  query: Query,
+  filters: MixedQuery,
+  options: AnswerOptions,
+): Promise<SearchAnswer<EntryView>> {
+  const { hubGuides, meaning, order } = options;
+  const limit = countWantedCandidates(filters);
+  const checkout = allowsGuides(filters) ? await source.loadGuides() : undefined;
+  const isOwnWanted = filters.source !== 'hub' && (filters.project ?? checkout?.project) === checkout?.project;
+  const ownGuides = isOwnWanted ? checkout : undefined;
+  if (allowsGuides(filters) && filters.source !== 'local') hubGuides?.start({ ...filters, limit }, checkout);
+  const searchLocally = async () => ({
+    found:
+      filters.isGuidesOnly === true ? undefined : await findCandidates(source, [query], { ...filters, limit }, options),
+    identified: await findIdentified(source, query, filters, options),
+    ownSelection: ownGuides?.selectCandidates(query, limit) ?? [],
+  });
+  // The request must end even if the local search fails.
+  const { found, identified, ownSelection } = await searchLocally().finally(() => hubGuides?.finish(limit));
+  const guides = [ownSelection, hubGuides?.listCandidates(query) ?? []].flat();
+  const answer = answerSearch(
+    { query, filters, project: source.options.project, favorsProject: true, order },
+    { ...(found ?? NO_ENTRIES), guides, identified, meaning },
+  );
+  const isEmpty = answer.results.length === 0;
+  if (isEmpty && found !== undefined) await requireUsableCache(source, filters, found);
+  const unreadNote = ownGuides?.describeUnread();
+  if (unreadNote !== undefined && (isEmpty || answer.notices.missingWords !== undefined)) source.warn(unreadNote);
+  return answer;
+}

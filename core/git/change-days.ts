@@ -1,0 +1,61 @@
+/** Finds in Git's history when files were last changed. */
+import { PLAIN_LOG } from './query';
+import { streamGit, tryGit } from './stream';
+
+/** Reading more would take several seconds. A file that none of them has changed gets no day. */
+const MAX_COMMITS = 20_000;
+const COMMIT_MARK = '\u0001';
+
+/** Yields the files that some commits have changed, newest first, each with the commit's day. */
+async function* listChanges(repository: string, prefix: string, commits: string) {
+  const format = ['-z', '--root', '--name-only', '--no-renames', '--no-show-signature', '--format=%x01%cs'];
+  const args = [...PLAIN_LOG, ...format, `--max-count=${MAX_COMMITS}`, `--relative=${prefix}`, commits, '--'];
+  const decoder = new TextDecoder();
+  let rest = '';
+  let day = '';
+  for await (const chunk of streamGit(repository, args)) {
+    const fields = (rest + decoder.decode(chunk, { stream: true })).split('\0');
+    rest = fields.pop() ?? '';
+    for (const field of fields) {
+      if (field.startsWith(COMMIT_MARK)) day = field.slice(COMMIT_MARK.length);
+      else yield { file: field.replace(/^\n/, ''), day };
+    }
+  }
+}
+
+/**
+ * Returns the day of each file's last commit, as `YYYY-MM-DD`. A shallow clone gives none, because its first commit
+ * seems to add every file.
+ * @param prefix the project's folder with a trailing slash, or ''. The files are relative to it.
+ * @throws HubError if Git fails
+ */
+export async function readChangeDays(
+  repository: string,
+  prefix: string,
+  files: readonly string[],
+): Promise<ReadonlyMap<string, string>> {
+  const days = new Map<string, string>();
+  const remaining = new Set(files);
+  if (remaining.size === 0 || (await tryGit(repository, ['rev-parse', '--is-shallow-repository'])) !== 'false')
+    return days;
+  for await (const { file, day } of listChanges(repository, prefix, 'HEAD')) {
+    if (remaining.delete(file) && /^\d{4}-\d\d-\d\d$/.test(day)) days.set(file, day);
+    if (remaining.size === 0) break;
+  }
+  return days;
+}
+
+/**
+ * Lists the files whose last commit may differ between two commits.
+ * @throws HubError if Git fails, as it does if one of them no longer exists
+ */
+export async function listFilesChangedBetween(
+  repository: string,
+  prefix: string,
+  commit: string,
+  otherCommit: string,
+): Promise<ReadonlySet<string>> {
+  const files = new Set<string>();
+  for await (const { file } of listChanges(repository, prefix, `${commit}...${otherCommit}`)) files.add(file);
+  return files;
+}

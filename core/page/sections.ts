@@ -1,0 +1,96 @@
+/** Finds the section of a guide or a record that a reference such as `docs/jobs.md#retries` means. No I/O. */
+import GithubSlugger, { slug } from 'github-slugger';
+import { createLineCounter, scanBlocks } from '../base/blocks';
+import { toReadableLine } from '../search/readable-text';
+
+export interface Section {
+  readonly level: number;
+  /** Untrusted plain text. */
+  readonly title: string;
+  /** As on GitHub, so it is unique within its page. */
+  readonly anchor: string;
+  /** The anchor that the author has set, as in `## Retries {#again}`. */
+  readonly customAnchor: string | undefined;
+  /** The heading's line in the document, from 1. */
+  readonly line: number;
+  /** The offsets of its text, which starts with its heading and includes its subsections. */
+  readonly start: number;
+  readonly end: number;
+}
+
+/** A whole paragraph above `---` is a heading too. */
+const MAX_HEADING_LENGTH = 400;
+
+export function listSections(document: string): Section[] {
+  const slugger = new GithubSlugger();
+  const countLines = createLineCounter(document);
+  const sections: (Omit<Section, 'end'> & { end: number })[] = [];
+  let open: typeof sections = [];
+  for (const block of scanBlocks(document)) {
+    if (block.kind !== 'heading') continue;
+    const { level, start } = block;
+    const heading = document.slice(block.textStart, block.textEnd).slice(0, MAX_HEADING_LENGTH);
+    const title = toReadableLine(heading);
+    const customAnchor = /\{ ?#([\w.-]+) ?\}$/.exec(heading)?.[1];
+    const section = {
+      level,
+      title,
+      anchor: slugger.slug(title),
+      customAnchor,
+      line: countLines(start),
+      start,
+      end: document.length,
+    };
+    for (const other of open) if (other.level >= level) other.end = start;
+    open = [...open.filter((other) => other.level < level), section];
+    sections.push(section);
+  }
+  return sections;
+}
+
+/** Returns the anchor of the first heading with a title. */
+export const toAnchor = (title: string): string => slug(title);
+
+/** Site generators differ in the punctuation that they keep. */
+const toLooseAnchor = (text: string): string => slug(text).replaceAll(/[-_]/g, '');
+
+function decode(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+}
+
+/** Whether a heading is the one that an anchor or its own words mean. */
+export const meansHeading = (heading: string, title: string): boolean =>
+  toLooseAnchor(decode(heading)) === toLooseAnchor(title);
+
+/**
+ * @param heading an anchor, or a heading's words
+ * @param line a line of the document in the section, which tells apart sections with the same heading
+ */
+export function findSection(sections: readonly Section[], heading: string, line = 0): Section | undefined {
+  const text = decode(heading);
+  return (
+    sections.findLast((section) => section.line <= line && meansHeading(heading, section.title)) ??
+    sections.find(({ anchor, customAnchor }) => anchor === text || customAnchor === text) ??
+    sections.find(({ title }) => meansHeading(heading, title))
+  );
+}
+
+export interface SectionReference {
+  /** Any name of a guide or an entry. A path may end with a line, as in `docs/jobs.md:41`. */
+  readonly page: string;
+  readonly heading: string;
+}
+
+const FILE_AND_HEADING = /^(.+?\.(?:mdx?|markdown|adoc|asciidoc|rst|html|erb)(?::\d{1,9})?)#{1,6} ?([^ #].*)$/i;
+/** In `shop#12`, the number is an entry's. */
+const NAME_AND_HEADING = /^(.*[\w)])#(?! ?\d+\)?$)(.+)$/;
+
+/** Splits `docs/jobs.md#retries`, `shop/ADR-41#context` or `#12#context`. */
+export function parseSectionReference(text: string): SectionReference | undefined {
+  const [, page, heading] = FILE_AND_HEADING.exec(text.trim()) ?? NAME_AND_HEADING.exec(text.trim()) ?? [];
+  return page === undefined || heading === undefined ? undefined : { page, heading };
+}

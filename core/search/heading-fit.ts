@@ -1,0 +1,63 @@
+/**
+ * Raises the pages whose title or heading is the question. BM25 saturates, so by itself it can't tell a page that is
+ * about the question from one that mentions it often. No I/O.
+ */
+import { getTitle } from '../entry/entry';
+import { toProse } from '../text/record-content';
+import { isGuideHit, type MixedHit, type SearchResult } from './guide-hits';
+import { listHeadingLines } from './landmarks';
+import { extractQueryTerms } from './query';
+import type { Match, Searchable } from './rank';
+import { toReadableLine } from './readable-text';
+
+export const FITTED_RESULTS = 30;
+/** A perfect fit raises a score by half. */
+const FIT_WEIGHT = 0.5;
+const MAX_SCANNED_LENGTH = 64 * 1024;
+const MAX_TITLE_LENGTH = 400;
+
+/** In "3. Deploy", the number says nothing about the subject. */
+const isWord = (term: string): boolean => !/^\d+$/.test(term);
+
+function listHeadings(content: string): string[] {
+  const title = getTitle(content);
+  return [
+    title.slice(0, MAX_TITLE_LENGTH),
+    ...listHeadingLines(toProse(content).slice(title.length, MAX_SCANNED_LENGTH)),
+  ];
+}
+
+/** A heading's fit is the share of the query's weight that it has, times the share of its terms that the query has. */
+function findBestFit({ content, weights, unknownTerms, findTerms }: Match): number {
+  const weigh = (terms: Iterable<string>): number =>
+    [...new Set(terms)].filter(isWord).reduce((sum, term) => sum + (weights.get(term) ?? 0), 0);
+  const queryWeight = weigh([...weights.keys()].filter((term) => unknownTerms?.has(term) !== true));
+  let bestFit = 0;
+  for (const markdown of listHeadings(content)) {
+    if (weigh(findTerms(markdown)) === 0) continue;
+    const heading = toReadableLine(markdown);
+    const terms = extractQueryTerms(heading).filter(isWord);
+    const headingShare = terms.filter((term) => weights.has(term)).length / terms.length;
+    const fit = Math.min(1, weigh(findTerms(heading)) / queryWeight) * headingShare;
+    if (fit > bestFit) bestFit = fit;
+  }
+  return bestFit;
+}
+
+/** Moves guides among the best hits. Entries keep their order among themselves, because they rank well already. */
+export function rankByHeadings<E extends Searchable>(hits: readonly MixedHit<E>[]): SearchResult<E>[] {
+  const best = hits.slice(0, FITTED_RESULTS).some(isGuideHit) ? hits.slice(0, FITTED_RESULTS) : [];
+  const places = best
+    .map((hit) => {
+      const isFixed = hit.isNamed === true || (!isGuideHit(hit) && hit.entry.archived === true);
+      return { hit, score: isFixed ? hit.score : hit.score * (1 + FIT_WEIGHT * findBestFit(hit.match)) };
+    })
+    .sort((a, b) => Number(b.hit.isNamed ?? 0) - Number(a.hit.isNamed ?? 0) || b.score - a.score);
+  const entryHits = best.filter((hit) => !isGuideHit(hit));
+  const moved = places.map(({ hit, score }) => ({ hit: isGuideHit(hit) ? hit : (entryHits.shift() ?? hit), score }));
+  let relevance = Infinity;
+  return [...moved, ...hits.slice(best.length).map((hit) => ({ hit, score: hit.score }))].map(({ hit, score }) => {
+    relevance = Math.min(relevance, score);
+    return { ...hit, relevance };
+  });
+}

@@ -1,0 +1,47 @@
+/**
+ * Finds a page's headings and code fences without reading the text between them. `scanBlocks` is exact, but too slow for
+ * every candidate of a search. A mistake here, such as a heading in a comment, only affects a guess. No I/O.
+ */
+import { splitFence } from '../base/code-fence';
+
+const LANDMARK = /^(?:(#{1,6}) |[ \t]*(?:```|~~~)|(=|-)\2{2,}[ \t]*$).{0,400}/gm;
+const MAX_HEADING_LENGTH = 400;
+
+export type Landmark =
+  /** Its `line` starts with `#` signs, even if the heading is underlined. */
+  | { readonly kind: 'heading'; readonly start: number; readonly level: number; readonly line: string }
+  /** Its `openingLine` is that of the code block that starts here, and absent if one ends. */
+  | { readonly kind: 'fence'; readonly start: number; readonly openingLine: string | undefined };
+
+export const getFence = (line = ''): string => splitFence(line)?.fence ?? '';
+
+/** @returns the line that opens the code block that the text after `line` is in */
+function followFence(openingLine: string | undefined, line: string): string | undefined {
+  const { fence = '', info = '' } = splitFence(line) ?? {};
+  if (openingLine === undefined) return info.includes('`') ? undefined : line;
+  return info === '' && fence.startsWith(getFence(openingLine)) ? undefined : openingLine;
+}
+
+function readUnderlined(document: string, underlineStart: number, level: number): Landmark[] {
+  const start = document.lastIndexOf('\n', underlineStart - 2) + 1;
+  const text = document.slice(start, underlineStart).trim();
+  const isHeading = /^[^-=#>|`~]/.test(text) && text.length <= MAX_HEADING_LENGTH;
+  return isHeading ? [{ kind: 'heading', start, level, line: `${'#'.repeat(level)} ${text}` }] : [];
+}
+
+export function findLandmarks(document: string): Landmark[] {
+  const landmarks: Landmark[] = [];
+  let openingLine: string | undefined;
+  for (const { 0: line, 1: hashes, 2: underline, index: start } of document.matchAll(LANDMARK)) {
+    if (hashes === undefined && underline === undefined) {
+      openingLine = followFence(openingLine, line.trim());
+      landmarks.push({ kind: 'fence', start, openingLine });
+    } else if (openingLine !== undefined) continue;
+    else if (hashes === undefined) landmarks.push(...readUnderlined(document, start, underline === '=' ? 1 : 2));
+    else landmarks.push({ kind: 'heading', start, level: hashes.length, line });
+  }
+  return landmarks;
+}
+
+export const listHeadingLines = (document: string): string[] =>
+  findLandmarks(document).flatMap((landmark) => (landmark.kind === 'heading' ? landmark.line : []));

@@ -1,0 +1,172 @@
+/** Widens a matching passage to what a reader needs around it, and lays it out in lines. No I/O. */
+import { escapeLine, toSingleLine } from '../entry/untrusted-text';
+import type { Sentence } from './sentences';
+
+export interface PassageLine {
+  /** Escaped. It starts with its indentation and its list marker. */
+  readonly text: string;
+  /** Code must not be wrapped, because people copy it. */
+  readonly isCode: boolean;
+}
+
+/** About this much text fits in an indented row of a terminal with 100 columns. */
+const ROW_LENGTH = 90;
+const OMISSION = '…';
+
+export const countRows = ({ length }: string): number => Math.ceil(length / ROW_LENGTH);
+
+/** Shortens one line of text to a number of rows, at the end of a word. */
+export function fitToRows(text: string, rows: number): string {
+  const line = toSingleLine(text, rows * ROW_LENGTH);
+  return line.length < rows * ROW_LENGTH ? line : line.replace(/ \S{0,30}…$/, ' …');
+}
+
+/** Makes a heading introduce the text that follows it. */
+export const toLabel = (heading: string): string => (heading.endsWith('?') ? heading : `${heading}:`);
+
+interface Range {
+  readonly start: number;
+  /** Exclusive. */
+  readonly end: number;
+}
+
+/** Adds what the sentences can't be understood without: the words that introduce a list, and a table's header. */
+function addContext(sentences: readonly Sentence[]): Sentence[] {
+  return [...new Set(sentences.flatMap((sentence) => [...sentence.leadIns, sentence.header ?? [], sentence].flat()))];
+}
+
+function layOut(sentences: readonly Sentence[], { start, end }: Range): PassageLine[] {
+  const shown = addContext(sentences.slice(start, end));
+  const margin = Math.min(...shown.map(({ indent }) => indent));
+  const lines: PassageLine[] = [];
+  for (const [index, { text, block, headings, isCode, startsLine, indent, marker }] of shown.entries()) {
+    const previous = shown[index - 1];
+    if (previous !== undefined && previous.headings !== headings)
+      lines.push({ text: toLabel(headings.at(-1) ?? ''), isCode: false });
+    const continued = previous?.block === block && !startsLine ? lines.pop() : undefined;
+    const opening = continued === undefined ? ' '.repeat(indent - margin) + marker : `${continued.text} `;
+    lines.push({ text: opening + text, isCode });
+  }
+  // A part of a script must not pass for all of it.
+  const splitsCode = (index: number): boolean =>
+    sentences[index]?.isCode === true && sentences[index].block === sentences[index - 1]?.block;
+  const omission = { text: OMISSION, isCode: true };
+  if (splitsCode(start))
+    lines.splice(
+      lines.findIndex(({ isCode }) => isCode),
+      0,
+      omission,
+    );
+  return splitsCode(end) ? [...lines, omission] : lines;
+}
+
+/** A range of sentences that grows within its section, for as long as it fits. */
+class Widening {
+  private range: Range;
+  private readonly headings: readonly string[] | undefined;
+
+  constructor(
+    private readonly sentences: readonly Sentence[],
+    first: number,
+    private readonly maxRows: number,
+  ) {
+    this.range = { start: first, end: first + 1 };
+    this.headings = sentences[first]?.headings;
+  }
+
+  /** @param matchEnd the end of the sentences that match */
+  run(matchEnd: number): Range {
+    const { sentences } = this;
+    while (this.range.end < matchEnd) if (!this.extendTo(this.range.end + 1)) break;
+    if (this.finishBlock() && this.isDangling()) this.growDown(false);
+    // The command often stands above the sentence that matches, and its own introduction above that.
+    const isBelowCode = sentences[this.findBlockStart(this.range.start) - 1]?.isCode === true;
+    if (isBelowCode && sentences[this.range.end]?.isCode !== true) for (let step = 0; step < 3; step++) this.growUp();
+    let hasGrown = true;
+    while (hasGrown) hasGrown = [this.growDown(false), this.growUp()].includes(true);
+    do hasGrown = this.growDown(true);
+    while (hasGrown);
+    const { start, end } = this.range;
+    if (!this.isDangling()) return this.range;
+    // The match itself must stay, so it gets one line too many instead.
+    return { start, end: end > matchEnd ? end - 1 : end + 1 };
+  }
+
+  /** Whether the range ends with a table's header, or with words that introduce what follows. */
+  private isDangling(): boolean {
+    const [last, next] = this.sentences.slice(this.range.end - 1, this.range.end + 1);
+    if (last === undefined || next?.headings !== last.headings) return false;
+    return next.header === last || (!last.isCode && last.text.endsWith(':'));
+  }
+
+  /** Adds the next paragraph, item or code block, or as much of it as fits. @returns whether all of it fits */
+  private growDown(includesSubsections: boolean): boolean {
+    const { headings = [] } = this;
+    const next = this.sentences[this.range.end];
+    if (next === undefined) return false;
+    // An entry's fields, such as its status, are no part of the text above them.
+    const isInSubsection =
+      !next.isInField &&
+      next.headings.length > headings.length &&
+      headings.every((name, level) => next.headings[level] === name);
+    if (next.headings !== headings && !(includesSubsections && isInSubsection)) return false;
+    if (!this.extendTo(this.range.end + 1) || !this.finishBlock()) return false;
+    return this.isDangling() ? this.growDown(includesSubsections) : true;
+  }
+
+  /** Adds the paragraph, item or code block above. Of code, it adds all or nothing, unless it has started in it. */
+  private growUp(): boolean {
+    const { start, end } = this.range;
+    const previous = this.sentences[start - 1];
+    if (previous === undefined || previous.headings !== this.headings) return false;
+    const isDivisible = !previous.isCode || previous.block === this.sentences[start]?.block;
+    return (
+      this.accept({ start: this.findBlockStart(start - 1), end }) ||
+      (isDivisible && this.accept({ start: start - 1, end }))
+    );
+  }
+
+  private finishBlock(): boolean {
+    const { sentences } = this;
+    const isSameBlock = (): boolean =>
+      sentences[this.range.end]?.block === sentences[this.range.end - 1]?.block &&
+      sentences[this.range.end]?.headings === sentences[this.range.end - 1]?.headings;
+    while (isSameBlock()) if (!this.extendTo(this.range.end + 1)) return false;
+    return true;
+  }
+
+  private findBlockStart(index: number): number {
+    const { block, headings } = this.sentences[index] ?? {};
+    return this.sentences.findIndex((sentence) => sentence.block === block && sentence.headings === headings);
+  }
+
+  private extendTo(end: number): boolean {
+    return this.accept({ start: this.range.start, end });
+  }
+
+  private accept(range: Range): boolean {
+    const rows = layOut(this.sentences, range).reduce((sum, { text }) => sum + countRows(text), 0);
+    if (rows <= this.maxRows) this.range = range;
+    return rows <= this.maxRows;
+  }
+}
+
+/**
+ * Returns the lines around the sentences that match.
+ * @param matching consecutive sentences of one section
+ */
+export function widenPassage(
+  sentences: readonly Sentence[],
+  matching: readonly Sentence[],
+  maxRows: number,
+): PassageLine[] {
+  const [first] = matching;
+  if (first === undefined) return [];
+  const start = sentences.indexOf(first);
+  const range = new Widening(sentences, start, maxRows).run(start + matching.length);
+  return layOut(sentences, range).map(({ text, isCode }) => {
+    const indentation = /^ */.exec(text)?.[0] ?? '';
+    const isWhole = isCode && countRows(text) <= maxRows;
+    return { text: isWhole ? escapeLine(text) : indentation + fitToRows(text, maxRows), isCode };
+  });
+}
