@@ -54,6 +54,17 @@ export const describeChange = ({ changed }: Pick<Guide, 'changed'>): string[] =>
 
 export const isGuideView = (result: { readonly type: string }): result is GuideView => result.type === 'guide';
 
+/** A table of contents has every topic's words and no answer, so it can be shown, but is never a search result. */
+export function isTableOfContents({ path, document }: Pick<Guide, 'path' | 'document'>): boolean {
+  if (!/(?:^|\/)_?(?:summary|toc|table[-_ ]of[-_ ]contents|contents|sidebar|nav(?:bar)?)\.[^/]+$/i.test(path))
+    return false;
+  const lines = document.split('\n').filter((line) => /^\s*[^\s#]/.test(line));
+  return (
+    2 * lines.filter((line) => /^\s*(?:[-*+]|\d+\.|\[)/.test(line) && /\]\(|\]\]|xref:/.test(line)).length >
+    lines.length
+  );
+}
+
 export interface GuideReference {
   /** With `/` separators. It may start with a project's name. */
   readonly name: string;

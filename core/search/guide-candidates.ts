@@ -1,5 +1,5 @@
 /** Narrows a set of guides to the best candidates for a search, from their stored terms. No I/O. */
-import type { GuideView } from '../guides/guide';
+import { type GuideView, isTableOfContents } from '../guides/guide';
 import { containsPhrases } from './field-labels';
 import { type Query, toTitleKey } from './query';
 import {
@@ -67,6 +67,7 @@ export function selectGuideCandidates(corpus: GuideCorpus, query: Query, limit =
     let count = 0;
     for (const position of ranked.slice(0, maxReads)) {
       const guide = selected.get(position) ?? corpus.load(position);
+      if (isTableOfContents(guide)) continue;
       if (phrases.length > 0 && !containsPhrases(`${guide.content}\n${getSearchLabels(guide)}`, phrases)) continue;
       selected.set(position, guide);
       if (++count >= limit + SPARE_CANDIDATES) return;

@@ -47,7 +47,7 @@ import type { RuleMode } from './rule-entries';
 import { preloadDatabase } from '../../machine/database/database';
 import { listSequences } from './snapshot';
 import { type GuideView, parseGuideReference } from '../../guides/guide';
-import { isImportable } from '../../records/formats/source-locations';
+import { isPage } from '../../guides/page-names';
 import { isGuideHit, listEntryHits } from '../../search/guide-hits';
 import type { SearchAnswer } from '../../search/answer';
 import { type AnswerOptions, answerQuery } from './answer-query';
@@ -145,7 +145,7 @@ export class Catalog {
    */
   async getGuide(reference: string, getAccess: () => Promise<QueryAccess | undefined>): Promise<GuideView | undefined> {
     const { name } = parseGuideReference(reference);
-    if (!isImportable(name)) return undefined;
+    if (!isPage(name)) return undefined;
     const guide = (await this.source.loadGuides())?.find(name, this.options.cwd);
     const access = guide === undefined && name.includes('/') ? await getAccess() : undefined;
     return access === undefined ? guide : readHubGuide(access, name);

@@ -214,6 +214,23 @@ describe("a checkout's guides", () => {
     assert.doesNotMatch((await shop.run('search', 'okapi')).stderr, /left out/);
   });
 
+  it('lets no page fall between records and guides, and shows a table of contents without finding it', async () => {
+    const pages = {
+      'docs/pricing-decisions/discounts.md': '# Discounts\n\nZebra.\n',
+      'rfcs/001-habits/approvals.md': '# Approvals\n\nZebra.\n',
+      'rfcs/README.md': '# How we write RFCs\n\nZebra.\n',
+      'source/logs.html.md.erb': '# Logs\n\nZebra.\n',
+    };
+    const shop = createRepository({
+      ...pages,
+      'rfcs/001-habits/README.md': formatAdr('1. Team habits'),
+      'SUMMARY.md': '# Summary\n\n- [Zebra](rfcs/README.md)\n',
+    });
+    for (const query of ['zebra', '"zebra"', 'zebr'])
+      assert.deepEqual(await findGuides(shop, query), Object.keys(pages));
+    for (const page of ['SUMMARY.md', 'source/logs.html.md.erb']) assert.match(await shop.print('show', page), /Zebra/);
+  });
+
   it('leaves out a bad file or setting, and says so', async () => {
     const shop = createRepository({
       ...JOBS,
