@@ -77,6 +77,8 @@ export const NO_ENTRIES: SearchCandidates<never> = { entries: [], corpusStats: E
 export const SHORT_ANSWER_RESULTS = 5;
 /** A result with a smaller share of the best one's relevance is only padding. */
 const MIN_RELEVANCE_SHARE = 0.4;
+/** A person skips a weak result at a glance, so one strong match shouldn't hide the only others. */
+const MIN_RESULTS_FOR_PEOPLE = 3;
 
 /**
  * Returns how many matches to ask an index for. Every index adds spare ones, so this minimum supplies the results whose
@@ -136,7 +138,11 @@ function selectResults<E extends Answerable>(
 ): readonly SearchResult<E>[] {
   const minRelevance = MIN_RELEVANCE_SHARE * (ranked.find(({ isNamed }) => isNamed !== true)?.relevance ?? 0);
   const good = ranked.filter(({ relevance, isNamed }) => isNamed === true || relevance >= minRelevance);
-  if (order !== 'precedence') return limit === undefined ? good.slice(0, SHORT_ANSWER_RESULTS) : ranked.slice(0, limit);
+  if (order !== 'precedence') {
+    if (limit !== undefined) return ranked.slice(0, limit);
+    const shown = ranked.filter((result, index) => index < MIN_RESULTS_FOR_PEOPLE || good.includes(result));
+    return shown.slice(0, SHORT_ANSWER_RESULTS);
+  }
   if (limit === undefined) return orderByPrecedence(addPreferred(good, good, SHORT_ANSWER_RESULTS));
   const entries = ranked.filter((result) => !isGuideHit(result));
   const selected = new Set([...addPreferred(entries, good, limit), ...ranked.slice(0, limit).filter(isGuideHit)]);

@@ -61,6 +61,17 @@ describe('the order of records in a search', () => {
     for (const limit of [1, 2, 3])
       assert.deepEqual(findIds('nightly cron jobs', entries, limit), ['new', 'old', 'other'].slice(0, limit));
   });
+
+  it('has two far weaker matches for a person, and none for an agent', () => {
+    const weak = ['a', 'b', 'c'].map((id) => record(id, { document: `${filler} jobs` }));
+    const entries = [record('best', { title: 'Nightly cron jobs', document: 'Nightly cron jobs.' }), ...weak];
+    const countResults = (order: 'relevance' | 'precedence'): number =>
+      answerSearch(
+        { query: parseQuery('nightly cron jobs'), filters: {}, order },
+        { entries, corpusStats: EMPTY_CORPUS_STATS },
+      ).results.length;
+    assert.deepEqual([countResults('relevance'), countResults('precedence')], [3, 1]);
+  });
 });
 
 describe('the text of a search result', () => {
