@@ -64,7 +64,10 @@ describe('the order of records in a search', () => {
 
   it('has two far weaker matches for a person, and none for an agent', () => {
     const weak = ['a', 'b', 'c'].map((id) => record(id, { document: `${filler} jobs` }));
-    const entries = [record('best', { title: 'Nightly cron jobs', document: 'Nightly cron jobs.' }), ...weak];
+    const entries = [
+      record('best', { title: 'Run nightly cron jobs elsewhere', document: 'Nightly cron jobs.' }),
+      ...weak,
+    ];
     const countResults = (order: 'relevance' | 'precedence'): number =>
       answerSearch(
         { query: parseQuery('nightly cron jobs'), filters: {}, order },
