@@ -2,7 +2,16 @@
 import { type HeadingBlock, type MarkdownBlock, scanBlocks } from '../base/blocks';
 import type { GuideView } from '../guides/guide';
 import { toFileLine } from '../guides/line-map';
-import { buildPassage, findBestMatch, getMatchLength, type Passage, PHRASE_WEIGHT, weighTerms } from './passage';
+import {
+  buildPassage,
+  findBestMatch,
+  getMatchLength,
+  type Passage,
+  PHRASE_WEIGHT,
+  type SectionFactors,
+  weighTerms,
+} from './passage';
+import { measureCoverage } from './heading-fit';
 import type { Hit, Match } from './rank';
 import { findLine, readSentences } from './sentences';
 
@@ -16,9 +25,10 @@ export interface GuidePassage extends Passage {
 const MAX_SECTIONS = 4;
 /** A longer section counts as several. */
 const MAX_SECTION_LENGTH = 8 * 1024;
+const MIN_TITLE_COVERAGE = 0.5;
 /** A shorter section may only introduce its subsections. */
-const MAX_INTRODUCTION_LENGTH = 500;
-const SECTION_FACTORS = [[/^(?:links|references|related|see also|(?:table of )?contents)$/i, 0.3]] as const;
+const MAX_INTRODUCTION_LENGTH = 1_000;
+const SECTION_FACTORS: SectionFactors = [[/^(?:links|references|related|see also|(?:table of )?contents)$/i, 0.3]];
 /** A line in a table of contents has the right words, but no answer. Neither has a badge or a breadcrumb trail. */
 const NAVIGATION = /^\[[^[\]]*\]\(#[^()]*\)$|^\[!\[|^\[[^[\]]*\]\([^()]*\) [/>›] [^.\n]{0,200}$/;
 
@@ -48,7 +58,7 @@ function splitSections(document: string): MarkdownBlock[][] {
   return sections;
 }
 
-/** Returns the blocks of the best sections, the headings that they stand under, and what follows a short one. */
+/** Returns the blocks of the first and the best sections, the headings that they stand under, and what follows a short one. */
 function selectBlocks(document: string, match: Match): MarkdownBlock[] {
   const weigh = weighTerms(match);
   const getText = (blocks: readonly MarkdownBlock[]): string =>
@@ -71,15 +81,19 @@ function selectBlocks(document: string, match: Match): MarkdownBlock[] {
     const next = text.length < MAX_INTRODUCTION_LENGTH ? (all[index + 1] ?? []) : [];
     return { blocks: [...parents.map(({ block }) => block), ...blocks, ...next], weight };
   });
-  const best = sections.sort((a, b) => b.weight - a.weight).slice(0, MAX_SECTIONS);
+  const best = [...sections.slice(0, 1), ...sections.toSorted((a, b) => b.weight - a.weight).slice(0, MAX_SECTIONS)];
   return [...new Set(best.flatMap(({ blocks }) => blocks))].sort((a, b) => a.start - b.start);
 }
 
 /** @param position the result's place in its list, from 0 */
 export function findGuidePassage({ entry, match }: Hit<GuideView>, position: number): GuidePassage {
   const { document, lineMap } = entry;
+  // If the title is the question, the page starts with the answer, and later sections only repeat its words.
+  const title = measureCoverage(match, entry.title) > MIN_TITLE_COVERAGE ? entry.title : '';
   const sentences = readSentences(document, selectBlocks(document, match), false);
-  const matching = findBestMatch(sentences, match, getMatchLength(position), SECTION_FACTORS) ?? sentences.slice(0, 1);
+  const matching =
+    findBestMatch(sentences, match, getMatchLength(position), { sectionFactors: SECTION_FACTORS, title }) ??
+    sentences.slice(0, 1);
   const documentLine = matching[0] === undefined ? 1 : findLine(document, matching[0]);
   return {
     ...buildPassage(sentences, matching, position),

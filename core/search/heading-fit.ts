@@ -27,18 +27,25 @@ function listHeadings(content: string): string[] {
   ];
 }
 
-/** A heading's fit is the share of the query's weight that it has, times the share of its terms that the query has. */
-function findBestFit({ content, weights, unknownTerms, findTerms }: Match): number {
+/** Returns the share of the query's weight that a text has. Words that no document has don't count. */
+export function measureCoverage({ weights, unknownTerms, findTerms }: Match, text: string): number {
   const weigh = (terms: Iterable<string>): number =>
     [...new Set(terms)].filter(isWord).reduce((sum, term) => sum + (weights.get(term) ?? 0), 0);
-  const queryWeight = weigh([...weights.keys()].filter((term) => unknownTerms?.has(term) !== true));
+  const weight = weigh(findTerms(text));
+  if (weight === 0) return 0;
+  return Math.min(1, weight / weigh([...weights.keys()].filter((term) => unknownTerms?.has(term) !== true)));
+}
+
+/** A heading's fit is its coverage of the query, times the share of its terms that the query has. */
+function findBestFit(match: Match): number {
+  const { content, weights } = match;
   let bestFit = 0;
   for (const markdown of listHeadings(content)) {
-    if (weigh(findTerms(markdown)) === 0) continue;
+    if (measureCoverage(match, markdown) === 0) continue;
     const heading = toReadableLine(markdown);
     const terms = extractQueryTerms(heading).filter(isWord);
     const headingShare = terms.filter((term) => weights.has(term)).length / terms.length;
-    const fit = Math.min(1, weigh(findTerms(heading)) / queryWeight) * headingShare;
+    const fit = measureCoverage(match, heading) * headingShare;
     if (fit > bestFit) bestFit = fit;
   }
   return bestFit;

@@ -1,4 +1,5 @@
 /** Widens a matching passage to what a reader needs around it, and lays it out in lines. No I/O. */
+import { getAt } from '../base/get-at';
 import { escapeLine, toSingleLine } from '../entry/untrusted-text';
 import type { Sentence } from './sentences';
 
@@ -14,6 +15,8 @@ const ROW_LENGTH = 90;
 const OMISSION = '…';
 
 export const countRows = ({ length }: string): number => Math.ceil(length / ROW_LENGTH);
+
+const sumRows = (lines: readonly PassageLine[]): number => lines.reduce((sum, { text }) => sum + countRows(text), 0);
 
 /** Shortens one line of text to a number of rows, at the end of a word. */
 export function fitToRows(text: string, rows: number): string {
@@ -60,6 +63,10 @@ function layOut(sentences: readonly Sentence[], { start, end }: Range): PassageL
   return splitsCode(end) ? [...lines, omission] : lines;
 }
 
+/** An entry's fields, such as its status, are no part of the text above them. */
+const isInSubsection = ({ headings, isInField }: Sentence, parents: readonly string[]): boolean =>
+  !isInField && headings.length > parents.length && parents.every((name, level) => headings[level] === name);
+
 /** A range of sentences that grows within its section, for as long as it fits. */
 class Widening {
   private range: Range;
@@ -104,12 +111,7 @@ class Widening {
     const { headings = [] } = this;
     const next = this.sentences[this.range.end];
     if (next === undefined) return false;
-    // An entry's fields, such as its status, are no part of the text above them.
-    const isInSubsection =
-      !next.isInField &&
-      next.headings.length > headings.length &&
-      headings.every((name, level) => next.headings[level] === name);
-    if (next.headings !== headings && !(includesSubsections && isInSubsection)) return false;
+    if (next.headings !== headings && !(includesSubsections && isInSubsection(next, headings))) return false;
     if (!this.extendTo(this.range.end + 1) || !this.finishBlock()) return false;
     return this.isDangling() ? this.growDown(includesSubsections) : true;
   }
@@ -145,10 +147,42 @@ class Widening {
   }
 
   private accept(range: Range): boolean {
-    const rows = layOut(this.sentences, range).reduce((sum, { text }) => sum + countRows(text), 0);
+    const rows = sumRows(layOut(this.sentences, range));
     if (rows <= this.maxRows) this.range = range;
     return rows <= this.maxRows;
   }
+}
+
+/** Finds the first short code block below a range, in its section or a subsection, with the words that introduce it. */
+function findCommand(sentences: readonly Sentence[], { start, end }: Range): Range | undefined {
+  const { headings = [] } = sentences[start] ?? {};
+  const index = sentences.findIndex(
+    (sentence, position) =>
+      position >= end && (sentence.isCode || (sentence.headings !== headings && !isInSubsection(sentence, headings))),
+  );
+  const first = sentences[index];
+  if (first === undefined || (first.headings !== headings && !isInSubsection(first, headings))) return undefined;
+  const hasIntroduction = sentences[index - 1]?.headings === first.headings;
+  return {
+    start: index - Number(hasIntroduction),
+    end: sentences.findLastIndex(({ block }) => block === first.block) + 1,
+  };
+}
+
+/** Prose can fill a passage before it reaches the command that the reader came for, so some of it is then left out. */
+function layOutWithCommand(sentences: readonly Sentence[], matching: Range, maxRows: number): PassageLine[] {
+  const widen = (rows: number): Range => new Widening(sentences, matching.start, rows).run(matching.end);
+  const range = widen(maxRows);
+  const lines = layOut(sentences, range);
+  const command = lines.some(({ isCode }) => isCode) ? undefined : findCommand(sentences, range);
+  if (command === undefined) return lines;
+  const { headings } = getAt(sentences, command.start);
+  const gap = headings === sentences[range.start]?.headings ? OMISSION : toLabel(headings.at(-1) ?? '');
+  const commandLines = [{ text: gap, isCode: false }, ...layOut(sentences, command)];
+  const shorter = widen(maxRows - sumRows(commandLines));
+  const result = [...layOut(sentences, shorter), ...commandLines];
+  const fits = sumRows(commandLines) <= maxRows / 2 && sumRows(result) <= maxRows;
+  return fits && shorter.end >= matching.end && shorter.end <= command.start ? result : lines;
 }
 
 /**
@@ -163,8 +197,7 @@ export function widenPassage(
   const [first] = matching;
   if (first === undefined) return [];
   const start = sentences.indexOf(first);
-  const range = new Widening(sentences, start, maxRows).run(start + matching.length);
-  return layOut(sentences, range).map(({ text, isCode }) => {
+  return layOutWithCommand(sentences, { start, end: start + matching.length }, maxRows).map(({ text, isCode }) => {
     const indentation = /^ */.exec(text)?.[0] ?? '';
     const isWhole = isCode && countRows(text) <= maxRows;
     return { text: isWhole ? escapeLine(text) : indentation + fitToRows(text, maxRows), isCode };

@@ -22,7 +22,8 @@ const CODE_FACTOR = 0.6;
 /** Outweighs all terms together. */
 export const PHRASE_WEIGHT = 1_000;
 /** The first pattern that matches a passage's headings says how likely it is to hold what applies now. */
-const SECTION_FACTORS: readonly (readonly [RegExp, number])[] = [
+export type SectionFactors = readonly (readonly [RegExp, number])[];
+const SECTION_FACTORS: SectionFactors = [
   [/^(?:status|date|source|links|references|related|see also|(?:table of )?contents)\b/i, 0.3],
   [/\b(?:options?|alternatives?|rejected|pros and cons)\b/i, 0.7],
   [/\b(?:context|background|problem|motivation|drivers)\b/i, 0.8],
@@ -63,12 +64,15 @@ export function weighTerms({ findTerms, weights, content }: Match): (terms?: rea
     );
 }
 
-/** Returns the sentences that match best, up to the last one that adds a word of the query. */
+/**
+ * Returns the sentences that match best, up to the last one that adds a word of the query.
+ * @param options its `title` counts as a heading of the first section
+ */
 export function findBestMatch(
   sentences: readonly Sentence[],
   match: Match,
   maxLength: number,
-  sectionFactors = SECTION_FACTORS,
+  { sectionFactors = SECTION_FACTORS, title = '' } = {},
 ): readonly Sentence[] | undefined {
   const { findTerms, phrases } = match;
   const termsBySentence = new Map(sentences.map((sentence) => [sentence, findTerms(sentence.text)]));
@@ -83,6 +87,7 @@ export function findBestMatch(
     const taken = takeSentences(sentences, start, maxLength);
     // A standard heading such as "Context" says nothing about the topic, and the finder ignores it as a label.
     if (startsSection) headingTerms = findTerms(first.headings.map((name) => `\n${renderLabel(name)}`).join(''));
+    if (start === 0) headingTerms = [...headingTerms, ...findTerms(title)];
     const weight = weigh([...headingTerms, ...taken.flatMap((sentence) => termsBySentence.get(sentence) ?? [])]);
     const [, factor = 1] = sectionFactors.find(([pattern]) => first.headings.some((name) => pattern.test(name))) ?? [];
     // A section that is named after the subject says more than a line that mentions it.

@@ -16,8 +16,10 @@ const MARKUP = new RegExp(
     String.raw`</[A-Z]\w*>|<[A-Z][a-z]\w*(?: ?/|\s+[\w-]+=[^<>]{0,2000})>`,
     // Images, and badges that are links
     String.raw`\[!\[[^[\]]*\](?:\([^()]*\)|\[[^[\]]*\])\](?:\([^()]*\)|\[[^[\]]*\])|!\[[^[\]]*\](?:\([^()]*\)|\[[^[\]]*\])`,
+    // A MyST target
+    String.raw`^\([\w/:.-]{1,100}\)=`,
     // Liquid tags, Hugo shortcodes, attributes such as {#id}, and footnote marks
-    String.raw`\{%[^{}]{0,400}%\}|\{\{[<%][^{}]{0,400}[>%]\}\}|\{ ?(?:#|: ?[.#])[\w .#-]{1,100}\}|\[\^\w{1,20}\]`,
+    String.raw`\{%[^{}]{0,400}%\}|\{\{[<%][^{}]{0,400}[>%]\}\}|\{ ?(?:: ?)?[.#][a-z][\w .#-]{0,100}\}|\[\^\w{1,20}\]`,
   ].join('|'),
   'g',
 );
@@ -46,6 +48,17 @@ export function toReadableLine(markdown: string): string {
     (markup, code?: string) => code ?? (/^<(?:br|\/?[pl]i?)\b/.test(markup) ? ' ' : ''),
   );
   return decodeEntities(toPlainLine(text));
+}
+
+/** Creates a function that removes the brackets of a link such as `[the manual]`, whose address stands elsewhere on the page. */
+export function createShortcutRemover(page: string): (markdown: string) => string {
+  const labels = new Set(
+    Array.from(page.matchAll(/^ {0,3}\[([^[\]\n]+)\]: /gm), ([, label = '']) => label.toLowerCase()),
+  );
+  return (markdown) =>
+    markdown.replaceAll(/(?<![\w\]])\[([^[\]]+)\](?![([])/g, (link, label: string) =>
+      labels.has(label.toLowerCase()) ? label : link,
+    );
 }
 
 /** Removes the markers around a note, such as `> [!NOTE]`, `:::tip` and `!!! warning "Title"`, and keeps its kind. */

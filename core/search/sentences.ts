@@ -4,7 +4,14 @@ import { removeFenceLines, splitFence } from '../base/code-fence';
 import { toLetters } from '../guides/line-map';
 import { splitSentences } from '../text/plain';
 import { buildLabelPattern } from '../text/labels';
-import { decodeEntities, isDiagram, removeNoteMarkers, splitHtml, toReadableLine } from './readable-text';
+import {
+  createShortcutRemover,
+  decodeEntities,
+  isDiagram,
+  removeNoteMarkers,
+  splitHtml,
+  toReadableLine,
+} from './readable-text';
 
 export interface Sentence {
   /** A list item, a table row and a line of code count as sentences too. */
@@ -91,7 +98,10 @@ class SentenceReader {
   /** The number of the last item in the open list at each depth. */
   private itemNumbers: (number | undefined)[] = [];
 
-  constructor(private readonly areLabelsHeadings: boolean) {}
+  constructor(
+    private readonly areLabelsHeadings: boolean,
+    private readonly removeShortcuts: (markdown: string) => string,
+  ) {}
 
   read(block: MarkdownBlock, markdown: string): void {
     const text = markdown.slice(block.start, block.end);
@@ -126,7 +136,7 @@ class SentenceReader {
     // A label such as "Pros:" stays under a bold line such as "Option 2".
     if (name !== undefined) this.startSection(LABEL_LEVEL + Number(fieldName !== undefined), name);
     const unquoted = markdown.slice(label.length).replaceAll(/^[ \t]*>[ >]*|^\[[^\][\n]+\]: .*/gm, '');
-    const text = removeNoteMarkers(unquoted.trim());
+    const text = this.removeShortcuts(removeNoteMarkers(unquoted.trim()));
     const rows = text.split('\n');
     const added =
       text.startsWith('|') || rows.some(isTableRule)
@@ -192,7 +202,7 @@ export function readSentences(
   blocks: readonly MarkdownBlock[] = scanBlocks(markdown),
   areLabelsHeadings = true,
 ): readonly Sentence[] {
-  const reader = new SentenceReader(areLabelsHeadings);
+  const reader = new SentenceReader(areLabelsHeadings, createShortcutRemover(markdown));
   for (const block of blocks) reader.read(block, markdown);
   return reader.sentences;
 }

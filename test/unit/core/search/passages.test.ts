@@ -71,6 +71,21 @@ describe("a guide's passage", () => {
     assert.match(read(fence(`${'step\n'.repeat(40)}gallery`), 'gallery'), /^…\n(step\n)+gallery$/);
   });
 
+  it('leaves out prose to reach the command below', () => {
+    const text = `The gallery is stale.\n\n${paragraphs(20)}Run:\n\n${fence('redraw')}`;
+    assert.match(read(text, 'gallery'), /^The gallery is stale\.\n(Nothing.*\n)+…\nRun:\nredraw$/);
+    assert.doesNotMatch(read(`## A\n\n${text.replace('Run:', '## B')}`, 'gallery'), /redraw/);
+  });
+
+  it("is the page's opening if its title is the question", () => {
+    const page = toGuide(
+      'a.md',
+      '# Our cloud accounts\n\nWe have three.\n\n## Other accounts\n\nThis cloud account is old.',
+    );
+    assert.match(read(page, 'which cloud accounts do we have'), /^We have three/);
+    assert.match(read(page, 'old cloud accounts'), /^This cloud account/);
+  });
+
   it('prefers the command above to the prose around, if the section is long', () => {
     const text = `${paragraphs(20)}Run:\n\n${fence('redraw NAME')}\n\nNAME is the gallery.\n\n${paragraphs(20)}`;
     assert.equal(read(text, 'gallery', 2), 'Run:\nredraw NAME\nNAME is the gallery.');
@@ -86,6 +101,7 @@ describe("a guide's passage", () => {
     '{% include note.html %} {{< figure src="a.png" >}}',
     '<Tabs groupId="os"> <Badge/> </Tabs>',
     '[Docs](../README.md) / Page',
+    '(docs/page)=',
     fence('sequenceDiagram\n  Till->>Ledger: post', 'mermaid'),
     fence('Till -> Ledger', 'plantuml'),
     fence('@startuml\nTill -> Ledger\n@enduml'),
@@ -99,6 +115,10 @@ describe("a guide's passage", () => {
     assert.equal(
       read('Press <kbd>Q</kbd>&nbsp;&amp;<br>open the **gallery**.[^1]', 'gallery'),
       'Press Q & open the gallery.',
+    );
+    assert.equal(
+      read('See [the gallery] or [a name].\n\n[The gallery]: a.md', 'gallery'),
+      'See the gallery or [a name].',
     );
     assert.equal(read('> [!WARNING]\n> The gallery is shut.', 'gallery'), 'Warning: The gallery is shut.');
     assert.equal(read('!!! note "Hours"\n    The gallery is shut.', 'gallery'), 'Hours: The gallery is shut.');
