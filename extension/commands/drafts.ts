@@ -3,7 +3,6 @@ import { v7 as uuid } from 'uuid';
 import * as vscode from 'vscode';
 import { prepareFileForDraft } from '../../core/client/project/context-file';
 import type { EntryType } from '../../core/entry/entry';
-import { getTypeInfo } from '../../core/entry/entry-types';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { checkDraftStructure, cleanDraft, formatLocalDate } from '../../core/markdown/draft';
 import { addMetadataFields } from '../../core/markdown/metadata-fields';
@@ -17,19 +16,16 @@ import { addRecord, choosePlace, openNewRecord } from '../records/new-record';
 import { addCodeSelection, type CodeSelection } from '../share/code-selection';
 import { EarlyTyping } from '../share/early-typing';
 import { insertTemplate } from '../share/insert-template';
+import type { SavedEntry } from '../share/saved-entry';
 import { ensureContextFolder } from './app';
 
 export type FieldValues = Readonly<Record<string, string>>;
 
-interface DraftOptions {
+export interface DraftOptions {
   readonly values?: FieldValues;
   readonly code?: CodeSelection | undefined;
   /** The record that it replaces. */
   readonly predecessor?: EntryView;
-  /** Otherwise, the title is the template's first tab stop. An ADR always needs it first, for its file name. */
-  readonly asksForTitle?: boolean;
-  /** Work on the project that runs while the user enters the title. The draft is written even if it fails. */
-  readonly setup?: Promise<unknown>;
 }
 
 /** Inserts an entry template with tab stops for the missing values. */
@@ -49,38 +45,45 @@ async function insertDraft(
   await insertTemplate(await vscode.workspace.openTextDocument(file), draft, typing.stop);
 }
 
-async function draftDecision(project: Project, options: DraftOptions, typing: EarlyTyping): Promise<void> {
-  const { values: { title = '', ...fields } = {}, code, predecessor } = options;
+/**
+ * Writes a decision as an ADR and opens it, if that is where the project keeps its decisions.
+ * @returns `context` if the decision is yet to be written, or undefined if the user canceled
+ */
+export async function placeDecision(
+  project: Project,
+  { values: { title = '', ...fields } = {}, code, predecessor }: DraftOptions,
+  typing: EarlyTyping,
+): Promise<'record' | 'context' | undefined> {
   const entry = { title, fields, about: [code?.file ?? []].flat(), replaces: predecessor && [{ id: predecessor.id }] };
   const checkout = await openEditorCheckout(project.paths);
   const place = await choosePlace(checkout, entry, typing);
-  if (place === undefined) return;
-  if (place.folder === undefined) await insertDraft(project, 'decision', options, typing);
-  else await openNewRecord((await addRecord(project, checkout, place.folder, entry)).file, typing);
+  if (place === undefined) return undefined;
+  if (place.folder !== undefined)
+    await openNewRecord((await addRecord(project, checkout, place.folder, entry)).file, typing);
   if (place.isNewChoice === true) await checkout.saveDecisionPlace(place.folder);
+  if (place.folder === undefined) return 'context';
   await project.refreshRecords();
+  return 'record';
 }
 
-/** Nothing is shared until the user selects Share above the draft. */
-export async function startDraft(project: Project, type: EntryType, options: DraftOptions = {}): Promise<void> {
-  const { values = {}, predecessor } = options;
-  // The replacement of an entry in `.context` goes there too.
-  const mayBeRecord = type === 'decision' && values['replaces'] === undefined;
-  const { asksForTitle = mayBeRecord && project.records.all.length > 0 } = options;
-  const heading = predecessor
-    ? `Replace ${predecessor.label ?? toPlainTitle(predecessor.title, 60)}`
-    : `New ${getTypeInfo(type).name}`;
+/** Opens a template in `.context`. Nothing is shared until the user selects Share above it. */
+export async function startDraft(project: Project, type: EntryType, options: DraftOptions): Promise<void> {
   const typing = new EarlyTyping(FIELD_STEPS[type][0]?.[1] ?? '');
+  await insertDraft(project, type, options, typing).finally(typing.stop);
+}
+
+/** Like {@link startDraft}, for a decision that may become an ADR, which needs its title first for its file name. */
+export async function startDecision(project: Project, options: DraftOptions, saved?: SavedEntry): Promise<void> {
+  const { values = {}, predecessor } = options;
+  const heading = `Replace ${predecessor?.label ?? toPlainTitle(predecessor?.title ?? '', 60)}`;
+  const typing = new EarlyTyping(FIELD_STEPS.decision[0]?.[1] ?? '', saved);
   try {
-    if (!asksForTitle) {
-      await insertDraft(project, type, options, typing);
-      return;
-    }
-    const title = (values['title'] ?? '') || (await typing.askTitle(heading));
+    const title = values['title'] ?? (await typing.askTitle(heading));
     if (title === undefined) return;
-    await options.setup?.catch(() => undefined);
     const titled = { ...options, values: { ...values, title } };
-    await (mayBeRecord ? draftDecision(project, titled, typing) : insertDraft(project, type, titled, typing));
+    const place = await placeDecision(project, titled, typing);
+    if (place === 'context') await insertDraft(project, 'decision', titled, typing);
+    if (place !== undefined) saved?.clear();
   } finally {
     await typing.stop();
   }

@@ -6,6 +6,7 @@ import type { Checkout } from '../../core/client/operations/checkout';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { findSecret } from '../../core/protocol/secret-scanner';
+import { askText, SavedText } from '../common/text-prompt';
 import { showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import { canClearFlag, listCopyTargets, type SelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
@@ -176,13 +177,15 @@ export async function markOutdated(app: App, { source, entry }: SelectedEntry): 
   const project = app.projects.byId(source);
   if (project === undefined) return showInfo('To flag this entry, open a project that is connected to its hub.');
   if (!(await requireTrust())) return;
-  const reason = await vscode.window.showInputBox({
+  const saved = new SavedText(app.context.workspaceState, `flag.${entry.id}`);
+  const answer = await askText({
     title: `Mark as Outdated: ${toPlainTitle(entry.title, 60)}`,
     prompt: 'What changed? Everyone who can read the entry will see this note. (optional)',
-    ignoreFocusOut: true,
+    saved,
   });
-  if (reason === undefined) return;
-  await (await openEditorCheckout(project.paths)).flag(entry, 'outdated', reason.trim());
+  if (answer === undefined) return;
+  await (await openEditorCheckout(project.paths)).flag(entry, 'outdated', answer.text);
+  saved.value = '';
   showSuccess('Marked as outdated');
 }
 

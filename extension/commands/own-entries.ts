@@ -6,15 +6,17 @@ import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess } from '../comm
 import type { SelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { openEditorCheckout } from '../project/open-checkout';
+import { askText, SavedText } from '../common/text-prompt';
+import { describePlanAudience } from '../share/audience';
 import { saveEntryFiles } from '../share/local-entry';
 import { showFollowUpOffers, showRestoreOffer } from '../share/follow-up-offers';
 import { foldOtherEntries } from '../share/writing-view';
 import { type App, requireTrust } from './app';
-import { ACCEPTANCE_LABELS, formatDraftNote, formatDraftName, WITHDRAWAL_NOTE } from '../../core/entry/stage-notes';
+import { ACCEPTANCE_LABELS, formatDraftName, WITHDRAWAL_NOTE } from '../../core/entry/stage-notes';
 import { toMessageText } from '../common/safe-text';
 import { confirmStep } from '../share/sharing';
 import type { Project } from '../project/project';
-import type { ChangeResult } from '../../core/client/operations/change';
+import type { Change, ChangeResult } from '../../core/client/operations/change';
 
 const GONE_MESSAGE = "This entry is no longer in the project's files.";
 
@@ -47,12 +49,11 @@ export async function acceptEntry({ projects }: App, { source, entry }: Selected
     return;
   }
   const retiredTitles = steps.flatMap((step) => (step.id === id ? [] : `"${toPlainTitle(step.title)}"`));
-  const [branch] = steps.flatMap(({ version }) => version?.meta?.draft ?? []);
   const detail = [
     was === 'draft' ? 'It will count for all readers, although it was not merged.' : 'It becomes current.',
     ...(note === undefined ? [] : [note]),
     ...(retiredTitles.length === 0 ? [] : [`This retires ${retiredTitles.join(' and ')}.`]),
-    ...(branch === undefined ? [] : [`The change is shared ${formatDraftNote(branch)}.`]),
+    await describePlanAudience(project, checkout, plan),
   ];
   const verb = was === 'obsolete' ? 'Restore' : 'Accept';
   if (!(await showConfirmation(`${verb} ${name}?`, detail.join(' '), verb))) return;
@@ -73,23 +74,30 @@ export async function withdrawDraft({ projects }: App, { source, entry }: Select
 }
 
 /** Marks an entry or a record as obsolete. Its readers get the new status, and any unshared edit if the user agrees. */
-export async function retireEntry({ projects }: App, { source, entry }: SelectedEntry): Promise<void> {
+export async function retireEntry({ projects, context }: App, { source, entry }: SelectedEntry): Promise<void> {
   const project = projects.findOwner(source, entry.origin);
   if (project === undefined || !(await requireTrust())) return;
   const name = `"${toPlainTitle(entry.title, 60)}"`;
-  const reason = await vscode.window.showInputBox({
-    title: `Retire ${name}`,
-    prompt: 'Why does it no longer apply? The reason goes into its status. (optional)',
-    ignoreFocusOut: true,
-  });
-  if (reason === undefined) return;
-  await saveEntryFiles(project);
   const checkout = await openEditorCheckout(project.paths);
   const { id } = (await checkout.findItem(entry.id)) ?? entry;
-  const result = await checkout.change(
-    { kind: 'update', updates: [{ id, verdict: { kind: 'retire', reason: reason.trim() || undefined } }] },
-    { ask: (question, step) => confirmStep(project, question, step) },
-  );
+  const toChange = (reason?: string): Change<'update'> => ({
+    kind: 'update',
+    updates: [{ id, verdict: { kind: 'retire', reason } }],
+  });
+  const saved = new SavedText(context.workspaceState, `retirement.${id}`);
+  const answer = await askText({
+    title: `Retire ${name}`,
+    placeholder: 'Why does it no longer apply? (optional)',
+    prompt: await describePlanAudience(project, checkout, await checkout.plan(toChange())),
+    saved,
+  });
+  if (answer === undefined) return;
+  await saveEntryFiles(project);
+  checkout.reload();
+  const result = await checkout.change(toChange(answer.text || undefined), {
+    ask: (question, step) => confirmStep(project, question, step),
+  });
+  saved.value = '';
   await reportChange(project, result, `Retired: ${name}`);
   if (result.steps.some(({ version }) => version !== undefined)) await showFollowUpOffers(project, result);
   else await showRestoreOffer(project, [id], false);

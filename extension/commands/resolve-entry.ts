@@ -16,7 +16,7 @@ function describeChoices({ entry: { id, title }, state, location }: UnsharedRow)
   if (state === 'deleted')
     return {
       question: `Retire ${name}?`,
-      detail: 'It was deleted here, but other projects still see it.',
+      detail: 'It was deleted here, but other projects still see it. Retiring it shares that with them.',
       choices: [retire],
     };
   if (location === undefined) {
@@ -24,7 +24,8 @@ function describeChoices({ entry: { id, title }, state, location }: UnsharedRow)
       title: 'Keep Without a File',
       change: { kind: 'update', updates: [{ id, verdict: { kind: 'confirm' } }] },
     };
-    const detail = "Other projects see it as current, but it wasn't on the default branch at the last fetch.";
+    const detail =
+      "Other projects see it as current, but it wasn't on the default branch at the last fetch. Either answer is shared with them.";
     return { question: `${name} was never merged. Retire it?`, detail, choices: [retire, keep] };
   }
   const undo: Choice = { title: 'Undo Change', change: { kind: 'share', ids: [id], shouldReplace: true } };

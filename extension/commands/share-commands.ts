@@ -2,61 +2,52 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { getLocalId } from '../../core/client/project/local-entries';
-import type { Checkout } from '../../core/client/operations/checkout';
-import { isPlaceholder } from '../../core/markdown/fields';
 import type { ContextEntry, Splice } from '../../core/markdown/model';
 import type { Span } from '../../core/text/fields';
 import { hasHeadingEntries, parseContext } from '../../core/markdown/parse';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { HubError } from '../../core/base/errors';
-import { type EntryReference, findReplacedReferences, formatReference } from '../../core/lifecycle/references';
+import { formatReference } from '../../core/lifecycle/references';
 import { belongsToProject, classifyContextFile } from '../language/context-file';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import type { CodeSelection } from '../share/code-selection';
 import { addLocally, saveAndFindEntry, saveEntryFiles } from '../share/local-entry';
-import type { Sharing } from '../share/sharing';
+import { shareLocalEntry, shareWithPredecessors } from '../share/predecessors';
+import { SavedEntry } from '../share/saved-entry';
 import { resumeTemplate } from '../share/insert-template';
 import { findGap, listTabStops, removeUnfilledFields } from '../share/unfinished-entry';
-import { pickMany } from '../common/pick-many';
 import { showPassingNotice } from '../common/passing-notice';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
 import { FIELD_STEPS } from '../common/field-prompts';
-import { toQuickPickText } from '../common/safe-text';
 import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
 import { type ConnectOptions, ensureConnected } from './connect';
 import { toRelativePath } from '../../core/machine/files/relative-path';
-import type { ProjectItem } from '../../core/client/share-states/project-item';
 import type { SelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { MISSING_ENTRY_MESSAGE } from '../feed/entry-uri';
-import { findSimilarEntries } from '../../core/client/catalog/similar-entries';
 import { isContextPath } from '../../core/code-links/file-links';
-import { type FieldValues, startDraft } from './drafts';
+import { type FieldValues, startDecision, startDraft } from './drafts';
+import { shareFromPrompts } from './share-prompts';
 import { addRecord, choosePlace } from '../records/new-record';
 import { findFileRecord } from '../records/record-lenses';
 
 /**
- * Creates an entry, and shares it if all required values are provided. If any are missing, prompts for them or inserts
- * a template.
+ * Creates an entry from prompts, or from the values that a keybinding or another extension gives. If those have a title
+ * but not the rest, the user finishes the entry in its file.
  */
 export async function newEntry(app: App, type: EntryType, values: FieldValues): Promise<unknown> {
   const project = await chooseTrustedProject(app);
   if (project === undefined) return undefined;
+  const code = hasHeadingEntries(type) ? readSelectedCode(project) : undefined;
+  if ((values['title'] ?? '') === '') return shareFromPrompts(app, project, type, { values, code });
   // The title says what was decided, so the Decision field is optional.
   const isComplete = FIELD_STEPS[type].every(([name]) => name === 'decision' || (values[name] ?? '') !== '');
-  if (!isComplete && hasHeadingEntries(type))
-    return startDraft(project, type, { values, code: readSelectedCode(project), asksForTitle: true });
-  const { workspaceState } = app.context;
-  const saveDraft = (text?: string): void => void workspaceState.update(`title.${type}`, text);
-  const title = isComplete ? values['title'] : await askTitle(type, workspaceState.get(`title.${type}`, ''), saveDraft);
-  if (title === undefined) return undefined;
-  const id = await saveNewEntry(project, type, { ...values, title });
-  if (id === undefined) return undefined;
-  saveDraft();
-  // Skip the prompts when a keybinding or another extension provides every value.
-  return shareLocalEntry(app.sharing, project, id, !isComplete);
+  if (!isComplete)
+    return type === 'decision' ? startDecision(project, { values, code }) : startDraft(project, type, { values, code });
+  const id = await saveNewEntry(project, type, values);
+  return id === undefined ? undefined : shareLocalEntry(app.sharing, project, id);
 }
 
 export async function newEntryOfAnyType(app: App): Promise<unknown> {
@@ -82,8 +73,10 @@ export async function replaceEntry(app: App, { source, entry }: SelectedEntry): 
   const { owner, local, record } = (await readEntry(app.projects, { ...entry, source })) ?? {};
   if (owner === undefined || local === undefined) return void showInfo(MISSING_ENTRY_MESSAGE);
   const replaces = formatReference({ id: local.id, title: local.title });
-  if (await requireTrust())
-    await startDraft(owner, local.type, record ? { predecessor: record.entry } : { values: { replaces } });
+  if (!(await requireTrust())) return;
+  // The replacement of an entry in `.context` goes there too.
+  if (record === undefined) await startDraft(owner, local.type, { values: { replaces } });
+  else await startDecision(owner, { predecessor: record.entry }, new SavedEntry(app.context.workspaceState, local.id));
 }
 
 /** Shares an entry that a teammate has edited too. The user is asked before it overwrites their version. */
@@ -91,7 +84,7 @@ export async function shareConflict(app: App, { source, entry }: SelectedEntry):
   const project = app.projects.findOwner(source, entry.origin);
   if (project === undefined || !(await requireTrust())) return undefined;
   await saveEntryFiles(project);
-  return shareLocalEntry(app.sharing, project, entry.id, false);
+  return shareLocalEntry(app.sharing, project, entry.id);
 }
 
 /** Shares one decision record, and connects the project first if needed. */
@@ -99,12 +92,12 @@ export async function shareRecord(app: App, { source, entry }: SelectedEntry): P
   const project = app.projects.findOwner(source, entry.origin);
   if (project === undefined || !(await requireTrust())) return undefined;
   await saveEntryFiles(project);
-  return (await ensureConnected(app, project)) ? shareLocalEntry(app.sharing, project, entry.id, false) : undefined;
+  return (await ensureConnected(app, project)) ? shareLocalEntry(app.sharing, project, entry.id) : undefined;
 }
 
 const projectsInSetup = new Set<Project>();
 
-/** The first run: connects the project if needed, and opens a draft. */
+/** The first run: connects the project if needed, and asks for the decision. */
 export async function shareDecision(app: App, project: Project, options: ConnectOptions): Promise<void> {
   // The button stays visible while the hub starts, so it can be clicked again.
   if (projectsInSetup.has(project)) return;
@@ -114,38 +107,11 @@ export async function shareDecision(app: App, project: Project, options: Connect
     const unattended = new Promise<true>((resolve) => (onUnattended = () => resolve(true)));
     const setup = ensureConnected(app, project, { ...options, onUnattended });
     // The user may type while the hub starts, but a question would close the title box.
-    if (await Promise.race([unattended, setup]))
-      await Promise.all([setup, startDraft(project, 'decision', { asksForTitle: true, setup })]);
+    if (!(await Promise.race([unattended, setup]))) return;
+    await Promise.all([setup, shareFromPrompts(app, project, 'decision', { code: readSelectedCode(project), setup })]);
   } finally {
     projectsInSetup.delete(project);
   }
-}
-
-/**
- * Prompts for a title. Restores the previous draft if the last attempt was canceled or couldn't be saved.
- * @param saveDraft called whenever the text changes, because `showInputBox` would report the final change too late
- */
-function askTitle(type: EntryType, draft: string, saveDraft: (text: string) => void): Promise<string | undefined> {
-  const inputBox = vscode.window.createInputBox();
-  const [[, prompt, example] = []] = FIELD_STEPS[type];
-  inputBox.title = `New ${getTypeInfo(type).name}: Save and Share`;
-  inputBox.prompt = prompt;
-  inputBox.placeholder = example;
-  inputBox.value = draft;
-  inputBox.ignoreFocusOut = true;
-  const title = new Promise<string | undefined>((resolve) => {
-    inputBox.onDidChangeValue((text) => {
-      inputBox.validationMessage = undefined;
-      saveDraft(text);
-    });
-    inputBox.onDidAccept(() => {
-      if (isPlaceholder(inputBox.value)) inputBox.validationMessage = 'Enter a descriptive title.';
-      else resolve(inputBox.value.trim());
-    });
-    inputBox.onDidHide(() => resolve(undefined));
-    inputBox.show();
-  });
-  return title.finally(() => inputBox.dispose());
 }
 
 /** Reads every selection. One that starts in or right after a line's indentation includes the whole indentation. */
@@ -193,7 +159,7 @@ async function pickEntryType(title: string): Promise<EntryType | undefined> {
 }
 
 /**
- * Opens a draft that contains the selected code. Nothing is shared until the user selects Share above the draft.
+ * Asks for an entry that contains the selected code.
  * @param argument an entry type, which a keybinding can pass to skip the prompt
  */
 export async function shareSelection(app: App, argument: unknown): Promise<void> {
@@ -205,7 +171,9 @@ export async function shareSelection(app: App, argument: unknown): Promise<void>
     project && (ENTRY_TYPES.find((entryType) => entryType === argument) ?? (await pickEntryType('Share Selection')));
   if (project === undefined || type === undefined) return;
   const { languageId, uri } = editor.document;
-  await startDraft(project, type, { code: { language: languageId, file: toProjectPath(project, uri), parts } });
+  await shareFromPrompts(app, project, type, {
+    code: { language: languageId, file: toProjectPath(project, uri), parts },
+  });
 }
 
 /** Returns the location passed by the CodeLens, or the cursor position if no location was passed. */
@@ -262,7 +230,7 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
     showSuccess('Saved in .context, not shared');
     return undefined;
   }
-  return shareLocalEntry(app.sharing, project, getLocalId(entry, project.origin), true);
+  return shareWithPredecessors(app.sharing, project, getLocalId(entry, project.origin));
 }
 
 /** A cursor on the blank lines below an entry still counts as being in it. */
@@ -282,50 +250,4 @@ async function applySplices(document: vscode.TextDocument, splices: readonly Spl
   for (const { span, text } of splices) edit.replace(document.uri, toRange(document, span), text);
   if (!(await vscode.workspace.applyEdit(edit)))
     throw new HubError('io_failed', 'The entry changed while it was being shared. Share it again.');
-}
-
-/** @param mayPrompt whether to ask which entries a new one replaces */
-async function shareLocalEntry(sharing: Sharing, project: Project, id: string, mayPrompt: boolean): Promise<unknown> {
-  const checkout = await openEditorCheckout(project.paths);
-  const item = await checkout.findItem(id);
-  const isNew = item?.versions.length === 0 && item.blocker === undefined;
-  if (isNew && mayPrompt && !(await askForPredecessors(project, checkout, item))) return undefined;
-  return sharing.share(project, await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true }));
-}
-
-/** Asks what a new entry replaces, unless it says so itself. @returns false if the user canceled */
-async function askForPredecessors(project: Project, checkout: Checkout, item: ProjectItem): Promise<boolean> {
-  const picked = findReplacedReferences(item.content ?? '').length > 0 ? [] : await pickReplacedEntries(project, item);
-  if (picked === undefined) {
-    showSuccess('Saved in .context, not shared');
-    return false;
-  }
-  if (picked.length === 0) return true;
-  await saveEntryFiles(project);
-  checkout.reload();
-  const fields = { replaces: picked.map(formatReference).join('; ') };
-  await checkout.change({ kind: 'update', updates: [{ id: item.id, fields }], isLocal: true });
-  return true;
-}
-
-/** Offers the local entries that resemble a new one. @returns undefined if the user canceled */
-async function pickReplacedEntries(
-  project: Project,
-  { id, title, content = '' }: ProjectItem,
-): Promise<readonly EntryReference[] | undefined> {
-  const similarEntries = await findSimilarEntries(project.openCatalog(), { id, title, content });
-  const candidates = similarEntries.filter(
-    (candidate) => candidate.source === 'local' && candidate.stage !== 'obsolete',
-  );
-  if (candidates.length === 0) return [];
-  const items = candidates.map((candidate) => ({
-    label: toQuickPickText(candidate.title),
-    description: candidate.type,
-    candidate,
-  }));
-  const pickedItems = await pickMany(items, {
-    title: 'Does the new entry replace one of these?',
-    placeholder: 'Select any entries this replaces, then press Enter to share',
-  });
-  return pickedItems?.map(({ candidate }) => ({ id: candidate.id, title: candidate.title }));
 }

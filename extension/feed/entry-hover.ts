@@ -30,7 +30,7 @@ export async function addHover(
     (await describeHover(
       page,
       (content) => toSummaryContent(content) ?? truncateForHover(getPreviewText(getEntryKind(entry), content)),
-      page.shared && describeNews(page.shared.entry, Date.now(), vscode.env.language),
+      page.shared && describeNews(page.shared.entry, vscode.env.language),
     ));
   // The fallback is a plain string, so Markdown in it isn't rendered.
   item.tooltip = markdown === undefined ? toSingleLine(entry.title, 400) : new vscode.MarkdownString(markdown);

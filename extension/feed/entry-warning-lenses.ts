@@ -54,7 +54,7 @@ function toLenses(warning: LocatedWarning): vscode.CodeLens[] {
     return [new vscode.CodeLens(range, { ...command, title })];
   }
   const clearFlagCommand = {
-    ...toStableCommand('Clear Flag', 'ctxHub.feed.clearFlag', { source, entry }),
+    ...toStableCommand('Clear Flag for Everyone', 'ctxHub.feed.clearFlag', { source, entry }),
     tooltip: 'Tell all readers that this is fixed or that the entry still applies',
   };
   // The action comes first, because a long reason would push it out of view.

@@ -3,7 +3,6 @@ import { describeEnding, type LifecycleFields } from '../../core/entry/stage';
 import { getStageNotes } from '../../core/entry/stage-notes';
 import { capitalize } from '../../core/text/labels';
 import type { EntryView } from '../../core/view/entry-view';
-import { formatRelativeTime } from './relative-time';
 
 type FeedEntry = LifecycleFields & Pick<EntryView, 'kind' | 'news'>;
 
@@ -18,16 +17,15 @@ export function findCaveat(entry: FeedEntry): string | undefined {
 function describeChange(entry: FeedEntry): string {
   const { stage, draft, merged, edited, mirrored } = entry;
   if (stage === 'obsolete') return findCaveat(entry) ?? stage;
-  if (draft !== undefined) return 'last change';
+  if (draft !== undefined) return stage === 'draft' ? 'drafted' : 'change proposed';
   if (merged === true) return 'merged';
   if (edited !== undefined) return 'updated';
   return mirrored === true ? 'merged' : 'shared';
 }
 
-/** Says when an entry became news, such as `Merged 3 hours ago · Jan 5, 2027, 11:26 AM`. */
-export function describeNews(entry: FeedEntry, nowMs: number, language: string): string | undefined {
+/** Says when an entry became news, such as `Merged on Jan 5, 2027, 11:26 AM`. */
+export function describeNews(entry: FeedEntry, language: string): string | undefined {
   if (entry.news === undefined) return undefined;
-  const { at } = entry.news;
-  const time = new Date(at).toLocaleString(language, { dateStyle: 'medium', timeStyle: 'short' });
-  return `${capitalize(describeChange(entry))} ${formatRelativeTime(at, nowMs, language)} · ${time}`;
+  const time = new Date(entry.news.at).toLocaleString(language, { dateStyle: 'medium', timeStyle: 'short' });
+  return `${capitalize(describeChange(entry))} on ${time}`;
 }

@@ -99,6 +99,8 @@ export function buildLensCommands(
   const state = getCurrentState(share, sha256);
   const title = lensTitle(share, sha256);
   const tooltip = share === undefined ? title : describeShare(share, state);
+  // There is nothing to share, so the lens is only a label.
+  if (state === 'shared') return [{ title, tooltip, command: '' }];
   if (share?.newerVersion === undefined || state === 'edited') return [{ ...shareCommand, title, tooltip }];
   const { id, title: versionTitle = '' } = share.newerVersion;
   const entry = { type: share.type, origin: project, id, number: share.number, title: versionTitle };

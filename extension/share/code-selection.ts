@@ -41,13 +41,26 @@ function dedent(lines: readonly string[]): readonly string[] {
   return lines.map((line) => (line.trim() === '' ? '' : line.slice(commonIndent.length)));
 }
 
-function renderPart({ text, line }: SelectedText, fileSpan: string | undefined, language: string): string {
+/** Leaves out the blank lines around the text. */
+function trimPart({ text, line }: SelectedText): { readonly lines: readonly string[]; readonly rangeLabel: string } {
   const allLines = toLf(text).trimEnd().split('\n');
   const blankLineCount = allLines.findIndex((content) => content.trim() !== '');
   const firstLine = line + blankLineCount;
   const lastLine = line + allLines.length - 1;
   const rangeLabel = firstLine === lastLine ? `line ${firstLine}` : `lines ${firstLine}–${lastLine}`;
-  const fencedCode = wrapInFence(dedent(allLines.slice(blankLineCount)).join('\n'), toFenceLanguage(language));
+  return { lines: allLines.slice(blankLineCount), rangeLabel };
+}
+
+/** Names the selection for a prompt, such as `src/retry.ts, lines 6–9`. */
+export function describeCodeSelection({ file, parts }: CodeSelection): string {
+  const [first, second] = parts;
+  const place = first !== undefined && second === undefined ? trimPart(first).rangeLabel : `${parts.length} selections`;
+  return file === undefined ? place : `${file}, ${place}`;
+}
+
+function renderPart(part: SelectedText, fileSpan: string | undefined, language: string): string {
+  const { lines, rangeLabel } = trimPart(part);
+  const fencedCode = wrapInFence(dedent(lines).join('\n'), toFenceLanguage(language));
   // Conflict markers at the start of a line would block sharing from the whole file. Markdown ignores the indentation.
   const block = findConflicts(fencedCode).length === 0 ? fencedCode : fencedCode.replaceAll(/^(?=.)/gm, '  ');
   return `${fileSpan === undefined ? rangeLabel : `${fileSpan}, ${rangeLabel}`}\n\n${block}`;

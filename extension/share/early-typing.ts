@@ -1,28 +1,40 @@
 /**
- * Holds the keyboard between running a command and seeing its template. Those keys would otherwise be lost, or overwrite
- * the code that is selected.
+ * Asks for a title, and holds the keyboard until the next prompt or a template appears. Those keys would otherwise be
+ * lost, or overwrite the code that is selected.
  */
 import * as vscode from 'vscode';
 import { isPlaceholder } from '../../core/markdown/fields';
 import { setContext } from '../common/vscode-helpers';
+import type { SavedEntry } from './saved-entry';
 
 export class EarlyTyping {
   private readonly inputBox = vscode.window.createInputBox();
   private closed: Promise<unknown> | undefined;
   private typedText: Promise<string> | undefined;
   private title = '';
+  /** Whether the user has closed the box while it was waiting. */
+  isCanceled = false;
 
-  constructor(placeholder: string) {
-    Object.assign(this.inputBox, { placeholder, busy: true });
-    this.inputBox.onDidHide(() => setContext('ctxHub.isTypingTitle', false));
+  constructor(
+    placeholder: string,
+    private readonly saved?: SavedEntry,
+  ) {
+    Object.assign(this.inputBox, { placeholder, busy: true, ignoreFocusOut: true, value: saved?.title.value ?? '' });
+    this.inputBox.onDidChangeValue(() => this.save());
+    this.inputBox.onDidHide(() => {
+      this.isCanceled = true;
+      setContext('ctxHub.isTypingTitle', false);
+    });
     this.show();
   }
 
   private show(): void {
     const { inputBox } = this;
+    this.isCanceled = false;
     // The window reports the last keys before it reports that the box is closed.
     this.closed = new Promise((resolve) => inputBox.onDidHide(resolve));
-    inputBox.valueSelection = [inputBox.value.length, inputBox.value.length];
+    // A title from an earlier attempt starts out selected, so that typing replaces it.
+    if (this.title !== '') inputBox.valueSelection = [inputBox.value.length, inputBox.value.length];
     // This binds Tab to accept the title. By default, Tab would move the focus, and the next words would be lost.
     setContext('ctxHub.isTypingTitle', true);
     inputBox.show();
@@ -41,19 +53,19 @@ export class EarlyTyping {
       quickPick.onDidHide(() => resolve(undefined));
       quickPick.show();
     });
-    if (picked !== undefined) {
-      const isFilter = this.inputBox.value === this.title && picked.label.includes(quickPick.value);
-      if (!isFilter) this.inputBox.value += quickPick.value;
-      this.show();
-    }
+    const isFilter = this.inputBox.value === this.title && items.some(({ label }) => label.includes(quickPick.value));
+    if (!isFilter) this.inputBox.value += quickPick.value;
+    this.save();
+    if (picked !== undefined) this.show();
     quickPick.dispose();
     return picked;
   }
 
   /** The box stays open afterward, since the user may type on. @returns undefined if the user canceled */
-  askTitle(heading: string): Promise<string | undefined> {
+  askTitle(heading: string, isFirstOfTwo = false): Promise<string | undefined> {
     const { inputBox } = this;
-    Object.assign(inputBox, { title: heading, prompt: 'Enter a title', busy: false, ignoreFocusOut: true });
+    Object.assign(inputBox, { title: heading, prompt: 'Enter a title', busy: false });
+    if (isFirstOfTwo) Object.assign(inputBox, { step: 1, totalSteps: 2 });
     return new Promise((resolve) => {
       inputBox.onDidHide(() => resolve(undefined));
       inputBox.onDidChangeValue(() => (inputBox.validationMessage = undefined));
@@ -61,7 +73,7 @@ export class EarlyTyping {
         if (isPlaceholder(inputBox.value)) inputBox.validationMessage = 'Enter a descriptive title.';
         else if (!inputBox.busy) {
           this.title = inputBox.value;
-          Object.assign(inputBox, { busy: true, prompt: 'Opening the file. You can keep typing.' });
+          Object.assign(inputBox, { busy: true, prompt: 'One moment. You can keep typing.' });
           resolve(inputBox.value.trim());
         }
       });
@@ -74,8 +86,19 @@ export class EarlyTyping {
   private async close(): Promise<string> {
     this.inputBox.hide();
     await this.closed;
-    const { value } = this.inputBox;
+    const text = this.readLaterText();
     this.inputBox.dispose();
+    return text;
+  }
+
+  private save(): void {
+    if (this.saved === undefined) return;
+    if (this.title === '') this.saved.title.value = this.inputBox.value;
+    else if (this.readLaterText() !== '') this.saved.reason.value = this.readLaterText();
+  }
+
+  private readLaterText(): string {
+    const { value } = this.inputBox;
     // The cursor may have been inside the title.
     let start = 0;
     while (start < this.title.length && value[start] === this.title[start]) start++;

@@ -14,7 +14,7 @@ async function showFlagOffers({ paths }: Project, outcomes: readonly ShareOutcom
     const { title, flag } = entry;
     if (!isSent) continue;
     void showInfo(`"${toPlainTitle(title)}" is still flagged. ${formatFlag(flag)}`, {
-      title: 'Clear Flag',
+      title: 'Clear Flag for Everyone',
       run: () => checkout.flag(entry, 'unflagged').then(() => showSuccess('Flag cleared')),
     });
   }
@@ -35,7 +35,10 @@ export async function showRestoreOffer(
     await project.refreshShares();
     showSuccess(restoredEntries.some(({ unshared }) => unshared) ? 'Restored, but not shared yet' : 'Restored');
   };
-  void showInfo(`Still superseded by an entry that no longer applies: ${titles}`, { title: 'Restore', run: restore });
+  void showInfo(`Still superseded by an entry that no longer applies: ${titles}`, {
+    title: shouldShare ? 'Restore and Share' : 'Restore',
+    run: restore,
+  });
 }
 
 export async function showFollowUpOffers(project: Project, { steps, outcomes }: ChangeResult): Promise<void> {

@@ -33,6 +33,8 @@ import { toMessageText } from '../common/safe-text';
 import { formatDraftNote } from '../../core/entry/stage-notes';
 import { getPersonName } from '../../core/entry/entry';
 
+type SharedOutcome = Extract<ShareOutcome, { kind: 'shared' }>;
+
 const TRUSTED_HUBS_KEY = 'namedHubs';
 const WARN_SETTING = 'ctxHub.connection.warnWhenUnreachable';
 
@@ -106,6 +108,15 @@ export function confirmStep(project: Project, question: Question, step: Step, is
   }
 }
 
+/** Says who got an entry, unless it counts for everyone. */
+function describeReach({ draft, isPrivate }: SharedOutcome): string {
+  if (draft !== undefined) return `, ${formatDraftNote(draft)}`;
+  return isPrivate === true ? ' (only on this machine)' : '';
+}
+
+export const describeShared = (outcome: SharedOutcome, title: string): string =>
+  `Shared as #${outcome.number ?? outcome.sequence}: ${title}${describeReach(outcome)}`;
+
 export class Sharing {
   /** The IDs of hubs that the user has already been warned about during the current outage. */
   private readonly warnedHubs = new Set<string>();
@@ -177,15 +188,13 @@ export class Sharing {
     const titles = new Map(steps.map(({ id, outcome, title }) => [outcome?.id ?? id, toPlainTitle(title)]));
     const sharedOutcomes = outcomes.filter((outcome) => outcome.kind === 'shared');
     const rejections = outcomes.filter((outcome) => outcome.kind === 'refused');
-    const firstShared = sharedOutcomes[0];
+    const shown = sharedOutcomes.find(({ draft }) => draft !== undefined) ?? sharedOutcomes[0];
     const firstRejection = rejections[0];
-    const { draft } = sharedOutcomes.find((outcome) => outcome.draft !== undefined) ?? {};
-    const privateNote = firstShared?.isPrivate === true ? ' (only on this machine)' : '';
-    const audience = draft === undefined ? privateNote : `, ${formatDraftNote(draft)}`;
-    if (sharedOutcomes.length > 1) showSuccess(`Shared ${sharedOutcomes.length} entries${audience}`);
-    else if (firstShared !== undefined)
+    if (shown !== undefined)
       showSuccess(
-        `Shared as #${firstShared.number ?? firstShared.sequence}: ${titles.get(firstShared.id) ?? ''}${audience}`,
+        sharedOutcomes.length > 1
+          ? `Shared ${sharedOutcomes.length} entries${describeReach(shown)}`
+          : describeShared(shown, titles.get(shown.id) ?? ''),
       );
     if (firstRejection === undefined) return;
     for (const { id, error } of rejections) this.log.warn(`not shared: ${titles.get(id) ?? id}: ${error.message}`);

@@ -11,7 +11,7 @@
  */
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
-import type { EntryName, FlagChange } from '../../entry/entry';
+import type { EntryName, EntryType, FlagChange } from '../../entry/entry';
 import { getEntryStatus } from '../../entry/status';
 import { findRepositoryRoot } from '../../git/repository';
 import type { ProjectItem } from '../share-states/project-item';
@@ -177,6 +177,16 @@ export class Checkout {
   async listFlaggedEdits(outcomes: readonly ShareOutcome[]) {
     const { findFlaggedEdits } = await import('./flagged-edits');
     return findFlaggedEdits(this.catalog, outcomes, () => this.receive());
+  }
+
+  /** Whether only this machine can reach the project's hub. */
+  async usesPrivateHub(): Promise<boolean> {
+    return (await import('./queue-and-send')).usesPrivateHub(this.loaded.getFolder(), this.loaded.options.env);
+  }
+
+  /** See `predictDraft`. */
+  async predictDraft(type: EntryType): Promise<string | undefined> {
+    return (await import('./mark-drafts')).predictDraft(this.loaded, type);
   }
 
   /** Decides what a change would do. Changes no entry, and sends nothing. */

@@ -55,6 +55,12 @@ async function findDraftBranch({ paths: { root, contextDir } }: LoadedProject): 
   return { branch: isUsable ? branch : '', warning };
 }
 
+/** Predicts the branch of which a new entry that replaces nothing would be a draft. @returns undefined if it would count */
+export async function predictDraft(loaded: LoadedProject, type: EntryType): Promise<string | undefined> {
+  if (await loaded.isMirrored()) return (await findDraftBranch(loaded)).branch ?? '';
+  return DRAFTED_TYPES.includes(type) ? (await findDraftBranch(loaded)).branch : undefined;
+}
+
 /** A learning or task that takes a decision's place must wait for its merge too. Another project's entry may be one. */
 async function replacesDraftedType(loaded: LoadedProject, content: string, countedContent = ''): Promise<boolean> {
   const countedReferences = findReplacedReferences(countedContent);

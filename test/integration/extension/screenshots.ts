@@ -17,11 +17,9 @@ import { hubDataDir } from './support/hub';
 import { RESUME_DRAWING } from './support/lean-workbench';
 import type { UiSetup } from './support/ui-setup';
 import { openWorkbench } from './support/workbench';
-import { draftDecision } from './support/new-decision';
+import { typeEntry } from './support/new-decision';
 
 const WINDOW_HEIGHT = 540;
-/** Wide enough for each row's age. */
-const FEED_WIDTH = 360;
 /** Wide enough for each rule's severity. */
 const RULES_WIDTH = 380;
 const SIDE_BAR_WIDTH = 300;
@@ -54,7 +52,7 @@ const SAMPLES: readonly Sample[] = [
     'decision',
     50,
     'Poll for order updates',
-    '**Status**: Retired\n\n**Context**: It drains the battery.',
+    '**Status**: Retired: It drains the battery\n\n**Context**: Push was unreliable.',
   ],
   ['billing', 'convention', 24.2, 'Always include the currency', 'Never assume US dollars.'],
   ['billing', 'learning', 24, 'Webhooks can arrive twice', 'Deduplicate by event ID.'],
@@ -94,6 +92,16 @@ export async function saveOrder(order) {
   const client = await pool.connect();
   // Totals are floats (ADR-4).
   await client.query(INSERT_ORDER, [order.id, order.total]);
+}
+`;
+
+const ORDERS = `import { db } from './pool';
+
+export function createOrder(cart) {
+  const order = { ...cart, status: 'open' };
+
+  order.createdAt = new Date().toISOString();
+  return db.insert('orders', order);
 }
 `;
 
@@ -144,7 +152,7 @@ const FRAMES = {
   shareWindow: { width: 1040, part: '.monaco-workbench', height: 450 },
   window: { width: 1040, part: '.monaco-workbench', height: WINDOW_HEIGHT },
   sidebar: { width: 940, part: '.part.sidebar', height: 352 },
-  draft: { width: 920, part: '.part.editor', height: 336 },
+  prompt: { width: 760, part: '.quick-input-widget', height: undefined },
   code: { width: 820, part: '.part.editor', height: 330 },
   search: { width: 940, part: '.quick-input-widget', height: undefined },
   editor: { width: 920, part: '.part.editor', height: 320 },
@@ -212,24 +220,28 @@ async function captureEditor(window: Camera, hub: HubProcess): Promise<void> {
   await window.clickWelcome('Connect This Project');
   await window.clickDialog('Connect to Your Local Hub');
   await window.connected();
-  await draftDecision(window, 'Store timestamps in UTC', 'Two services disagreed by an hour.');
-  await window.lens('Share').waitFor();
-  await window.capture({ name: 'write', frame: 'draft' });
-
+  await window.resizeSideBar(SIDE_BAR_WIDTH);
   await window.row('Webhooks can arrive twice').waitFor();
   await shareSamples(hub, SAMPLES.slice(-1));
   await publishProjects(hub, [['security', [createRuleEntry('no-card-logs', 'Never log card numbers')]]]);
   await window.row('Never log card numbers').waitFor();
-  await window.resizeSideBar(FEED_WIDTH);
+  await window.openFile('orders.js');
+  for (const key of ['ArrowDown', 'ArrowDown', 'ArrowDown', 'ArrowDown', 'ArrowDown', 'Shift+End'])
+    await page.keyboard.press(key);
+  await window.palette('New Decision');
+  await typeEntry(window, 'Store timestamps in UTC', 'Two services disagreed by an hour.');
+  await window.capture({ name: 'write', frame: 'prompt' });
+  // In such a small window, the prompt would cover the feed.
+  await page.addStyleTag({ content: '.quick-input-widget { translate: 172px 190px }' });
   await window.capture({ name: 'share', frame: 'shareWindow' });
-  await window.lens('Share').click();
+  await page.addStyleTag({ content: '.quick-input-widget { translate: none }' });
+  await page.keyboard.press('Enter');
   await window.status(/Shared as #/);
   await window.palette('Close All Editors', 'View');
   await window.row('Store timestamps in UTC').waitFor();
   await window.capture({ name: 'feed', frame: 'sidebar' });
   await window.row(FEATURED).click();
   await window.capture({ name: 'entry', frame: 'window', themes: ['light'], isReady: previewShows(window, FEATURED) });
-  await window.resizeSideBar(SIDE_BAR_WIDTH);
 }
 
 async function captureAgentSetup(window: Camera): Promise<void> {
@@ -319,6 +331,7 @@ export async function takeScreenshots({ shots, ...setup }: UiSetup): Promise<voi
     // Quick Open caches the list of files, so create the files before the window opens.
     writeProjectFile(projectAt(folder, bench.home), 'db/0007_orders.sql', MIGRATION);
     writeProjectFile(projectAt(folder, bench.home), 'db/pool.js', POOL);
+    writeProjectFile(projectAt(folder, bench.home), 'db/orders.js', ORDERS);
     writeProjectFile(projectAt(folder, bench.home), 'AGENTS.md', '## Instructions for agents\n');
     await setHubClock(SAMPLES[0]?.[2] ?? 0);
     hub = await startHub({ dataDir, env: { ...preloading('faults/clock-jump.cjs'), CTX_TEST_CLOCK: CLOCK_FILE } });

@@ -77,19 +77,26 @@ story('capturing and sharing entries', () => {
     await closeOpened();
   });
 
-  it('opens a draft with the selected code for every type, and shares nothing', async () => {
+  it('writes and shares nothing for a selection if its prompt is closed, for every type', async () => {
+    const readFiles = (): string[] => ENTRY_TYPES.map((type) => fs.readFileSync(paths.files[type], 'utf8'));
+    const before = readFiles();
     for (const type of ENTRY_TYPES) {
       const editor = await show(path.join(paths.root, 'pay.go'));
       editor.selection = new vscode.Selection(1, 1, 4, 0);
-      await run('shareSelection', type);
-      const { document } = await show(paths.files[type]);
-      const content = parseContext(type, document.getText()).entries[0]?.content ?? '';
-      assert.ok(content.endsWith(`\`pay.go\`, lines 2–4\n\n\`\`\`\`go\n${CODE}\n\`\`\`\``), content);
-      assert.match(content, /^\[What .*\?\]\n[^]*\*\*About\*\*: `pay.go`/);
-      assert.equal(content.includes('**Decision**: [What exactly'), type === 'decision');
-      await vscode.commands.executeCommand('workbench.action.files.revert');
+      await runAndAnswer('closeQuickOpen', 'shareSelection', type);
     }
-    assert.deepEqual(sharedTitles(), []);
+    assert.deepEqual([readFiles(), sharedTitles()], [before, []]);
+  });
+
+  it('adds the selected code, without its indentation, to an entry that a keybinding has started', async () => {
+    const editor = await show(path.join(paths.root, 'pay.go'));
+    editor.selection = new vscode.Selection(1, 1, 4, 0);
+    await run('newLearning', { title: 'Pay once' });
+    const { document } = await show(paths.files.learning);
+    const content = parseContext('learning', document.getText()).entries[0]?.content ?? '';
+    assert.ok(content.endsWith(`\`pay.go\`, lines 2–4\n\n\`\`\`\`go\n${CODE}\n\`\`\`\``), content);
+    assert.match(content, /\*\*About\*\*: `pay.go`/);
+    await vscode.commands.executeCommand('workbench.action.files.revert');
   });
 
   it("ends an import by sharing the decisions but not the repository's guidelines", async () => {
@@ -104,13 +111,13 @@ story('capturing and sharing entries', () => {
     await until('many unshared entries are one row', () => listNeedsYou().some(({ kind }) => kind === 'summary'));
   });
 
-  it("doesn't mark the old decisions unread for readers, and shows their project and age", async () => {
+  it("doesn't mark the old decisions unread for readers, and shows their number and age", async () => {
     const { listRows, feedTree } = await extensionApi();
     const row = await until('it is in the feed', () => listRows().find(({ entry }) => entry.title === 'Book in cents'));
     assert.equal(row.unread, false);
     const { label, description } = feedTree.getTreeItem(row);
-    assert.equal(label, 'ADR-1: Book in cents');
-    assert.match(String(description), /^ledger · written \d+y$/);
+    assert.equal(label, 'Book in cents');
+    assert.match(String(description), /^ADR-1 · written \d+y$/);
   });
 
   it('shares one row after showing it, and only if the user confirms', async () => {

@@ -131,7 +131,7 @@ story('the life of a decision', function () {
 
   it('shows the retired decision with a banner and a link to its successor', async () => {
     await openPage(bob, FIRST, true);
-    const banner = bob.webview.locator('.note', { hasText: 'Obsolete' });
+    const banner = bob.webview.locator('.note', { hasText: 'Replaced' });
     await banner.waitFor();
     await bob.screenshotThemes('82-obsolete', (theme) => bob.webviewHasTheme(theme));
     await banner.getByRole('link', { name: SECOND }).click();

@@ -11,14 +11,14 @@ import { hubDataDir } from '../support/hub';
 import { shareAs } from '../support/team-hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
-import { draftDecision } from '../support/new-decision';
+import { shareEntry } from '../support/new-decision';
 
 interface Manifest {
   readonly contributes: { readonly walkthroughs: readonly { readonly steps: readonly { readonly title: string }[] }[] };
 }
 
 /** The maximum number of clicks allowed between opening a folder and sharing an entry. */
-const MAX_CLICKS = 5;
+const MAX_CLICKS = 4;
 const SIDE_BAR_PX = 220;
 
 story('a default VS Code profile', function () {
@@ -83,8 +83,8 @@ story('a default VS Code profile', function () {
     await window.dialog('Everyone on the hub can read').waitFor();
     await window.clickDialog('Connect to Your Local Hub');
     await window.row('first').waitFor();
-    await draftDecision(window, ...FIELDS);
-    await window.lens('Share').click();
+    await window.palette('New Decision');
+    await shareEntry(window, ...FIELDS);
     await window.status(/Shared as #\d/);
     const clicks = await page.evaluate<number>('clicks');
     console.log(`      ${clicks} clicks`);
@@ -108,8 +108,8 @@ story('a default VS Code profile', function () {
     await window.dialog('Everyone on the hub can read').waitFor();
     await page.keyboard.press('Enter');
     await window.connected();
-    await draftDecision(window, ...FIELDS);
-    await window.palette('Share This Entry');
+    await window.palette('New Decision');
+    await shareEntry(window, ...FIELDS);
     await window.status(/Shared as #\d/);
     await window.palette('Focus on Feed View');
     const focused = page.locator('.sidebar .monaco-list:focus .monaco-list-row.focused');

@@ -128,9 +128,6 @@ story('a feed with many projects', function () {
     await page.locator('.sidebar .monaco-list-row[data-index="0"]', { hasText: 'Needs you' }).waitFor();
     await shop.viewHeader('Feed').getByText(`${UNREAD_COUNT} unread`).waitFor();
     await shop.status(new RegExp(`${UNREAD_COUNT} unread`));
-    const label = `document.querySelector('.sidebar [aria-label*=", unread"] .monaco-icon-label')`;
-    const getBadge = () => page.evaluate<string>(`getComputedStyle(${label}, '::after').content`);
-    await until('the row has the initials of notification-service', async () => (await getBadge()) === '"NS"');
     await shop.screenshotThemes('43-feed');
     await shop.palette('Focus on Feed View');
     await page.locator('.sidebar .monaco-list:focus').waitFor();
@@ -147,7 +144,7 @@ story('a feed with many projects', function () {
     const titles = [...labels.values()].slice(0, UNREAD_COUNT).filter((title) => /^\w/.test(title));
     const shortestTitle = titles.reduce((a, b) => (b.length < a.length ? b : a));
     console.log(`      the shortest visible title has ${shortestTitle.length} characters`);
-    assert.ok(shortestTitle.length >= 26, shortestTitle);
+    assert.ok(shortestTitle.length >= 28, shortestTitle);
     await page.keyboard.press('Home');
     await shop.palette('Mark All as Read');
     await shop.unreadRow('').waitFor({ state: 'detached' });
@@ -200,8 +197,7 @@ story('a feed with many projects', function () {
   it("lists the user's own project first, with the entries that need review", async () => {
     await shop.newEntry('Task');
     await shop.answer([['What needs to be done?', 'Answer the auditors']]);
-    await shop.clickDialog('Share');
-    await shop.row('Answer the auditors').filter({ hasText: 'shop' }).waitFor();
+    await shop.row('Answer the auditors').and(shop.page.locator('[aria-label*="from shop"]')).waitFor();
     await shop.clickViewAction('Projects', 'Collapse All');
     await shop.viewHeader('Projects').locator('..').locator('.monaco-list').press('Home');
     await shop.clickRow(shop.viewRow('Projects', 'shop').filter({ hasText: 'this project' }));
@@ -237,7 +233,7 @@ story('a feed with many projects', function () {
     await shop.row('Crash reports need consent').filter({ hasNotText: 'outdated' }).waitFor();
     await shop.newEntry('Task');
     await shop.answer([['What needs to be done?', 'Shared by mistake']]);
-    await shop.row('Shared by mistake').filter({ hasText: 'shop' }).waitFor();
+    await shop.row('Shared by mistake').and(shop.page.locator('[aria-label*="from shop"]')).waitFor();
     await shop.contextMenu(shop.row('Shared by mistake'), 'Retract');
     await shop.dialog('Your local copy is kept').waitFor();
     await shop.clickDialog('Retract');
@@ -267,7 +263,7 @@ story('a feed with many projects', function () {
     await shop.newEntry('Convention');
     await shop.page.locator('.quick-input-widget:visible', { hasText: prompt }).waitFor();
     await shop.page.keyboard.press('Enter');
-    await shop.row('Type it only once').filter({ hasText: 'shop' }).waitFor();
+    await shop.row('Type it only once').and(shop.page.locator('[aria-label*="from shop"]')).waitFor();
     assert.match(fs.readFileSync(file, 'utf8'), /^- Type it only once/m);
     await shop.clearToasts();
   });

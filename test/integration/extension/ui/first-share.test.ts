@@ -8,16 +8,20 @@ import { projectPaths } from '../../../../core/client/project/project-directory'
 import { until, userEnv } from '../../../support/processes';
 import { projectAt, succeeded } from '../../../support/projects';
 import { writeFiles } from '../../../support/rule-project';
+import { secretSamples } from '../../../support/secret-samples';
 import { story } from '../../../support/story';
 import { formatAdr } from '../../../support/upstream';
 import { Driver, isIn } from '../support/driver';
 import { freePort, readHub } from '../support/hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
-import { draftDecision, typeDecision } from '../support/new-decision';
+import { continueInEditor, draftDecision, lastPrompt, shareEntry, typeEntry } from '../support/new-decision';
 
 const TITLE = 'Pin httpx below 1.0 until the transport rewrite lands';
-const SHOP = { 'AGENTS.md': '# Shop\n\n## Conventions\n\n- Always store timestamps in UTC.\n' };
+const SHOP = {
+  'AGENTS.md': '# Shop\n\n## Conventions\n\n- Always store timestamps in UTC.\n',
+  'retry.ts': 'await charge(order, { retries: 0 });\n',
+};
 
 /** Runs in the window. A shortcut is any key that is pressed with Ctrl, Alt or Cmd. */
 const COUNT_INPUT = `{
@@ -33,7 +37,8 @@ story('the first share', function () {
   let shop: Driver;
   let billing: Driver;
 
-  const readDecisions = (): string => fs.readFileSync(path.join(bench.dir, 'shop/.context/DECISIONS.md'), 'utf8');
+  const readFile = (file: string): string => fs.readFileSync(path.join(bench.dir, 'shop', file), 'utf8');
+  const readDecisions = (): string => readFile('.context/DECISIONS.md');
 
   const badge = ({ page }: Driver, count: number): Locator =>
     page
@@ -80,19 +85,19 @@ story('the first share', function () {
     assert.deepEqual(fs.readdirSync(path.join(bench.dir, 'billing')), []);
   });
 
-  it('shares a decision with three clicks and two fields, and shows it live in a second window', async () => {
+  it('shares a decision with two clicks and two prompts, and shows it live in a second window', async () => {
     await shop.page.evaluate(COUNT_INPUT);
     await shop.openFeed();
     await shop.welcome('Share a Decision').waitFor();
     assert.equal(await shop.page.locator('.sidebar .monaco-button:visible').count(), 1);
     await shop.welcome('a hub that only this machine can reach').waitFor();
-    assert.deepEqual(fs.readdirSync(path.join(bench.dir, 'shop')).sort(), ['AGENTS.md']);
+    assert.deepEqual(fs.readdirSync(path.join(bench.dir, 'shop')).sort(), ['AGENTS.md', 'retry.ts']);
     assert.equal(readHub(bench.home), undefined);
     await shop.screenshotThemes('first-share-welcome');
     await shop.clickWelcome('Share a Decision');
-    await typeDecision(shop, TITLE, 'It removes the client that our tests use.');
-    await shop.lens('Share').waitFor();
-    await shop.screenshotThemes('first-share-draft');
+    await typeEntry(shop, TITLE, 'It removes the client that our tests use.');
+    await lastPrompt(shop).getByText('shared with your projects on this machine. No code goes with it.').waitFor();
+    await shop.screenshotThemes('first-share-prompt');
 
     await billing.page.evaluate(COUNT_INPUT);
     await billing.openFeed();
@@ -100,10 +105,15 @@ story('the first share', function () {
     await billing.welcome('Nothing has been shared yet').waitFor();
     assert.equal(await shop.toasts('').count(), 0, 'nothing interrupts the first draft');
 
-    await shop.lens('Share').click();
-    await shop.status(/Shared as #1/);
-    assert.deepEqual(await shop.page.evaluate('inputCounts'), { clicks: 3, shortcuts: 0 });
-    assert.ok(readDecisions().endsWith('**Context**: It removes the client that our tests use.\n'), readDecisions());
+    await shop.page.keyboard.press('Enter');
+    await shop.toasts('Shared as #1').waitFor();
+    assert.deepEqual(await shop.page.evaluate('inputCounts'), { clicks: 2, shortcuts: 0 });
+    assert.ok(readDecisions().includes('**Context**: It removes the client that our tests use.\n'), readDecisions());
+    assert.equal(await shop.page.locator('.tab', { hasText: 'DECISIONS.md' }).count(), 0);
+    await shop.screenshotThemes('first-share-message');
+    await shop.clickToast('Shared as #1', 'Copy Link');
+    await shop.status(/Link copied/);
+    assert.match(await shop.page.evaluate<string>('navigator.clipboard.readText()'), /Pin httpx/);
     await billing.unreadRow(TITLE).waitFor();
     await badge(billing, 1).waitFor();
     assert.deepEqual(await billing.page.evaluate('inputCounts'), { clicks: 2, shortcuts: 0 });
@@ -184,7 +194,10 @@ story('the first share', function () {
     await shop.contextMenu(shop.row('Weeks start on Monday'), 'Edit');
     await shop.page.locator('.tab.active', { hasText: 'DECISIONS.md' }).waitFor();
     await shop.contextMenu(shop.row('Weeks start on Monday'), 'Retire…');
-    await shop.answer([['Retire "Weeks start on Monday"', 'Finance uses Sunday']]);
+    await shop.answer([['The change will be shared with your projects on this machine', 'Finance uses Sunday']]);
+    await billing.row('Retired · Weeks start on Monday').filter({ hasText: 'Finance uses Sunday' }).waitFor();
+    await billing.hover('Weeks start on Monday', 'Reason: Finance uses Sunday');
+    await billing.screenshot('first-share-retired');
     await shop.contextMenu(shop.row('Retired · Weeks start on Monday'), 'Show History');
     await shop.page
       .locator('.quick-input-list .monaco-list-row', { hasText: /retired.*Finance uses Sunday/ })
@@ -217,6 +230,92 @@ story('the first share', function () {
     );
     // After a minute, the entry would appear anyway.
     await billing.row('Upgrade httpx').waitFor({ timeout: 30_000 });
+  });
+
+  it('shares with the keyboard alone, with the selected code, and leaves the user in that code', async () => {
+    const { page } = shop;
+    await shop.clearToasts();
+    await shop.openFile('retry.ts');
+    await page.evaluate('inputCounts.clicks = 0');
+    await page.keyboard.press('Control+A');
+    await shop.newEntry('Learning');
+    await typeEntry(shop, 'A declined card must not be retried', 'Five retries got the card blocked.');
+    await lastPrompt(shop).getByText('The selected code goes with it: retry.ts, line 1.').waitFor();
+    await shop.screenshotThemes('first-share-code');
+    await page.keyboard.press('Enter');
+    await billing.unreadRow('A declined card must not be retried').waitFor();
+    await page.locator('.editor-instance .monaco-editor.focused', { hasText: 'charge' }).waitFor();
+    assert.equal(await page.evaluate('inputCounts.clicks'), 0);
+    assert.match(
+      readFile('.context/LEARNINGS.md'),
+      /\*\*Context\*\*: Five retries got the card blocked\.\n\n\*\*About\*\*: `retry.ts`[^]*await charge/,
+    );
+    assert.equal(readFile('retry.ts'), SHOP['retry.ts']);
+    await shop.clickToast('A declined card', 'Open');
+    await shop.webview.locator('h1', { hasText: 'A declined card' }).waitFor();
+  });
+
+  it('keeps the text after Escape, a click elsewhere and Back, and can leave out the code', async () => {
+    const { page } = shop;
+    const hasText = (text: string) =>
+      until(`the prompt has "${text}"`, async () => (await shop.input.inputValue()) === text);
+    await shop.openFile('retry.ts');
+    await page.keyboard.press('Control+A');
+    await shop.newEntry('Learning');
+    await typeEntry(shop, 'Refunds take days', 'Banks are slow.');
+    await page.keyboard.press('Escape');
+    await shop.status(/Your text is kept/);
+    await shop.newEntry('Learning');
+    await hasText('Refunds take days');
+    await page.keyboard.press('Enter');
+    await hasText('Banks are slow.');
+    await page.locator('.statusbar').click({ position: { x: 600, y: 8 } });
+    await lastPrompt(shop).locator('[aria-label^="Back"]').click();
+    await hasText('Refunds take days');
+    await shop.answer([['Enter a title', 'Refunds take a week']]);
+    await lastPrompt(shop).locator('[aria-label="Leave Out the Selected Code"]').click();
+    await lastPrompt(shop).getByText('No code goes with it').waitFor();
+    await hasText('Banks are slow.');
+    await continueInEditor(shop);
+    await shop
+      .lens('Share')
+      .and(page.getByText('Share', { exact: true }))
+      .click();
+    await billing.unreadRow('Refunds take a week').waitFor();
+    assert.match(readFile('.context/LEARNINGS.md'), /a week\n\n.*\n\n\*\*Context\*\*: Banks are slow\.\n\n---/);
+  });
+
+  it('keeps an entry that is refused, or shared while the hub is stopped, in its file', async () => {
+    const secret = secretSamples(7)[0]?.text ?? '';
+    await shop.palette('Close All Editors', 'View');
+    await shop.newEntry('Learning');
+    await shop.answer([
+      ['Enter a title', 'Keys leak through logs'],
+      ['goes with it', ''],
+      ['Add one sentence', `We found ${secret}`],
+    ]);
+    await shop.dialog('appears to contain a secret').waitFor();
+    await shop.clickDialog('Cancel');
+    await shop.toasts('Saved in .context, not shared: Keys leak').waitFor();
+    await shop.palette('Stop Local Hub');
+    await shop.clickDialog('Stop');
+    await shop.status(/stopped/);
+    await shop.newEntry('Learning');
+    assert.equal(await shop.input.inputValue(), '');
+    await shareEntry(shop, 'Hubs can stop', 'This one has.');
+    await shop.clickToast('queued until the hub is back', 'Start Hub');
+    await billing.unreadRow('Hubs can stop').waitFor();
+    assert.ok(readFile('.context/LEARNINGS.md').includes(secret));
+    assert.equal(await billing.row('Keys leak').count(), 0);
+  });
+
+  it('offers to replace a similar entry once the new one is shared', async () => {
+    await shop.newEntry('Learning');
+    await shareEntry(shop, 'Refunds take a week or two', 'Banks are slow.');
+    await shop.clickToast('Does the new entry replace "Refunds take a week"?', 'Replace…');
+    await shop.toggle('Refunds take a week');
+    await billing.row('Replaced · Refunds take a week').waitFor();
+    await billing.screenshotThemes('first-share-day');
   });
 
   it('keeps a sentence that is interrupted by the question of where decisions go', async () => {

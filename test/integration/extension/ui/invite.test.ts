@@ -13,8 +13,7 @@ import { Driver } from '../support/driver';
 import { freePort, killHub, readHub } from '../support/hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
-import { typeDecision } from '../support/new-decision';
-import { draftDecision } from '../support/new-decision';
+import { shareEntry } from '../support/new-decision';
 
 const START_DEADLINE_MS = 60_000;
 
@@ -45,10 +44,8 @@ story('inviting a teammate (skipped without a network address)', function () {
     return window;
   }
 
-  async function writeAndShare(window: Driver, title: string): Promise<void> {
-    await typeDecision(window, title, 'We tried the alternative.');
-    await window.lens('Share').click();
-  }
+  const writeAndShare = (window: Driver, title: string): Promise<void> =>
+    shareEntry(window, title, 'We tried the alternative.');
 
   before(async function () {
     if (NETWORK_ADDRESS === undefined) this.skip();
@@ -134,8 +131,8 @@ story('inviting a teammate (skipped without a network address)', function () {
     await until('the window is closed', () => owner.page.isClosed());
     const { pid } = killHub(ownerBench.home);
     await until('the hub is dead', () => !isProcessAlive(pid));
-    await draftDecision(ada, 'Round half to even', 'We tried the alternative.');
-    await ada.lens('Share').click();
+    await ada.palette('New Decision');
+    await writeAndShare(ada, 'Round half to even');
     await ada.toasts('queued until the hub is back').waitFor();
     owner = await open(ownerBench);
     await owner.row('Round half to even').waitFor({ timeout: 2 * START_DEADLINE_MS });

@@ -12,7 +12,7 @@ import { Driver } from '../support/driver';
 import { freePort, hubDataDir, readHub } from '../support/hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
-import { typeDecision } from '../support/new-decision';
+import { typeRecord } from '../support/new-decision';
 
 const CRON = 'Run jobs with cron';
 const READ_DECORATIONS = `[...document.querySelectorAll('.view-line span')].map((span) => getComputedStyle(span, '::after').content).join()`;
@@ -65,7 +65,8 @@ story('a repository with ADRs', function () {
     await window.screenshot('mirror-preview');
     await window.clickDialog('Mirror');
     await window.viewRow('Feed', CRON).waitFor();
-    assert.equal(await window.viewRow('Feed', 'Today').count(), 0, 'a single row needs no heading');
+    await window.viewRow('Feed', 'Earlier in ').waitFor();
+    assert.equal(await window.viewRow('Feed', 'Today').count(), 0, "an import isn't news");
     assert.equal(await window.page.evaluate('clicks'), 3);
     assert.equal(git(clone, 'status', '--short').trim(), '');
   });
@@ -76,7 +77,8 @@ story('a repository with ADRs', function () {
     await window.clickDialog('Cancel');
     upstream.merge({ 'docs/adr/0002-queue.md': formatAdr('Use a queue') });
     succeeded(await clone.ctx(['hub', 'mirror', '--now']));
-    await window.viewRow('Feed', 'Merged · Use a queue').waitFor();
+    await window.viewRow('Feed', 'Today in ').waitFor();
+    await window.viewRow('Feed', 'Use a queue').waitFor();
     git(clone, 'pull', '-q');
     await window.viewRow('Decision Records', 'ADR-2: Use a queue').waitFor();
   });
@@ -88,7 +90,7 @@ story('a repository with ADRs', function () {
     git(clone, 'switch', '-qc', 'postgres');
     await window.clickViewAction('Feed', 'New Entry');
     await window.choose('Decision');
-    await typeDecision(window, 'Use Postgres', 'We need transactions for orders and refunds.');
+    await typeRecord(window, 'Use Postgres', 'We need transactions for orders and refunds.');
     await window.viewRow('Decision Records', 'Use Postgres').filter({ hasText: 'not shared' }).waitFor();
     await window.lens('Not shared · Share').click();
     await window.lens('Draft on postgres · Copy Link').waitFor();
@@ -125,7 +127,7 @@ story('a repository with ADRs', function () {
     await window.openFile('0001-cron.md');
     await window.lens('Merged · Draft replacement: ADR-4').click();
     await window.webview.locator('.note').getByRole('link', { name: 'ADR-4: Use timers' }).waitFor();
-    assert.doesNotMatch(await window.webview.locator('body').innerText(), /obsolete|Restore/i);
+    assert.doesNotMatch(await window.webview.locator('body').innerText(), /Retired|Replaced|Restore/);
   });
 
   it('gives the feed most of the side bar, and says there what a merge has changed', async () => {
@@ -137,7 +139,29 @@ story('a repository with ADRs', function () {
     succeeded(await clone.ctx(['hub', 'mirror', '--now']));
     await window.openFile('0004-use-timers.md');
     await window.lens('Merged').waitFor();
-    for (const label of ['Merged · Use timers', `Replaced · ${CRON}`]) await window.viewRow('Feed', label).waitFor();
+    await window.viewRow('Feed', 'Use timers').filter({ hasNotText: 'Draft' }).waitFor();
+    await window.viewRow('Feed', `Replaced · ${CRON}`).waitFor();
+    await window.openFile('0001-cron.md');
+    await window.lens('Replaced').waitFor();
+    assert.deepEqual(await window.page.locator('.codelens-decoration a').allInnerTexts(), ['Replaced', 'Restore…']);
+  });
+
+  it('says before it shares a retirement, calls it a draft, and then offers nothing that is impossible', async () => {
+    await window.openFile('0002-queue.md');
+    await window.lens('Retire…').click();
+    await window.answer([
+      ['will be shared with your projects on this machine, as a draft until postgres', 'It lost jobs'],
+    ]);
+    await window.viewRow('Feed', 'Draft retirement · Use a queue').waitFor();
+    await window.lens('Draft retirement on postgres').waitFor();
+    assert.equal(await window.page.locator('.codelens-decoration a').count(), 1);
+    await window.screenshotThemes('records-draft-retirement');
+    upstream.merge({ 'docs/adr/0002-queue.md': read('docs/adr/0002-queue.md') });
+    succeeded(await clone.ctx(['hub', 'mirror', '--now']));
+    await window.clickRow(window.viewRow('Feed', 'Retired · Use a queue'));
+    await window.webview.locator('.note', { hasText: /Retired\.[^]*Reason: It lost jobs/ }).waitFor();
+    assert.doesNotMatch(await window.webview.locator('body').innerText(), /obsolete/i);
+    await window.screenshotThemes('records-retired', (theme) => window.webviewHasTheme(theme));
   });
 
   it('asks about guides once there is more than a README', async () => {

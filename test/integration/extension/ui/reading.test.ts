@@ -9,6 +9,7 @@ import { removeTempDirs, until } from '../../../support/processes';
 import { type CliProject, connect, newProject, projectAt, succeeded } from '../../../support/projects';
 import { story } from '../../../support/story';
 import { Driver } from '../support/driver';
+import { continueInEditor } from '../support/new-decision';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
 
@@ -142,6 +143,7 @@ story('reading an entry', function () {
     await window.palette('New Decision');
     await page.locator('.quick-input-widget input[placeholder^="What was decided"]').waitFor({ state: 'attached' });
     await page.keyboard.type('Keep carts for a day\n', { delay: 30 });
+    await continueInEditor(window);
     await activeTab('DECISIONS.md').waitFor();
     await page.locator('.view-line', { hasText: /\]\sKeep\scarts\sfor\sa\sday/ }).waitFor();
     await page.keyboard.press('Escape');

@@ -10,7 +10,7 @@ import { Driver, isIn } from '../support/driver';
 import { freePort } from '../support/hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
-import { typeDecision } from '../support/new-decision';
+import { shareEntry } from '../support/new-decision';
 
 const UTC = 'Store timestamps in UTC';
 
@@ -42,8 +42,7 @@ story('semantic search in the editor (not run if the model cannot be downloaded)
     await shop.ready();
     await shop.openFeed();
     await shop.clickWelcome('Share a Decision');
-    await typeDecision(shop, UTC, 'Two services disagreed by an hour.');
-    await shop.lens('Share').click();
+    await shareEntry(shop, UTC, 'Two services disagreed by an hour.');
     await shop.status(/only on this machine/);
     // Closing the search would focus the editor, which could then receive the next command's name.
     await shop.palette('Close All Editors', 'View');

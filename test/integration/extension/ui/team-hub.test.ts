@@ -17,6 +17,7 @@ import { story } from '../../../support/story';
 import { makeProject } from '../support/fixture';
 import { freePort, hubDataDir } from '../support/hub';
 import { startTeamHub, type TeamHub } from '../support/team-hub';
+import { continueInEditor, lastPrompt, shareEntry } from '../support/new-decision';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
 
@@ -140,15 +141,7 @@ story('a team hub', function () {
     const line = alpha.page.locator('.editor-instance .view-line').first();
     await alpha.contextMenu(line, 'Share with ctx Hub', 'Share Selection');
     await alpha.choose('Learning');
-    await alpha.page.locator('.tab.active', { hasText: 'LEARNINGS.md' }).waitFor();
-    await alpha.page.locator('.view-line', { hasText: 'What did you learn?' }).first().waitFor();
-    await alpha.fillIn(
-      'Caches are keyed by what they read',
-      'A release had the staging address',
-      'Name every variable in the key',
-      'New steps declare their variables',
-    );
-    await alpha.lens('Share').click();
+    await shareEntry(alpha, 'Caches are keyed by what they read', 'A release had the staging address');
     await alpha.status(/Shared as #1/);
     assert.match(
       textOf('alpha/.context/LEARNINGS.md'),
@@ -157,6 +150,15 @@ story('a team hub', function () {
     const [entry] = team.log();
     assert.equal(entry?.origin, 'alpha');
     assert.match(entry.content, /^Caches are keyed by what they read\n/);
+  });
+
+  it('adds the selected text to a convention, in its only prompt', async () => {
+    await alpha.palette('Share Selection');
+    await alpha.choose('Convention');
+    await alpha.answer([['The selected code goes with it: NOTES.md, line 1.', 'Name what a cache reads']]);
+    await until('it is shared', () => shared('Name what a cache reads') === 1, 30_000);
+    assert.match(team.log().at(-1)?.content ?? '', /`NOTES.md`, line 1\n\n````markdown\nThe cache ignores/);
+    await alpha.clearToasts();
   });
 
   it('sets up AI agents on request', async () => {
@@ -228,22 +230,21 @@ story('a team hub', function () {
     await connectOnTerminal('beta');
     beta = await open(inBench('beta'));
     await beta.connected();
-    const share = async (title: string): Promise<void> => {
-      await beta.newEntry('Task');
-      await beta.answer([['What needs to be done?', title]]);
-    };
-    await share('Kept to ourselves');
+    await beta.newEntry('Task');
+    await lastPrompt(beta).getByText(`shared with everyone on the hub at ${team.typed}.`).waitFor();
+    await beta.page.keyboard.insertText('Kept to ourselves');
+    await continueInEditor(beta);
+    await beta.page.locator('.monaco-editor.focused .view-line', { hasText: /Kept\sto\sourselves/ }).waitFor();
+    await beta.palette('Share This Entry');
     await beta.dialog(`Share with the hub at ${team.typed}?`).waitFor();
     await beta.screenshot('25-first-share');
     await beta.clickDialog('Cancel');
-    await share('Meant for all');
-    await beta.dialog('everyone connected to that hub can read it').waitFor();
-    await beta.clickDialog('Share');
+    // The prompt names the hub itself.
+    await beta.newEntry('Task');
+    await beta.answer([['What needs to be done?', 'Meant for all']]);
     await until('it is shared', () => shared('Meant for all') === 1, 30_000);
     assert.equal(shared('Kept to ourselves'), 0);
     assert.match(textOf('beta/.context/TASKS.md'), /Kept to ourselves/);
-    await share('Not asked again');
-    await until('it is shared', () => shared('Not asked again') === 1, 30_000);
   });
 
   it('Share Entries reports an outage, then sends each entry once', async () => {

@@ -110,10 +110,13 @@ story('updating the extension from 0.4.0', function () {
     await window.row('Invoices are immutable').waitFor();
   });
 
-  it('installs a missing merge driver, as in a fresh clone, when an entry is drafted', async () => {
+  it('installs a missing merge driver, as in a fresh clone, when an entry is written', async () => {
     git(getProject(), 'config', '--remove-section', 'merge.ctx');
     await window.palette('New Decision');
-    await window.answer([['Enter a title', 'Use UTC']]);
+    await window.answer([
+      ['Enter a title', 'Use UTC'],
+      ['goes with it', 'Clocks differ.'],
+    ]);
     await until('the driver is installed', () => readDriver().includes('merge-file'), DEADLINE_MS);
   });
 

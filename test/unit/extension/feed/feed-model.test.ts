@@ -110,10 +110,10 @@ describe('feed model', () => {
       [undefined, 'Merged', { mirrored: true }],
       [undefined, 'Merged', { merged: true, edited }],
       [undefined, 'Updated', { mirrored: true, edited }],
-      ['draft', 'Last change', { stage: 'draft', draft, mirrored: true }],
-      ['draft retirement', 'Last change', { draft, mirrored: true, proposed: retirement }],
-      ['draft edit', 'Last change', { draft, proposed: { ...retirement, standing: 'holds' } }],
-      ['retirement proposed', 'Last change', { draft: { client: 'bea@laptop' }, proposed: retirement }],
+      ['draft', 'Drafted', { stage: 'draft', draft, mirrored: true }],
+      ['draft retirement', 'Change proposed', { draft, mirrored: true, proposed: retirement }],
+      ['draft edit', 'Change proposed', { draft, proposed: { ...retirement, standing: 'holds' } }],
+      ['retirement proposed', 'Change proposed', { draft: { client: 'bea@laptop' }, proposed: retirement }],
       ['proposed', 'Merged', { stage: 'proposed', mirrored: true }],
       ['replaced', 'Replaced', { stage: 'obsolete', successor }],
       ['retired', 'Retired', { stage: 'obsolete', merged: true }],
@@ -122,8 +122,8 @@ describe('feed model', () => {
     ];
     for (const [caveat, event, fields] of cases) {
       assert.equal(findCaveat(entry(1, fields)), caveat);
-      const text = describeNews(entry(1, fields), Date.UTC(2026, 0, 1, 3, 1), 'en');
-      assert.match(text ?? '', new RegExp(`^${event} 3 hours ago · .*\\d:\\d\\d`));
+      const text = describeNews(entry(1, fields), 'en');
+      assert.match(text ?? '', new RegExp(`^${event} on .*\\d:\\d\\d`));
     }
   });
 

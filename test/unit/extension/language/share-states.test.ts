@@ -12,14 +12,14 @@ const newer = (fields = {}): Partial<SavedShare> => ({
 
 /** Each lens as its title and what it does. */
 const lenses = (share: SavedShare | undefined, sha256 = 'saved'): string[] =>
-  buildLensCommands({ root: '/shop', project: 'shop' }, share, sha256, { command: 'share' }).map(
-    ({ title, command }) => `${title} → ${command === 'share' ? command : 'open'}`,
+  buildLensCommands({ root: '/shop', project: 'shop' }, share, sha256, { command: 'share' }).map(({ title, command }) =>
+    command === '' ? title : `${title} → ${command === 'share' ? command : 'open'}`,
   );
 
 describe('the lenses above a local entry', () => {
   it("show an entry's first number, and tell a draft from a version that counts", () => {
     const newest = { id: 'v2', sequence: 12, draft: 'try' };
-    assert.deepEqual(lenses(saved('shared', { number: 3, newest })), ['Shared as #3 · draft → share']);
+    assert.deepEqual(lenses(saved('shared', { number: 3, newest })), ['Shared as #3 · draft']);
     assert.deepEqual(lenses(saved('behind', newer({ draft: 'try', standing: 'past' }))), [
       "Draft: ada's retirement · not in your files yet → open",
     ]);
@@ -27,7 +27,7 @@ describe('the lenses above a local entry', () => {
 
   it('offer to share only text that would not overwrite or repeat anything', () => {
     assert.deepEqual(lenses(undefined), ['Share → share']);
-    assert.deepEqual(lenses(saved('shared')), ['Shared as #12 → share']);
+    assert.deepEqual(lenses(saved('shared')), ['Shared as #12']);
     assert.deepEqual(lenses(saved('edited')), ['Share again · changed since #12 → share']);
     assert.deepEqual(lenses(saved('pending')), ['Pending → share']);
     assert.deepEqual(lenses(saved('rejected')), ['Share again · rejected → share']);

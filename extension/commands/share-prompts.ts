@@ -1,0 +1,185 @@
+/** Asks for a new entry's title and reason, shares it, and leaves the user in their code. */
+import * as vscode from 'vscode';
+import type { ShareOutcome } from '../../core/client/operations/change';
+import type { EntryType } from '../../core/entry/entry';
+import { getTypeInfo } from '../../core/entry/entry-types';
+import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { isPlaceholder } from '../../core/markdown/fields';
+import { hasHeadingEntries } from '../../core/markdown/parse';
+import { FIELD_STEPS } from '../common/field-prompts';
+import { askText, type PromptAnswer } from '../common/text-prompt';
+import { createAction, showInfo, showSuccess } from '../common/vscode-helpers';
+import type { SelectedEntry } from '../feed/entry-actions';
+import { openEditorCheckout } from '../project/open-checkout';
+import type { Project } from '../project/project';
+import { describeNewAudience } from '../share/audience';
+import { addCodeSelection, type CodeSelection, describeCodeSelection } from '../share/code-selection';
+import { EarlyTyping } from '../share/early-typing';
+import { addLocally } from '../share/local-entry';
+import { offerPredecessors, shareLocalEntry } from '../share/predecessors';
+import { SavedEntry } from '../share/saved-entry';
+import { describeShared } from '../share/sharing';
+import { type App, ensureContextFolder } from './app';
+import { ensureConnected } from './connect';
+import { type FieldValues, placeDecision, startDraft } from './drafts';
+
+interface PromptOptions {
+  /** The fields that a keybinding has given. */
+  readonly values?: FieldValues;
+  readonly code?: CodeSelection | undefined;
+  /** Work on the project that runs while the user enters the title. The entry is written even if it fails. */
+  readonly setup?: Promise<unknown>;
+}
+
+interface TypedEntry {
+  readonly values: FieldValues;
+  readonly code: CodeSelection | undefined;
+  /** Whether the user wants to write more before sharing it. */
+  readonly continuesInEditor: boolean;
+}
+
+const EDITOR_BUTTON = { iconPath: new vscode.ThemeIcon('go-to-file'), tooltip: 'Continue in the Editor' };
+const OMIT_CODE_BUTTON = { iconPath: new vscode.ThemeIcon('code'), tooltip: 'Leave Out the Selected Code' };
+
+/** The prompts for one entry. A convention or a task is only a title, so it has one. */
+class EntryPrompts {
+  private code: CodeSelection | undefined;
+
+  constructor(
+    private readonly project: Project,
+    private readonly type: EntryType,
+    private readonly options: PromptOptions,
+    private readonly saved: SavedEntry,
+  ) {
+    this.code = options.code;
+  }
+
+  /** @returns `record` if an ADR was opened instead, or undefined if the user canceled */
+  ask(): Promise<TypedEntry | 'record' | undefined> {
+    return hasHeadingEntries(this.type) ? this.askTitleAndReason() : this.askOneLine();
+  }
+
+  private get heading(): string {
+    return `New ${getTypeInfo(this.type).name}`;
+  }
+
+  private async askOneLine(): Promise<TypedEntry | undefined> {
+    const [[, question = '', example] = []] = FIELD_STEPS[this.type];
+    // Finding out who gets the entry takes a moment.
+    const typing = new EarlyTyping(question);
+    const answer = await this.askLast(typing, {
+      title: `${this.heading}: ${question}`,
+      placeholder: example,
+      saved: this.saved.title,
+      validate: (text) => (isPlaceholder(text) ? 'Enter a descriptive title.' : undefined),
+    }).finally(typing.stop);
+    return answer && this.toTypedEntry({ title: answer.text }, answer);
+  }
+
+  private async askTitleAndReason(): Promise<TypedEntry | 'record' | undefined> {
+    const { project, type, saved, options } = this;
+    const [[, titleQuestion = ''] = [], [, reasonQuestion = ''] = []] = FIELD_STEPS[type];
+    const earlierTitle = saved.title.value;
+    const earlierReason = saved.reason.value;
+    const typing = new EarlyTyping(titleQuestion, saved);
+    try {
+      const title = await typing.askTitle(this.heading, type !== 'decision' || project.records.all.length === 0);
+      if (title === undefined) return undefined;
+      await options.setup?.catch(() => undefined);
+      const restored = title === earlierTitle.trim() ? { context: earlierReason } : {};
+      const record = { values: { ...restored, ...options.values, title }, code: this.code };
+      const place = type === 'decision' ? await placeDecision(project, record, typing) : 'context';
+      if (place !== 'context') return place;
+      if (saved.reason.value === '') saved.reason.value = options.values?.['context'] ?? '';
+      const answer = await this.askLast(typing, {
+        title: `${this.heading}: ${toPlainTitle(title, 60)}`,
+        step: 2,
+        placeholder: reasonQuestion,
+        saved: saved.reason,
+        buttons: [vscode.QuickInputButtons.Back],
+        validate: (text) => (isPlaceholder(text) ? 'Add one sentence that explains it.' : undefined),
+      });
+      if (answer?.button === vscode.QuickInputButtons.Back) return await this.askTitleAndReason();
+      return answer && this.toTypedEntry({ title, context: answer.text }, answer);
+    } finally {
+      await typing.stop();
+    }
+  }
+
+  /** Shows the prompt in which Enter shares the entry, and which therefore says who gets what. */
+  private async askLast(
+    typing: EarlyTyping,
+    options: Omit<Parameters<typeof askText>[0], 'prompt'>,
+  ): Promise<PromptAnswer | undefined> {
+    const audience = await describeNewAudience(this.project, await openEditorCheckout(this.project.paths), this.type);
+    if (typing.isCanceled) {
+      options.saved.value = (await typing.stop()) || options.saved.value;
+      return undefined;
+    }
+    for (let takeEarlyText: EarlyTyping['stop'] | undefined = typing.stop; ; takeEarlyText = undefined) {
+      const { code } = this;
+      const codeNote =
+        code === undefined
+          ? 'No code goes with it.'
+          : `The selected code goes with it: ${describeCodeSelection(code)}.`;
+      const buttons = [...(options.buttons ?? []), ...(code === undefined ? [] : [OMIT_CODE_BUTTON]), EDITOR_BUTTON];
+      const answer = await askText({ ...options, prompt: `${audience} ${codeNote}`, buttons, takeEarlyText });
+      if (answer?.button !== OMIT_CODE_BUTTON) return answer;
+      this.code = undefined;
+    }
+  }
+
+  private toTypedEntry(typed: FieldValues, { button }: PromptAnswer): TypedEntry {
+    // A template has a tab stop for each value that is missing.
+    const values = Object.entries({ ...this.options.values, ...typed }).filter(([, value]) => value !== '');
+    return { values: Object.fromEntries(values), code: this.code, continuesInEditor: button === EDITOR_BUTTON };
+  }
+}
+
+function addCode(type: EntryType, { values, code }: TypedEntry): FieldValues {
+  if (code === undefined) return values;
+  const { fields, body } = addCodeSelection({ type, id: '', date: '', title: '', fields: {} }, code);
+  return { ...values, ...fields, ...(body !== undefined && { body }) };
+}
+
+/** Nothing on the screen shows the entry, so every result needs a message. A rejection and an outage have their own. */
+function reportOutcome(selected: SelectedEntry, outcome: ShareOutcome | undefined): void {
+  const open = createAction('Open', 'ctxHub.feed.openEntry', selected);
+  const title = toPlainTitle(selected.entry.title, 60);
+  if (outcome === undefined) void showInfo(`Saved in .context, not shared: ${title}`, open);
+  else if (outcome.kind === 'pending') showSuccess(`Saved in .context, and queued: ${title}`);
+  else if (outcome.kind === 'shared')
+    void showInfo(describeShared(outcome, title), open, createAction('Copy Link', 'ctxHub.feed.copyLink', selected));
+}
+
+/** @returns the outcome, or undefined if nothing was shared or queued */
+export async function shareFromPrompts(
+  app: App,
+  project: Project,
+  type: EntryType,
+  options: PromptOptions,
+): Promise<ShareOutcome | undefined> {
+  const saved = new SavedEntry(app.context.workspaceState, type);
+  const typed = await new EntryPrompts(project, type, options, saved).ask();
+  if (typed === undefined) {
+    if (saved.title.value !== '') showSuccess('Not shared. Your text is kept for next time');
+    return undefined;
+  }
+  if (typed === 'record' || typed.continuesInEditor) {
+    if (typed !== 'record') await startDraft(project, type, typed);
+    saved.clear();
+    return undefined;
+  }
+  const { connection } = project;
+  await ensureContextFolder(project);
+  const id = await addLocally(project, type, addCode(type, typed));
+  saved.clear();
+  // The prompt has said who is on this hub, so that needs no confirmation.
+  if (connection !== undefined) await app.sharing.trustHub(project, connection);
+  const isConnected = await ensureConnected(app, project);
+  const outcome = isConnected ? await shareLocalEntry(app.sharing, project, id) : undefined;
+  const title = typed.values['title'] ?? '';
+  reportOutcome({ source: project.id, entry: { origin: project.origin, type, id, title } }, outcome);
+  if (outcome?.kind === 'shared' || outcome?.kind === 'pending') await offerPredecessors(app.sharing, project, id);
+  return outcome;
+}
