@@ -87,8 +87,8 @@ export async function retireEntry({ projects, context }: App, { source, entry }:
   const saved = new SavedText(context.workspaceState, `retirement.${id}`);
   const answer = await askText({
     title: `Retire ${name}`,
-    placeholder: 'Why does it no longer apply? (optional)',
-    prompt: await describePlanAudience(project, checkout, await checkout.plan(toChange())),
+    placeholder: 'Reason (optional)',
+    prompt: `Why does it no longer apply? ${await describePlanAudience(project, checkout, await checkout.plan(toChange()))}`,
     saved,
   });
   if (answer === undefined) return;

@@ -38,7 +38,7 @@ export interface PromptAnswer {
 }
 
 /** Setting the text would overwrite a key that is on its way from the window, so that waits for a pause. */
-const TYPING_PAUSE_MS = 300;
+export const TYPING_PAUSE_MS = 300;
 const MAX_PROMPT_LENGTH = 400;
 
 /** @returns undefined if the user canceled */

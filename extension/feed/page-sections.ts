@@ -3,6 +3,7 @@ import { pluralize } from '../../core/base/units';
 import type { CitingFile, CitingFiles } from '../../core/client/catalog/citing-files';
 import type { RelatedEntries } from '../../core/client/catalog/related-entries';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
+import { describeEnding, getStateLabel, type Stage } from '../../core/entry/stage';
 import { escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import type { ChainLink } from '../../core/lifecycle/replacement-chain';
 import { type EntryLinks, escapeMarkdown, renderTitleLink, toLink } from './entry-markdown';
@@ -39,6 +40,9 @@ function toList<T>(items: readonly T[], renderItem: (item: T, index: number) => 
     .join('\n');
 }
 
+const nameStage = (stage: Stage, successor: unknown): string =>
+  stage === 'obsolete' ? describeEnding({ successor }) : stage;
+
 function renderChain(chain: readonly ChainLink[], links: EntryLinks): string {
   const renderStep = (step: ChainLink, index: number): string[] => {
     const { project: origin, stage, date, successors, isSelf } = step;
@@ -48,7 +52,7 @@ function renderChain(chain: readonly ChainLink[], links: EntryLinks): string {
     const names = successors.map(({ label, title: name }) => label ?? toPlainTitle(name, 40)).join(', ');
     return [
       isSelf ? `**${escapeMarkdown(toPlainTitle(title))}**` : renderTitleLink({ ...step, origin, title }, links),
-      isInLine || names === '' ? stage : escapeMarkdown(`replaced by ${names}`),
+      isInLine || names === '' ? nameStage(stage, successors[0]) : escapeMarkdown(`replaced by ${names}`),
       ...(date === '' ? [] : [formatDay(date)]),
     ];
   };
@@ -73,7 +77,7 @@ export function listRelatedSections(relations: PageRelations | undefined, links:
   const { origin, chain, mentioning, citing } = relations;
   const mentions = toList(mentioning, (entry) => [
     renderTitleLink({ ...entry, origin, title: formatLabeledTitle(entry) }, links),
-    ...(entry.stage === 'current' ? [] : [entry.rejection ?? entry.stage]),
+    ...(entry.stage === 'current' ? [] : [getStateLabel(entry) ?? entry.stage]),
   ]);
   // The banner already links to an obsolete entry's only successor. A record's list adds the numbers and dates.
   const [first] = chain;

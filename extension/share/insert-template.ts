@@ -1,9 +1,11 @@
 /** Inserts an entry template into a `.context` file, with the cursor in its title. */
+import { setTimeout as delay } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { HubError } from '../../core/base/errors';
 import { detectLineEnding, insertEntry } from '../../core/markdown/insert';
 import type { Draft, Splice } from '../../core/markdown/model';
 import type { Span } from '../../core/text/fields';
+import { TYPING_PAUSE_MS } from '../common/text-prompt';
 import { setContext } from '../common/vscode-helpers';
 import { findFirstPrompt, toPlainTemplate, toSnippet } from '../language/snippets';
 import { foldOtherEntries } from './writing-view';
@@ -26,6 +28,14 @@ export function trackDraft(document: vscode.TextDocument): void {
   setContext('ctxHub.isDrafting', true);
 }
 
+/** In a slow window, every edit would be rejected for as long as the user types. */
+async function waitForTypingPause(document: vscode.TextDocument): Promise<void> {
+  for (let version = 0; version !== document.version;) {
+    version = document.version;
+    await delay(TYPING_PAUSE_MS);
+  }
+}
+
 /** Puts text at the start of the first tab stop, before anything that the user has typed there since. */
 export async function typeAt(document: vscode.TextDocument, start: vscode.Position, prompt: string, text: string) {
   const promptRange = new vscode.Range(start, start.translate(0, prompt.length));
@@ -35,7 +45,8 @@ export async function typeAt(document: vscode.TextDocument, start: vscode.Positi
     const hasPrompt = prompt !== '' && document.getText(promptRange) === prompt;
     if (hasPrompt) edit.delete(document.uri, promptRange);
     else edit.insert(document.uri, start, text);
-    if ((await vscode.workspace.applyEdit(edit)) && !hasPrompt) return;
+    if (!(await vscode.workspace.applyEdit(edit))) await waitForTypingPause(document);
+    else if (!hasPrompt) return;
   }
   throw new HubError('io_failed', `Couldn't add what you typed first: ${text}`);
 }

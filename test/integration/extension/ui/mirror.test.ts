@@ -55,6 +55,9 @@ story('a repository with ADRs', function () {
     assert.equal(git(clone, 'status', '--short', '--ignored').trim(), '');
   });
 
+  const listLensActions = (): Promise<string[]> =>
+    window.page.locator('.codelens-decoration a', { hasText: /…$/ }).allInnerTexts();
+
   it('shares them with three clicks, and creates only ignored files', async () => {
     await window.openFeed();
     await window.viewRow('Decision Records', `ADR-1: ${CRON}`).waitFor();
@@ -143,7 +146,7 @@ story('a repository with ADRs', function () {
     await window.viewRow('Feed', `Replaced · ${CRON}`).waitFor();
     await window.openFile('0001-cron.md');
     await window.lens('Replaced').waitFor();
-    assert.deepEqual(await window.page.locator('.codelens-decoration a').allInnerTexts(), ['Replaced', 'Restore…']);
+    assert.deepEqual(await listLensActions(), ['Restore…']);
   });
 
   it('says before it shares a retirement, calls it a draft, and then offers nothing that is impossible', async () => {
@@ -154,7 +157,7 @@ story('a repository with ADRs', function () {
     ]);
     await window.viewRow('Feed', 'Draft retirement · Use a queue').waitFor();
     await window.lens('Draft retirement on postgres').waitFor();
-    assert.equal(await window.page.locator('.codelens-decoration a').count(), 1);
+    assert.deepEqual(await listLensActions(), []);
     await window.screenshotThemes('records-draft-retirement');
     upstream.merge({ 'docs/adr/0002-queue.md': read('docs/adr/0002-queue.md') });
     succeeded(await clone.ctx(['hub', 'mirror', '--now']));

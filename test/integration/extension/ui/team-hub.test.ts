@@ -153,7 +153,11 @@ story('a team hub', function () {
   });
 
   it('adds the selected text to a convention, in its only prompt', async () => {
-    await alpha.palette('Share Selection');
+    await alpha.contextMenu(
+      alpha.page.locator('.editor-instance .view-line').first(),
+      'Share with ctx Hub',
+      'Share Selection',
+    );
     await alpha.choose('Convention');
     await alpha.answer([['The selected code goes with it: NOTES.md, line 1.', 'Name what a cache reads']]);
     await until('it is shared', () => shared('Name what a cache reads') === 1, 30_000);

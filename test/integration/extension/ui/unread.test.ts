@@ -105,7 +105,7 @@ story("a reader's window", function () {
     await bob.row('Needs you').waitFor({ state: 'detached' });
     await bob.webview.getByRole('link', { name: 'Restore…' }).waitFor();
     const text = await bob.webview.locator('body').innerText();
-    assert.deepEqual(text.match(/Airships|#\d+|Status|Superseded|Replaced/g), ['#2', 'Airships']);
+    assert.deepEqual(text.match(/Airships|#\d+|Status|Superseded|Replaced/g), ['#2', 'Replaced', 'Airships']);
     assert.equal(await bob.page.locator('.tab.active .label-name').innerText(), 'Zeppelins carry the mail');
     await bob.screenshotThemes('90-page', (theme) => bob.webviewHasTheme(theme));
     await bob.palette('Close All Editors', 'View');
