@@ -34,7 +34,6 @@ import { signInToHub } from './sign-in';
 import { listAddresses } from '../../core/client/transport/address-failover';
 import { findRenewalFailure } from '../../core/client/transport/sign-in-renewal';
 import { openEditorCheckout } from '../project/open-checkout';
-import { isTeamHub } from '../../core/machine/local-hub/private-hub';
 import { listDirectory } from '../../core/machine/files/regular-file';
 import { createHubDir } from '../../core/client/project/hub-directory';
 import { requireCheckedOut } from '../../core/git/sparse-checkout';
@@ -174,12 +173,6 @@ async function getConnectionNames({ paths }: Project): Promise<Omit<Registration
 
 const TEAM_AUDIENCE = 'Everyone on the hub can read the entries that you share.';
 
-/** Whether others can read what the local hub receives, now or when it is next opened. */
-export async function isLocalHubShared({ hub }: App): Promise<boolean> {
-  if ((await hub.localId()) === undefined) return false;
-  return (await hub.find())?.isPrivate === false || isTeamHub(hub.dataDir);
-}
-
 export async function connectToLocalHub(app: App, project: Project): Promise<void> {
   const { connection } = project;
   if (connection !== undefined) {
@@ -187,8 +180,7 @@ export async function connectToLocalHub(app: App, project: Project): Promise<voi
     return;
   }
   // If the hub has moved away or is open to a team, the command's name doesn't say who can read the entries.
-  if ((await app.hub.findDeparted()) !== undefined || (await isLocalHubShared(app)))
-    await ensureConnected(app, project);
+  if ((await app.hub.findDeparted()) !== undefined || (await app.hub.isShared())) await ensureConnected(app, project);
   else await registerWithLocalHub(app, project);
 }
 
@@ -257,7 +249,7 @@ export async function ensureConnected(
     await connectToLocalHub(app, project);
     return project.status.kind === 'connected';
   }
-  const isShared = await isLocalHubShared(app);
+  const isShared = await app.hub.isShared();
   const isPrivate = joinedHubs.length === 0 && departedHub === undefined && !isShared;
   if (isPrivate && !isLocalHubNew) {
     onUnattended?.();

@@ -7,7 +7,7 @@ import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { checkDraftStructure, cleanDraft, formatLocalDate } from '../../core/markdown/draft';
 import { addMetadataFields } from '../../core/markdown/metadata-fields';
 import type { EntryView } from '../../core/view/entry-view';
-import { FIELD_STEPS } from '../common/field-prompts';
+import { getQuestion } from '../common/field-prompts';
 import { createEmptyDraft } from '../language/snippets';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import { openEditorCheckout } from '../project/open-checkout';
@@ -68,7 +68,7 @@ export async function placeDecision(
 
 /** Opens a template in `.context`. Nothing is shared until the user selects Share above it. */
 export async function startDraft(project: Project, type: EntryType, options: DraftOptions): Promise<void> {
-  const typing = new EarlyTyping(FIELD_STEPS[type][0]?.[1] ?? '');
+  const typing = new EarlyTyping(getQuestion(type, 'title'));
   await insertDraft(project, type, options, typing).finally(typing.stop);
 }
 
@@ -76,7 +76,7 @@ export async function startDraft(project: Project, type: EntryType, options: Dra
 export async function startDecision(project: Project, options: DraftOptions, saved?: SavedEntry): Promise<void> {
   const { values = {}, predecessor } = options;
   const heading = `Replace ${predecessor?.label ?? toPlainTitle(predecessor?.title ?? '', 60)}`;
-  const typing = new EarlyTyping(FIELD_STEPS.decision[0]?.[1] ?? '', saved);
+  const typing = new EarlyTyping(getQuestion('decision', 'title'), saved);
   try {
     const title = values['title'] ?? (await typing.askTitle(heading));
     if (title === undefined) return;

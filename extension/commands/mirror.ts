@@ -13,7 +13,7 @@ import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { findRepositoryRoot } from '../../core/git/repository';
 import { requireGit } from '../../core/git/process';
 import { findHead } from '../../core/git/revisions';
-import { isLocalHubShared, registerWithLocalHub } from './connect';
+import { registerWithLocalHub } from './connect';
 import { completeWalkthroughStep } from './walkthrough';
 
 const MAX_LISTED = 3;
@@ -152,7 +152,7 @@ async function addMirror(app: App, clone: Project, url: string, folder: string):
   const knownProject = connection === undefined ? [] : ['--project', connection.project];
   const preview = await run<Preview>('Fetching the repository', [...knownProject, '--dry-run']);
   const { project } = preview;
-  const detail = describePreview(preview, await isLocalHubShared(app));
+  const detail = describePreview(preview, await app.hub.isShared());
   if (!(await showConfirmation(`Mirror this repository as ${project}?`, detail, 'Mirror'))) return;
   const guideOptions = await askAboutGuides(preview.guides);
   if (guideOptions === undefined) return;

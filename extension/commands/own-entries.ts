@@ -36,7 +36,7 @@ export async function editEntry({ projects }: App, { source, entry }: SelectedEn
 }
 
 /** Makes a proposal, a draft or an obsolete entry current, after a confirmation that names what it retires. */
-export async function acceptEntry({ projects }: App, { source, entry }: SelectedEntry): Promise<void> {
+export async function acceptEntry({ projects, hub }: App, { source, entry }: SelectedEntry): Promise<void> {
   const project = projects.findOwner(source, entry.origin);
   if (project === undefined || !(await requireTrust())) return;
   await saveEntryFiles(project);
@@ -53,7 +53,7 @@ export async function acceptEntry({ projects }: App, { source, entry }: Selected
     was === 'draft' ? 'It will count for all readers, although it was not merged.' : 'It becomes current.',
     ...(note === undefined ? [] : [note]),
     ...(retiredTitles.length === 0 ? [] : [`This retires ${retiredTitles.join(' and ')}.`]),
-    await describePlanAudience(project, checkout, plan),
+    await describePlanAudience(hub, project, plan),
   ];
   const verb = was === 'obsolete' ? 'Restore' : 'Accept';
   if (!(await showConfirmation(`${verb} ${name}?`, detail.join(' '), verb))) return;
@@ -74,7 +74,7 @@ export async function withdrawDraft({ projects }: App, { source, entry }: Select
 }
 
 /** Marks an entry or a record as obsolete. Its readers get the new status, and any unshared edit if the user agrees. */
-export async function retireEntry({ projects, context }: App, { source, entry }: SelectedEntry): Promise<void> {
+export async function retireEntry({ projects, context, hub }: App, { source, entry }: SelectedEntry): Promise<void> {
   const project = projects.findOwner(source, entry.origin);
   if (project === undefined || !(await requireTrust())) return;
   const name = `"${toPlainTitle(entry.title, 60)}"`;
@@ -88,7 +88,7 @@ export async function retireEntry({ projects, context }: App, { source, entry }:
   const answer = await askText({
     title: `Retire ${name}`,
     placeholder: 'Reason (optional)',
-    prompt: `Why does it no longer apply? ${await describePlanAudience(project, checkout, await checkout.plan(toChange()))}`,
+    prompt: `Why does it no longer apply? ${await describePlanAudience(hub, project, await checkout.plan(toChange()))}`,
     saved,
   });
   if (answer === undefined) return;

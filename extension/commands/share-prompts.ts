@@ -6,11 +6,11 @@ import { getTypeInfo } from '../../core/entry/entry-types';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { isPlaceholder } from '../../core/markdown/fields';
 import { hasHeadingEntries } from '../../core/markdown/parse';
-import { FIELD_STEPS } from '../common/field-prompts';
+import { FIELD_STEPS, getQuestion } from '../common/field-prompts';
 import { askText, type PromptAnswer } from '../common/text-prompt';
 import { createAction, showInfo, showSuccess } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
-import { openEditorCheckout } from '../project/open-checkout';
+import type { HubService } from '../hub/hub-service';
 import type { Project } from '../project/project';
 import { describeNewAudience } from '../share/audience';
 import { addCodeSelection, type CodeSelection, describeCodeSelection } from '../share/code-selection';
@@ -46,6 +46,7 @@ class EntryPrompts {
   private code: CodeSelection | undefined;
 
   constructor(
+    private readonly hub: HubService,
     private readonly project: Project,
     private readonly type: EntryType,
     private readonly options: PromptOptions,
@@ -64,12 +65,12 @@ class EntryPrompts {
   }
 
   private async askOneLine(): Promise<TypedEntry | undefined> {
-    const [[, question = '', example] = []] = FIELD_STEPS[this.type];
+    const question = getQuestion(this.type, 'title');
     // Finding out who gets the entry takes a moment.
     const typing = new EarlyTyping(question);
     const answer = await this.askLast(typing, {
       title: `${this.heading}: ${question}`,
-      placeholder: example,
+      placeholder: FIELD_STEPS[this.type][0]?.[2],
       saved: this.saved.title,
       validate: (text) => (isPlaceholder(text) ? 'Enter a descriptive title.' : undefined),
     }).finally(typing.stop);
@@ -78,10 +79,9 @@ class EntryPrompts {
 
   private async askTitleAndReason(): Promise<TypedEntry | 'record' | undefined> {
     const { project, type, saved, options } = this;
-    const [[, titleQuestion = ''] = [], [, reasonQuestion = ''] = []] = FIELD_STEPS[type];
     const earlierTitle = saved.title.value;
     const earlierReason = saved.reason.value;
-    const typing = new EarlyTyping(titleQuestion, saved);
+    const typing = new EarlyTyping(getQuestion(type, 'title'), saved);
     try {
       const title = await typing.askTitle(this.heading, type !== 'decision' || project.records.all.length === 0);
       if (title === undefined) return undefined;
@@ -94,7 +94,7 @@ class EntryPrompts {
       const answer = await this.askLast(typing, {
         title: `${this.heading}: ${toPlainTitle(title, 60)}`,
         step: 2,
-        placeholder: reasonQuestion,
+        placeholder: getQuestion(type, 'context'),
         saved: saved.reason,
         buttons: [vscode.QuickInputButtons.Back],
         validate: (text) => (isPlaceholder(text) ? 'Add one sentence that explains it.' : undefined),
@@ -111,7 +111,7 @@ class EntryPrompts {
     typing: EarlyTyping,
     options: Omit<Parameters<typeof askText>[0], 'prompt'>,
   ): Promise<PromptAnswer | undefined> {
-    const audience = await describeNewAudience(this.project, await openEditorCheckout(this.project.paths), this.type);
+    const audience = await describeNewAudience(this.hub, this.project, this.type);
     if (typing.isCanceled) {
       options.saved.value = (await typing.stop()) || options.saved.value;
       return undefined;
@@ -160,7 +160,7 @@ export async function shareFromPrompts(
   options: PromptOptions,
 ): Promise<ShareOutcome | undefined> {
   const saved = new SavedEntry(app.context.workspaceState, type);
-  const typed = await new EntryPrompts(project, type, options, saved).ask();
+  const typed = await new EntryPrompts(app.hub, project, type, options, saved).ask();
   if (typed === undefined) {
     if (saved.title.value !== '') showSuccess('Not shared. Your text is kept for next time');
     return undefined;

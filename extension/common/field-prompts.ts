@@ -25,6 +25,9 @@ export const FIELD_STEPS: Readonly<Record<EntryType, readonly FieldStep[]>> = {
   task: [['title', 'What needs to be done?', 'Write the upgrade guide']],
 };
 
+export const getQuestion = (type: EntryType, field: string): string =>
+  FIELD_STEPS[type].find(([name]) => name === field)?.[1] ?? '';
+
 /** Stands in the Questions field, which a quick fix adds. */
 export const QUESTIONS_PROMPT = 'What question does this entry answer?';
 

@@ -248,6 +248,12 @@ export class HubService {
     return (await this.findDeparted()) === undefined ? readHubText(this.dataDir, 'hub.id') : undefined;
   }
 
+  /** Whether others can read what the local hub receives, now or when it is next opened. */
+  async isShared(): Promise<boolean> {
+    if ((await this.localId()) === undefined) return false;
+    return (await this.find())?.isPrivate === false || isTeamHub(this.dataDir);
+  }
+
   findDeparted(): Promise<DepartedHub | undefined> {
     return findDepartedHub(process.env, this.dataDir);
   }

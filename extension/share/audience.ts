@@ -1,40 +1,37 @@
 /** Says who will get a change, before it is shared. */
 import type { Plan } from '../../core/client/operations/change';
-import type { Checkout } from '../../core/client/operations/checkout';
 import type { EntryType } from '../../core/entry/entry';
 import { formatDraftNote } from '../../core/entry/stage-notes';
+import type { HubService } from '../hub/hub-service';
 import type { ConnectionInfo } from '../project/connection-status';
+import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 
 /** @param draft the branch, if the change is a draft */
 async function nameReaders(
-  checkout: Checkout,
-  { address }: ConnectionInfo,
+  hub: HubService,
+  { address, isLocal }: ConnectionInfo,
   draft: string | undefined,
 ): Promise<string> {
-  const readers = (await checkout.usesPrivateHub())
-    ? 'your projects on this machine'
-    : `everyone on the hub at ${address}`;
+  const isPrivate = isLocal && !(await hub.isShared());
+  const readers = isPrivate ? 'your projects on this machine' : `everyone on the hub at ${address}`;
   return draft === undefined ? readers : `${readers}, ${formatDraftNote(draft)}`;
 }
 
 export async function describeNewAudience(
-  { connection }: Project,
-  checkout: Checkout,
+  hub: HubService,
+  { connection, paths }: Project,
   type: EntryType,
 ): Promise<string> {
   if (connection === undefined)
     return "This project isn't connected yet. You will be asked before other people can read the entry.";
-  return `It will be shared with ${await nameReaders(checkout, connection, await checkout.predictDraft(type))}.`;
+  const draft = await (await openEditorCheckout(paths)).predictDraft(type);
+  return `It will be shared with ${await nameReaders(hub, connection, draft)}.`;
 }
 
-export async function describePlanAudience(
-  { connection }: Project,
-  checkout: Checkout,
-  { steps }: Plan,
-): Promise<string> {
+export async function describePlanAudience(hub: HubService, { connection }: Project, { steps }: Plan): Promise<string> {
   const versions = steps.flatMap(({ version }) => version ?? []);
   if (connection === undefined || versions.length === 0) return 'This changes only your files.';
   const draft = versions.map(({ meta }) => meta?.draft).find((branch) => branch !== undefined);
-  return `The change will be shared with ${await nameReaders(checkout, connection, draft)}.`;
+  return `The change will be shared with ${await nameReaders(hub, connection, draft)}.`;
 }

@@ -179,11 +179,6 @@ export class Checkout {
     return findFlaggedEdits(this.catalog, outcomes, () => this.receive());
   }
 
-  /** Whether only this machine can reach the project's hub. */
-  async usesPrivateHub(): Promise<boolean> {
-    return (await import('./queue-and-send')).usesPrivateHub(this.loaded.getFolder(), this.loaded.options.env);
-  }
-
   /** See `predictDraft`. */
   async predictDraft(type: EntryType): Promise<string | undefined> {
     return (await import('./mark-drafts')).predictDraft(this.loaded, type);

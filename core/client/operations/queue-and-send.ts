@@ -182,7 +182,7 @@ async function describeOmittedFooters(paths: ProjectPaths, entries: readonly Pub
 }
 
 /** Looks at the hub's own files, because a loopback address may also be a tunnel to a team's hub. */
-export async function usesPrivateHub(folder: HubFolder, env: Env): Promise<boolean> {
+async function usesPrivateHub(folder: HubFolder, env: Env): Promise<boolean> {
   try {
     const connection = await readFolderConnection(folder);
     if (connection === undefined) return false;

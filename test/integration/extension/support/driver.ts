@@ -257,7 +257,7 @@ export class Driver {
 
   /** The CodeLens above an entry. */
   lens(title: string): Locator {
-    return this.page.locator('.codelens-decoration :is(a, span)', { hasText: title }).first();
+    return this.page.locator('.codelens-decoration a', { hasText: title }).first();
   }
 
   /** Toggles items in a multi-select quick pick, then confirms it. */

@@ -146,22 +146,22 @@ story('a repository with ADRs', function () {
     await window.viewRow('Feed', `Replaced · ${CRON}`).waitFor();
     await window.openFile('0001-cron.md');
     await window.lens('Replaced').waitFor();
-    assert.deepEqual(await listLensActions(), ['Restore…']);
+    await until('the lens offers only Restore', async () => (await listLensActions()).join() === 'Restore…', 30_000);
   });
 
   it('says before it shares a retirement, calls it a draft, and then offers nothing that is impossible', async () => {
-    await window.openFile('0002-queue.md');
+    await window.openFile('0004-use-timers.md');
     await window.lens('Retire…').click();
     await window.answer([
       ['will be shared with your projects on this machine, as a draft until postgres', 'It lost jobs'],
     ]);
-    await window.viewRow('Feed', 'Draft retirement · Use a queue').waitFor();
+    await window.viewRow('Feed', 'Draft retirement · Use timers').waitFor();
     await window.lens('Draft retirement on postgres').waitFor();
-    assert.deepEqual(await listLensActions(), []);
+    await until('the lens offers no change of status', async () => (await listLensActions()).length === 0, 30_000);
     await window.screenshotThemes('records-draft-retirement');
-    upstream.merge({ 'docs/adr/0002-queue.md': read('docs/adr/0002-queue.md') });
+    upstream.merge({ 'docs/adr/0004-use-timers.md': read('docs/adr/0004-use-timers.md') });
     succeeded(await clone.ctx(['hub', 'mirror', '--now']));
-    await window.clickRow(window.viewRow('Feed', 'Retired · Use a queue'));
+    await window.clickRow(window.viewRow('Feed', 'Retired · Use timers'));
     await window.webview.locator('.note', { hasText: /Retired\.[^]*Reason: It lost jobs/ }).waitFor();
     assert.doesNotMatch(await window.webview.locator('body').innerText(), /obsolete/i);
     await window.screenshotThemes('records-retired', (theme) => window.webviewHasTheme(theme));

@@ -48,12 +48,12 @@ story('two clones', function () {
   });
 
   it("shows a teammate's edit as a newer version, and doesn't offer to share the older one", async () => {
-    await bobWindow.lens('Shared as #1').waitFor();
+    await bobWindow.page.locator('.codelens-decoration', { hasText: 'Shared as #1' }).first().waitFor();
     edit(team.ada, 'DECISIONS.md', 'thirty', 'ninety');
     await adaWindow.lens('Share again · changed since #1').waitFor();
     assert.equal(await team.stateOf(team.ada), 'edited');
     await output(team.ada, 'share', '--changed');
-    await adaWindow.lens('Shared as #1').waitFor();
+    await adaWindow.page.locator('.codelens-decoration', { hasText: 'Shared as #1' }).first().waitFor();
     await bobWindow.lens("'s edit · not in your files yet").waitFor();
     assert.deepEqual([await team.stateOf(team.ada), await team.stateOf(team.bob)], ['shared', 'behind']);
     assert.equal(await bobWindow.lens('Share again').count(), 0);
@@ -81,7 +81,7 @@ story('two clones', function () {
     git(team.bob, 'fetch', '-q');
     await bobWindow.lens("'s retirement · pull to update").waitFor();
     git(team.bob, 'pull', '-q');
-    await bobWindow.lens('Shared as #1').waitFor();
+    await bobWindow.page.locator('.codelens-decoration', { hasText: 'Shared as #1' }).first().waitFor();
     assert.equal(await team.stateOf(team.bob), 'shared');
   });
 
