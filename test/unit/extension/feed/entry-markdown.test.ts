@@ -70,7 +70,7 @@ describe("an entry's page", () => {
     const { banner, sections } = layOutEntry(entryOf([], { stage: 'obsolete', successor }), LINKS, { relations });
     assert.match(banner, /Use \[ADR-20: Use UUIDs\]/);
     assert.equal(sections[0]?.title, 'Replacements');
-    assert.match(sections[0].list, /ADR-2: .*obsolete\n.*ADR-20: .*current/);
+    assert.match(sections[0].list, /ADR-2: .*replaced\n.*ADR-20: .*current/);
   });
 
   it('says that its project is archived', () => {
