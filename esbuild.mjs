@@ -23,6 +23,7 @@ const products = {
   uninstall: 'extension/uninstall.ts',
   sqlite: SQLITE,
   names: 'node_modules/any-ascii/any-ascii.js',
+  'english-words': 'core/search/english-words.ts',
 };
 
 /** Entry points of the CLI, by output name. `ctx.js` loads the other two on demand. */
@@ -48,7 +49,7 @@ function thirdPartyNotices(inputs) {
   const folders = [...new Set(inputs.map(packageFolder).filter((folder) => folder !== undefined))].sort();
   const notices = folders.map((folder) => {
     const { name, version, license } = JSON.parse(fs.readFileSync(path.join(folder, 'package.json'), 'utf8'));
-    const file = fs.readdirSync(folder).find((entry) => /^licen[cs]e/i.test(entry));
+    const file = fs.readdirSync(folder).find((entry) => /^(?:licen[cs]e|copyright)/i.test(entry));
     if (license === undefined && file === undefined) throw new Error(`${name} has no license and must not be bundled`);
     // Mermaid's packages list the code that they adapted in a second file.
     const texts = [file, 'THIRD_PARTY_NOTICES']
@@ -169,7 +170,7 @@ export async function bundleProducts(outdir, plugins = [], define = {}) {
     define: { ...shared.define, ...define },
     metafile: true,
     // Bundles load one another at run time, so that a command loads only what it uses.
-    external: ['vscode', './sqlite.js', './names.js'],
+    external: ['vscode', './sqlite.js', './names.js', './english-words'],
     // The default build of jsonc-parser can't be bundled.
     alias: {
       'jsonc-parser': 'jsonc-parser/lib/esm/main.js',

@@ -1,6 +1,7 @@
 /** Finds the words that a user may have meant by an unfinished or mistyped word. No I/O. */
 import { lazy } from '../base/lazy';
 import type { Correction } from '../entry/search-corrections';
+import type * as EnglishWords from './english-words';
 import { isStopWord, MAX_WORD_LENGTH, type QueryWord } from './query';
 import { toWordTerm } from './terms';
 import { foldWord, splitCamelCase, splitWords } from './words';
@@ -122,9 +123,18 @@ function findRespellings(word: QueryWord, vocabulary: readonly string[]): Altern
   );
 }
 
+/** `starter` is no typo for `smarter`, even if no page has it. */
+function respell(word: QueryWord, vocabulary: readonly string[]): Alternative | undefined {
+  const respellings = findRespellings(word, vocabulary);
+  if (respellings === undefined) return undefined;
+  // oxlint-disable-next-line typescript/no-require-imports -- Search is synchronous, so it can't use import().
+  const { isEnglishWord } = require('./english-words') as typeof EnglishWords;
+  return isEnglishWord(word.text) ? undefined : respellings;
+}
+
 /** Completes the words that match nothing or, failing that, respells them. */
 export const correctWords = (unknownWords: readonly QueryWord[], vocabulary: readonly string[]): Alternative[] =>
   unknownWords.slice(-MAX_CORRECTED_WORDS).flatMap((word) => {
     const isLikelyTypo = unknownWords.length <= MAX_LIKELY_TYPOS || word.text.length >= MIN_DISTINCTIVE_LENGTH;
-    return findCompletions(word, vocabulary) ?? (isLikelyTypo ? findRespellings(word, vocabulary) : undefined) ?? [];
+    return findCompletions(word, vocabulary) ?? (isLikelyTypo ? respell(word, vocabulary) : undefined) ?? [];
   });

@@ -29,6 +29,10 @@ import { parseStrictJson } from '../../core/protocol/strict-json';
 import { scaled } from '../support/scale';
 import { WORST_TEXTS } from '../support/worst-case-texts';
 import { findBestLine } from '../../core/search/snippet';
+import { formatFullGuide } from '../../core/agent/guide-results';
+import { formatSearchAnswer } from '../../core/agent/tool-results';
+import { toGuideView } from '../../core/guides/guide';
+import { answerSearch, NO_ENTRIES } from '../../core/search/answer';
 import { findExcerpts, toBriefLines } from '../../core/search/entry-passage';
 
 const draft = (type: EntryType, more: Partial<Draft> = {}): Draft => ({
@@ -58,7 +62,18 @@ function searchFor(content: string): void {
   }
 }
 
+function searchGuide(text: string): void {
+  const guide = toGuideView({ path: 'a.md', title: 'A question', document: text, lineMap: [] }, 'shop');
+  const guides = [
+    { termCounts: new Map([[guide, [1, 1]]]), entries: 1, length: text.length, documentFrequencies: [1, 1] },
+  ];
+  const answer = answerSearch({ query: parseQuery('a question about x'), filters: {} }, { ...NO_ENTRIES, guides });
+  assert.match(formatSearchAnswer(answer, { shortIds: new Map() }), /^1 guide/);
+  formatFullGuide({ ...guide, heading: 'x' }, 20_000);
+}
+
 const FUNCTIONS: Readonly<Record<string, (text: string) => unknown>> = {
+  'searching a guide, and reading its section': searchGuide,
   'reading a decision record': (text) =>
     readRecordFile(
       { path: 'adr/01-a.md', name: '01-a.md', mayBeLog: false },

@@ -48,6 +48,7 @@ describe("a checkout's guides", () => {
     ]);
     for (const query of ['wrokers', 'backgr', '"five times"'])
       assert.deepEqual(await findGuides(shop, query), ['docs/jobs.md'], query);
+    assert.deepEqual(await findGuides(shop, 'barked'), []);
     const docs = openFolder(path.join(shop.cwd, 'docs'), shop.env);
     for (const name of [
       'jobs.md',

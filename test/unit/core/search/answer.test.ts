@@ -75,14 +75,19 @@ describe('the length of an answer', () => {
     it(`has at most five results by ${order}, and no poor ones, unless there is a limit`, () => {
       const ask = (count: number, limit?: number) =>
         askTexts('rotate signing keys', [], [...good(count), poor], { order, filters: { limit } });
-      assert.deepEqual([ask(9).results.length, ask(2).results.length, ask(2, 8).results.length], [5, 2, 3]);
-      assert.deepEqual([ask(9).hasMore, ask(2).hasMore, ask(2, 8).hasMore], [true, true, false]);
+      assert.deepEqual([ask(9).results.length, ask(3).results.length, ask(3, 8).results.length], [5, 3, 4]);
+      assert.deepEqual([ask(9).hasMore, ask(3).hasMore, ask(3, 8).hasMore], [true, true, false]);
     });
   }
 
   it("doesn't measure the other results against one that the query names", () => {
     const named = toLearning('named', 'Rotate signing keys');
-    assert.deepEqual(listIds('rotate signing keys', [], [...good(2), named, poor]), ['named', 'good0', 'good1']);
+    assert.deepEqual(listIds('rotate signing keys', [], [...good(3), named, poor]), [
+      'named',
+      'good0',
+      'good1',
+      'good2',
+    ]);
   });
 
   it("gives an agent its project's entry among the five, and counts only entries toward its limit", () => {
@@ -92,6 +97,17 @@ describe('the length of an answer', () => {
       listIds('rotate signing keys', [guide], [...good(7), own], { order: 'precedence', filters: { limit } });
     assert.deepEqual(ask(), ['keys', 'own', 'good0', 'good1', 'good2']);
     assert.deepEqual(ask(2), ['keys', 'own', 'good0']);
+  });
+});
+
+describe('a word that exists', () => {
+  it("isn't respelled, although no page has it", () => {
+    const guides = [toGuide('a.md', '# Notes\n\nA smarter cluster.')];
+    const texts = ['starter', 'clutter', 'smatrer', 'clustre'];
+    assert.deepEqual(
+      texts.map((text) => listIds(text, guides)),
+      [[], [], ['a'], ['a']],
+    );
   });
 });
 
