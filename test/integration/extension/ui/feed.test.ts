@@ -157,8 +157,11 @@ story('a feed with many projects', function () {
     await shop.page.keyboard.press('End');
     await shop.viewRow('Feed', 'Record 26').waitFor();
     await shop.clickRow(`${TOPICS.length} entries imported`);
-    await shop.page.keyboard.press('End');
     const importRow = shop.row(`${TOPICS.length} entries · `);
+    await until('the import is the last row', async () => {
+      await shop.page.keyboard.press('End');
+      return importRow.isVisible();
+    });
     await importRow.click();
     await until('its first entry is the last row', async () => {
       await shop.page.keyboard.press('End');

@@ -109,7 +109,7 @@ story('two clones', function () {
   it('labels a decision from a branch as a draft, until it is accepted', async () => {
     git(team.ada, 'checkout', '-qb', 'queues');
     await output(team.ada, 'add', 'decision', 'Queue payments', '-m', 'Queues absorb peaks.', '--share');
-    await adaWindow.lens('· draft').waitFor();
+    await adaWindow.page.locator('.codelens-decoration', { hasText: '· draft' }).first().waitFor();
     // Bob is still browsing the feed, which holds new entries back.
     await bobWindow.clickViewAction('Feed', 'Show New Entries');
     await bobWindow.clickRow('Queue payments');
@@ -120,7 +120,7 @@ story('two clones', function () {
     await adaWindow.screenshot('64-accept');
     await adaWindow.clickDialog('Accept');
     await bobWindow.webview.getByText('It counts once it is merged').waitFor({ state: 'detached' });
-    await adaWindow.lens('· draft').waitFor({ state: 'detached' });
+    await adaWindow.page.locator('.codelens-decoration', { hasText: '· draft' }).first().waitFor({ state: 'detached' });
   });
 
   it('takes a retracted entry out of an open tab', async () => {
