@@ -11,6 +11,7 @@ import { addMarkCommands } from './commands/redact-and-hide';
 import { addMirrorCommand } from './commands/mirror';
 import { addMoveCommand } from './commands/move-to-postgres';
 import { addPeerCommands } from './commands/peer';
+import { addPrepareRollbackCommand } from './commands/prepare-rollback';
 import { addPeopleCommands } from './commands/people';
 import { addRepairCommands } from './commands/repair';
 import { addRestoreCommand } from './commands/restore';
@@ -40,7 +41,7 @@ const GROUPS: CommandGroups = {
   'Sign-in': ['address', 'link', 'unlink', 'identity'],
   Moderation: ['hide', 'unhide', 'redact'],
   Data: ['backup', 'restore', 'verify', 'repair', 'import', 'move'],
-  Cluster: ['peer', 'stepdown', 'recover', 'rejected'],
+  Cluster: ['peer', 'stepdown', 'prepare-rollback', 'recover', 'rejected'],
 };
 const COMMANDS: readonly ((hub: Command, context: HubCommandContext) => void)[] = [
   addStartCommand,
@@ -60,6 +61,7 @@ const COMMANDS: readonly ((hub: Command, context: HubCommandContext) => void)[] 
   addMoveCommand,
   addHubImportCommand,
   addPeerCommands,
+  addPrepareRollbackCommand,
   addRejectedCommand,
 ];
 

@@ -115,7 +115,7 @@ export function describeUnsearched(projects: readonly string[]): string | undefi
   if (projects.length === 0) return undefined;
   const more = projects.length > MAX_NAMED_PROJECTS ? ` and ${projects.length - MAX_NAMED_PROJECTS} more` : '';
   const names = projects.slice(0, MAX_NAMED_PROJECTS).join(', ') + more;
-  return `Couldn't search the guides of ${names}. They are on another node of the hub, or aren't indexed yet.`;
+  return `Couldn't search the guides of ${names}. This node of the hub doesn't have them, or hasn't indexed them yet.`;
 }
 
 export const PARTIAL_NOTICE = 'The hub left out some guides that may match. Add a rarer word, or search one project.';

@@ -205,10 +205,10 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
    * allowed version if it never reported one.
    */
   listRunningNodes(): readonly RunningNode[] {
-    return this.listMembers().map(({ id, address }) => {
+    return this.listMembers().map(({ id, uid, address }) => {
       const commandVersion = id === this.identity.node ? this.commandVersion : this.versions.get(id);
-      if (commandVersion !== undefined) return { address, commandVersion };
-      return { address, commandVersion: this.getRequiredVersion(), isUnknown: true };
+      if (commandVersion !== undefined) return { id: uid, address, commandVersion };
+      return { id: uid, address, commandVersion: this.getRequiredVersion(), isUnknown: true };
     });
   }
 

@@ -176,7 +176,9 @@ function createLogEngine(parts: NodeParts, peerServer: PeerServer): LogEngine {
       writeFailure: health.findWriteFailure(),
       isLeaderless: health.isLeaderless,
     }),
-    listRunningNodes: () => directory.listRunningNodes(),
+    nodeId: directory.identity.uid,
+    listRunningNodes: () =>
+      directory.listRunningNodes().map((node) => ({ ...node, isLive: parts.peerMonitor.hasAnswered(node.id) })),
     onCommit: (listener) => {
       machine.on('lines', listener);
       return () => void machine.off('lines', listener);

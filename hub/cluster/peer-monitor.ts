@@ -36,6 +36,11 @@ export class PeerMonitor {
     this.timer = undefined;
   }
 
+  /** Whether the member answered the latest poll. A stalled one keeps its connections, but doesn't. */
+  hasAnswered(uid: string | undefined): boolean {
+    return this.latestResponses.some(({ info }) => info !== undefined && info.uid === uid);
+  }
+
   pollInBackground(): void {
     if (this.timer !== undefined) this.poll().catch(this.crash);
   }

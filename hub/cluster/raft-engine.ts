@@ -157,7 +157,11 @@ export class RaftEngine {
   }
 
   private takeBatch(): readonly OpenCommand[] {
-    return rejectUnsupported(takeBatch(this.queuedCommands, MAX_BATCH_BYTES), this.directory.listRunningNodes());
+    return rejectUnsupported(
+      takeBatch(this.queuedCommands, MAX_BATCH_BYTES),
+      this.directory.listRunningNodes(),
+      this.machine.clients,
+    );
   }
 
   private proposeBatch(): boolean {

@@ -20,6 +20,9 @@ import { allMembers, type Configuration, type ConfigurationChange } from './raft
 import type { RaftEntry, Snapshot } from './raft/message';
 import { endedSessionSchema } from '../state/ended-sessions';
 import { hashGroupSchema } from '../state/erased-lines';
+import type { ClientTable } from '../state/client-table';
+import { isActiveMirror, isCurrentEpoch } from '../state/mirrors';
+import { sharedItemSchema } from '../state/shared-items';
 
 const countSchema = z.int().min(0);
 
@@ -68,6 +71,7 @@ const snapshotSchema = z.object({
     people: z.array(personSchema).default([]),
     erasedLines: z.array(hashGroupSchema).exactOptional(),
     endedSessions: z.array(endedSessionSchema).exactOptional(),
+    sharedItems: z.array(sharedItemSchema).exactOptional(),
     appliedIndex: countSchema.exactOptional(),
   }),
 });
@@ -79,6 +83,13 @@ export function decodeMember({ context }: ConfigurationChange): Member | undefin
   if (context === undefined) return undefined;
   const member = parseBatchJson(context, 'The member in a configuration change');
   return parseWithSchema(memberSchema, member, 'bad_data', 'A configuration change has no valid member');
+}
+
+function endsEpoch(before: ClientTable, after: ClientTable): boolean {
+  const kept = new Set(after.records);
+  return before.records.some(
+    (record) => !kept.has(record) && isActiveMirror(record) && !isCurrentEpoch(after, record.id),
+  );
 }
 
 export interface StateMachineDeps {
@@ -115,6 +126,10 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     this.clusterState = deps.cluster;
     this.durableIndex = deps.cluster.index;
     this.redactionCount = deps.isRedacting === true ? 1 : 0;
+  }
+
+  get clients(): ClientTable {
+    return this.deps.state.clients;
   }
 
   cacheBatch(index: number, data: Uint8Array, batch: CommandBatch): void {
@@ -158,6 +173,8 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     const isNewerThanTable = index > (state.clients.appliedIndex ?? 0);
     const clients =
       isNewerThanTable && plan.clients !== undefined ? { ...plan.clients, appliedIndex: index } : state.clients;
+    // A `publish` that is replayed against a later table would be refused, although the other nodes have stored it.
+    if (clients !== state.clients && endsEpoch(state.clients, clients)) await this.writeWatermark('in use');
     if (clients !== state.clients) await store.replaceClients(clients);
     // Don't use `await` after this point, so that a snapshot's contents always match the snapshot's index.
     this.pendingRedactions.push(...plan.redactedSequences);

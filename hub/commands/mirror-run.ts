@@ -32,7 +32,12 @@ export function printPreview({ io, printedLines }: MirrorRun, text: string): voi
 }
 
 /** @param isUpdate whether the command has run passes, and fails if one has */
-export function printMirrors(run: MirrorRun, { mirrors, organizations = [] }: MirrorList, isUpdate: boolean): void {
+export function printMirrors(
+  run: MirrorRun,
+  { mirrors, organizations = [], notice }: MirrorList,
+  isUpdate: boolean,
+): void {
+  if (notice !== undefined) run.io.stderr(`ctx: ${notice}\n`);
   const followedUrls = new Set(organizations.map(({ organization }) => organization.url));
   const isFolded = (mirror: MirrorList['mirrors'][number]): boolean =>
     followedUrls.has(mirror.settings?.member?.organization ?? '') && isUneventful(mirror);

@@ -9,6 +9,7 @@ import {
 } from '../../core/guides/page-summary';
 import { hasLogin, hideLogins } from '../../core/git/remote-url';
 import type { CallFailure, FileProblem, GuideReport, PassReport } from '../mirror/messages';
+import type { RunnerNode } from '../mirror/sharing/silent-nodes';
 import type { MirrorStatus } from '../mirror/mirror-service';
 import type { MirrorPreview } from '../mirror/preview';
 import type { MirrorSettings } from '../data-dir/mirror-list';
@@ -155,11 +156,14 @@ function describeState({ state, stale }: MirrorStatus): string {
   return state === 'ok' ? 'up to date' : state;
 }
 
-function formatNotices({ project, settings, otherDefaultBranch }: MirrorStatus): string[] {
+function formatNotices({ project, settings, otherDefaultBranch, reachWarning }: MirrorStatus): string[] {
   if (settings === undefined) return [];
   const command = shellCommand`ctx hub mirror ${hideLogins(settings.url)} --project ${project}`;
   const branchNotice = `The repository's default branch is ${otherDefaultBranch}. To follow it: ${command} --branch HEAD. To stay, name the present branch instead.`;
   return [
+    ...(reachWarning === undefined
+      ? []
+      : [`Warning: ${reachWarning}. Give every node read access, so that each can serve its guides and take over.`]),
     ...(otherDefaultBranch === undefined ? [] : [branchNotice]),
     ...(hasLogin(settings.url)
       ? [`Its stored address has a user name, which may be a token. To drop it: ${command}`]
@@ -209,10 +213,13 @@ export function formatMirror(status: MirrorStatus, isUpdate: boolean, printedLin
   return formatLines(`${project}: ${describeState(status)}`, [
     ...(settings === undefined ? [] : [formatSource(settings)]),
     `${formatBranch(branch, commit)}, ${lastSuccess}`,
+    ...describeRunner(status.node, stale),
     ...(state === 'elsewhere' && stale ? [takeOver] : []),
-    ...[failure?.problem, failure?.advice, isUpdate && state === 'ok' ? changes : undefined].flatMap(
-      (line) => line ?? [],
-    ),
+    ...[
+      failure?.problem,
+      failure?.advice,
+      isUpdate && state === 'ok' && status.node === undefined ? changes : undefined,
+    ].flatMap((line) => line ?? []),
     ...formatNotices(status),
     ...formatPass(status, printedLines),
   ]);
@@ -231,6 +238,7 @@ export function summarizeMirror(status: Omit<MirrorStatus, 'state'>): string {
     ...(stale ? [`stale${since}`] : []),
     ...(held.length > 0 ? [`${countEntries(held.length)} held back`] : []),
     ...(problems.length > 0 ? [pluralize(problems.length, 'problem')] : []),
+    ...(status.reachWarning === undefined ? [] : [status.reachWarning]),
   ];
   return escapeLine([project, formatBranch(branch, commit), ...findings].join(', '));
 }
@@ -239,7 +247,10 @@ export function summarizeMirror(status: Omit<MirrorStatus, 'state'>): string {
 export function summarizeMirrors(mirrors: readonly Omit<MirrorStatus, 'state'>[]): readonly string[] {
   if (mirrors.length <= MAX_LISTED) return mirrors.map(summarizeMirror);
   const listed = mirrors
-    .filter(({ stale, lastPass }) => stale || (lastPass && lastPass.held.length + lastPass.problems.length > 0))
+    .filter(
+      ({ stale, lastPass, reachWarning }) =>
+        stale || reachWarning !== undefined || (lastPass && lastPass.held.length + lastPass.problems.length > 0),
+    )
     .slice(0, MAX_LISTED);
   return [...listed.map(summarizeMirror), `${mirrors.length} in all. To list them: ctx hub mirror`];
 }
@@ -281,6 +292,17 @@ function toReportJson(report: PassReport) {
   };
 }
 
+/** Says which other node runs a mirror or follows an organization, if any does. */
+export function describeRunner(node: RunnerNode | undefined, isStale = false): readonly string[] {
+  if (node === undefined) return [];
+  const name = node.address === undefined ? 'another node' : `node ${node.address}`;
+  if (node.silent)
+    return [
+      `Runs on ${name}, which isn't answering. After three minutes, a node that can fetch it takes over. To do that now: ctx hub mirror --now`,
+    ];
+  return [`Runs on ${name}.${isStale ? ' To try it here, and see the cause: ctx hub mirror --now' : ''}`];
+}
+
 export function toMirrorJson(status: MirrorStatus): object {
   const { project, state, stale, branch, commit, checked_at, settings, failure, lastPass } = status;
   return {
@@ -295,6 +317,8 @@ export function toMirrorJson(status: MirrorStatus): object {
     checked_at,
     error: failure && toErrorJson(failure),
     organization: settings?.member?.organization,
+    node: status.node,
+    warning: status.reachWarning,
     other_default_branch: status.otherDefaultBranch,
     guides: settings?.guides === undefined ? undefined : toGuidesJson(settings.guides, findGuideReport(status)),
     last_pass: lastPass && toReportJson(lastPass),

@@ -323,9 +323,9 @@ async function runList(run: MirrorRun): Promise<void> {
 }
 
 async function runNow(run: MirrorRun): Promise<void> {
-  const { mirrors, organizations = [] } = await request<MirrorList>(run, 'update');
+  const { mirrors, organizations = [], notice } = await request<MirrorList>(run, 'update');
   if (mirrors.length + organizations.length === 0) throw new HubError('usage', NO_MIRRORS);
-  printMirrors(run, { mirrors, organizations }, true);
+  printMirrors(run, { mirrors, organizations, notice }, true);
   if (organizations.length > 0 || mirrors.some(({ state }) => state !== 'elsewhere')) return;
   run.io.stderr('ctx: Nothing was updated. Run this command on the node where the mirrors were added.\n');
   run.exit.code = ERROR_CODE_INFO.config.exit;

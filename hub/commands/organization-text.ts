@@ -21,6 +21,7 @@ import {
   summarizeMirror,
   toErrorJson,
   toPreviewJson,
+  describeRunner,
 } from './mirror-text';
 
 const MAX_DETAILS = 3;
@@ -211,6 +212,7 @@ export function formatOrganization(
   };
   return formatLines(`${organization.url}: ${state === 'ok' ? 'up to date' : state}`, [
     `Follows ${formatSettings(organization)}`,
+    ...describeRunner(status.node),
     ...select([organization.tokenFile !== undefined, `Token file: ${organization.tokenFile}`]),
     ...(outcome
       ? [
@@ -248,9 +250,10 @@ const toFindingsJson = ({
   problems,
 });
 
-export const toOrganizationJson = ({ organization, state, failure, outcome }: OrganizationStatus): object => ({
+export const toOrganizationJson = ({ organization, state, failure, outcome, node }: OrganizationStatus): object => ({
   ...toSettingsJson(organization),
   state,
+  node,
   checked_at: outcome?.checkedAt,
   error: failure && toErrorJson(failure),
   ...(outcome && toFindingsJson(outcome)),

@@ -20,7 +20,8 @@ import { dataFiles } from '../data-dir/data-directory';
 import { removeVectors } from '../semantic/vector-file';
 import { addHubCommand, type HubCommandContext, CommandRun } from './command-helpers';
 import { nodeDisk } from '../data-dir/disk';
-import { readGuideHolds, writeGuideHolds } from '../data-dir/guide-holds';
+import { GUIDE_HOLDS } from '../data-dir/guide-holds';
+import { readMarkedList, writeListFile } from '../data-dir/list-file';
 import { applyGuideMark } from '../state/guide-holds';
 import { findGuideMark, parseGuidePath } from '../engine/guide-selection';
 import type { LogEngine } from '../engine/log-engine';
@@ -74,10 +75,12 @@ async function redactInFolder(engine: LogEngine, dataDir: string, request: MarkR
   const { project, path } = guideMark;
   if (engine.clients.findMirror(project) === undefined)
     throw new HubError('invalid', `${escapeLine(project)} isn't mirrored, so it has no guides. Write PROJECT/PATH.`);
-  await writeGuideHolds(
+  const { items } = await readMarkedList(GUIDE_HOLDS, nodeDisk, dataDir);
+  await writeListFile(
+    GUIDE_HOLDS,
     nodeDisk,
     dataDir,
-    applyGuideMark(await readGuideHolds(nodeDisk, dataDir), guideMark, { at: new Date().toISOString() }),
+    applyGuideMark(items, guideMark, { at: new Date().toISOString() }),
   );
   const notice =
     "The hub isn't running, so the path wasn't checked, and the guide's lines aren't remembered. For an ADR, give its number instead.";

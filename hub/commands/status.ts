@@ -27,7 +27,7 @@ import { parseStatus, type StatusInfo } from '../../core/protocol/responses';
 import type { PeerRow } from '../cluster/member-status';
 import { findAddressedDepartedHub, type HubFlags, openRemoteSession, readToken, addRemoteFlags } from './hub-request';
 import { addHubCommand, type HubCommandContext, type CommandRun } from './command-helpers';
-import type { MirrorStatus } from '../mirror/mirror-service';
+import type { MirrorList } from '../mirror/organization/organization-actions';
 import { summarizeMirrors } from './mirror-text';
 import { describeSemanticStatus } from './model-progress';
 import { requestPeers, formatPeerTable } from './peer';
@@ -47,7 +47,7 @@ interface Report {
   readonly status?: StatusInfo | undefined;
   readonly peers?: readonly PeerRow[] | undefined;
   /** Only the hub's machine learns what a mirror holds back. */
-  readonly mirrors?: readonly MirrorStatus[] | undefined;
+  readonly mirrors?: MirrorList | undefined;
   readonly error?: HubError;
   readonly waitReason?: string | undefined;
 }
@@ -78,7 +78,7 @@ const requestReport = (location: string, sessionPromise: Promise<HubSession>): P
 /** If the list is unreadable, the status still names the mirrors, and `ctx hub mirror` says what is wrong. */
 const requestMirrors = (dataDir: string): Promise<Report['mirrors']> =>
   requestLocalHub(dataDir, 'mirror_list').then(
-    (response) => (response as Pick<Report, 'mirrors'>).mirrors,
+    (response) => response as MirrorList,
     onHubError(() => undefined),
   );
 
@@ -160,7 +160,8 @@ function formatReport({ status, waitReason, location, state, peers, mirrors }: R
     ['Sessions', `${status.sessions} (${status.listeners} listening)`],
     ['Clients', `${status.clients} registered`],
     ['Search', status.semantic_search && describeSemanticStatus(status.semantic_search)],
-    ...summarizeMirrors(mirrors ?? status.mirrors ?? []).map((line) => ['Mirror', line] as const),
+    ...summarizeMirrors(mirrors?.mirrors ?? status.mirrors ?? []).map((line) => ['Mirror', line] as const),
+    ['Mirror', mirrors?.notice],
     ['Data', data_dir],
     ['Process', `${status.pid}, since ${status.started_at}`],
     ...(troubles?.map(({ what, next, since }) => `${what} ${next} (since ${since})`) ?? problems).map(

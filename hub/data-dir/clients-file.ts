@@ -7,7 +7,13 @@ import { accessKey } from '../../core/protocol/read-access';
 import { HubError, onHubError } from '../../core/base/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { describeSchemaError } from '../../core/protocol/schemas';
-import { type ClientTable, NO_CLIENTS, withEndedSessions, withErasedLines } from '../state/client-table';
+import {
+  type ClientTable,
+  NO_CLIENTS,
+  withEndedSessions,
+  withErasedLines,
+  withSharedItems,
+} from '../state/client-table';
 import { type ClientRecord, type PersonRecord, personSchema, recordSchema } from '../state/records';
 import type { DataFiles } from './data-directory';
 import type { Disk } from './disk';
@@ -15,6 +21,7 @@ import { DATA_FORMAT, encodeJsonFile, parseJsonFile, requireFormat } from './met
 import { readWholeFile, ReplaceError, replaceWholeFile } from './durable-file';
 import { endedSessionSchema } from '../state/ended-sessions';
 import { hashGroupSchema } from '../state/erased-lines';
+import { sharedItemSchema } from '../state/shared-items';
 
 const MAX_VERSION = 2 ** 52;
 
@@ -28,6 +35,8 @@ const fileSchema = z.looseObject({
   erased_lines: z.array(hashGroupSchema).optional(),
   /** Likewise. */
   ended_sessions: z.array(endedSessionSchema).optional(),
+  /** Likewise. */
+  shared_items: z.array(sharedItemSchema).optional(),
   checksum: z.string().optional(),
   applied_index: z.int().min(0).optional(),
 });
@@ -37,7 +46,7 @@ const computeChecksum = (version: number, records: readonly unknown[], people: r
   sha256Hex(JSON.stringify(people.length === 0 ? [version, records] : [version, records, people]));
 
 export function encodeClients(table: ClientTable): Uint8Array {
-  const { version, records, people, erasedLines, endedSessions, appliedIndex } = table;
+  const { version, records, people, erasedLines, endedSessions, sharedItems, appliedIndex } = table;
   return encodeJsonFile({
     format: DATA_FORMAT,
     version,
@@ -46,16 +55,22 @@ export function encodeClients(table: ClientTable): Uint8Array {
     clients: records,
     erased_lines: erasedLines,
     ended_sessions: endedSessions,
+    shared_items: sharedItems,
     checksum: computeChecksum(version, records, people),
     applied_index: appliedIndex,
   });
 }
 
 /**
- * Removes the applied index, for use in a directory that has no Raft log. The checksum doesn't cover the applied index.
+ * Removes the applied index and the shared items, for a backup. It has no Raft log, and has its mirrors in their own files.
+ * The checksum covers neither.
  */
-export const withoutAppliedIndex = (file: string, bytes: Uint8Array): Uint8Array =>
-  encodeJsonFile({ ...(parseJsonFile(bytes, createCorruptionErrorFactory(file)) as object), applied_index: undefined });
+export const withoutClusterFields = (file: string, bytes: Uint8Array): Uint8Array =>
+  encodeJsonFile({
+    ...(parseJsonFile(bytes, createCorruptionErrorFactory(file)) as object),
+    applied_index: undefined,
+    shared_items: undefined,
+  });
 
 const createCorruptionErrorFactory =
   (file: string) =>
@@ -77,9 +92,9 @@ export function decodeClients(file: string, bytes: Uint8Array) {
     if (duplicateName !== undefined) throw createCorruptionError(`${kind} ${duplicateName} occurs twice`);
   }
   const rawFile = value as { readonly clients: readonly unknown[]; readonly people?: readonly unknown[] };
-  const { erased_lines, ended_sessions } = parseResult.data;
+  const { erased_lines, ended_sessions, shared_items } = parseResult.data;
   const table = withEndedSessions(
-    withErasedLines({ version, records, people, appliedIndex }, erased_lines),
+    withErasedLines(withSharedItems({ version, records, people, appliedIndex }, shared_items), erased_lines),
     ended_sessions,
   );
   return { table, isEdited: checksum !== computeChecksum(version, rawFile.clients, rawFile.people ?? []) };

@@ -1,4 +1,4 @@
-/** A JSON file in the data directory that holds one list. An empty list has no file. */
+/** A JSON file in the data directory that holds one list. An empty list has no file, unless it is a copy. */
 import path from 'node:path';
 import * as z from 'zod';
 import { HubError, onHubError } from '../../core/base/errors';
@@ -10,6 +10,8 @@ export interface ListFile<Item> {
   /** The file's name without `.json`, and the field that holds the list. */
   readonly name: string;
   readonly format: number;
+  /** Starts the keys of its items while nodes share them. */
+  readonly sharedPrefix: string;
   readonly itemSchema: z.ZodType<Item>;
   readonly getKey: (item: Item) => string;
   /** The effect of an invalid file, for the error message. */
@@ -19,18 +21,24 @@ export interface ListFile<Item> {
 
 const getPath = (dataDir: string, name: string): string => path.join(dataDir, `${name}.json`);
 
+export interface MarkedList<Item> {
+  readonly items: readonly Item[];
+  /** Whether it only repeats what the nodes share. Version 0.9.0 drops this mark when it changes the file. */
+  readonly isCopy: boolean;
+}
+
 /** @throws HubError `bad_data` if the file is invalid */
-export async function readListFile<Item>(
+export async function readMarkedList<Item>(
   { name, format, itemSchema, consequence, advice }: ListFile<Item>,
   disk: Disk,
   dataDir: string,
-): Promise<readonly Item[]> {
+): Promise<MarkedList<Item>> {
   const file = getPath(dataDir, name);
   const bytes = await readWholeFile(disk, file);
-  if (bytes === undefined) return [];
+  if (bytes === undefined) return { items: [], isCopy: false };
   const fields = z.looseObject({ format: z.literal(format) }).safeParse(tryParseJson(bytes.toString())).data;
   const items = z.array(itemSchema).safeParse(fields?.[name]).data;
-  if (items !== undefined) return items;
+  if (items !== undefined) return { items, isCopy: fields?.['copy'] === true };
   throw new HubError('bad_data', `${file} is corrupt, or was written by a newer ctx, so ${consequence}.`, {
     advice: advice ?? `Copy it from a backup, or delete it and add the ${name} again.`,
   });
@@ -41,25 +49,17 @@ export function writeListFile<Item>(
   disk: Disk,
   dataDir: string,
   items: readonly Item[],
+  isCopy = false,
 ): Promise<void> {
   const file = getPath(dataDir, name);
-  if (items.length === 0) return removeIfExists(disk, file);
-  return replaceWholeFile(disk, file, Buffer.from(`${JSON.stringify({ format, [name]: items }, null, 2)}\n`));
+  if (items.length === 0 && !isCopy) return removeIfExists(disk, file);
+  return replaceWholeFile(
+    disk,
+    file,
+    Buffer.from(`${JSON.stringify({ format, copy: isCopy || undefined, [name]: items }, null, 2)}\n`),
+  );
 }
 
-/**
- * Reads the lists of several data directories, for a backup or a restore. An invalid list must not stop either.
- * @param dataDirs the last one wins if several have an item with the same key
- */
-export async function readMergedLists<Item>(
-  list: ListFile<Item>,
-  disk: Disk,
-  dataDirs: readonly string[],
-): Promise<readonly Item[]> {
-  const items = new Map<string, Item>();
-  for (const dataDir of dataDirs) {
-    for (const item of await readListFile(list, disk, dataDir).catch(onHubError(() => [], 'bad_data')))
-      items.set(list.getKey(item), item);
-  }
-  return [...items.values()];
-}
+/** An invalid list must not stop a backup or a restore. */
+export const readListOrNothing = <Item>(list: ListFile<Item>, disk: Disk, dataDir: string): Promise<MarkedList<Item>> =>
+  readMarkedList(list, disk, dataDir).catch(onHubError(() => ({ items: [], isCopy: false }), 'bad_data'));

@@ -1,10 +1,9 @@
-/** `mirrors.json`: the repositories that this hub process mirrors. Their addresses stay out of the replicated state. */
+/** `mirrors.json`: the repositories that this hub process mirrors. */
 import * as z from 'zod';
-import { hasLogin, hideLogins } from '../../core/git/remote-url';
 import { projectSchema } from '../../core/protocol/schemas';
 import { commitSchema } from '../../core/protocol/mirror';
-import type { Disk } from './disk';
-import { type ListFile, readListFile, readMergedLists, writeListFile } from './list-file';
+import { MIRROR_PREFIX } from '../state/shared-items';
+import type { ListFile } from './list-file';
 
 /** The point in the branch and in the log after which a mirror publishes records as documents. */
 const baselineSchema = z.object({
@@ -30,14 +29,6 @@ const membershipSchema = z.object({
 });
 export type Membership = Readonly<z.infer<typeof membershipSchema>>;
 
-/** What the last pass has found out about `excludeGuides`. It is stored here because the guides' index is disposable. */
-const guideCheckSchema = z.object({
-  commit: commitSchema,
-  /** The only pages that may be published, while an item has stopped matching. */
-  pinnedPaths: z.array(z.string()).readonly().optional(),
-});
-export type GuideCheck = Readonly<z.infer<typeof guideCheckSchema>>;
-
 export const mirrorSettingsSchema = z.object({
   project: projectSchema,
   url: z.string(),
@@ -57,7 +48,10 @@ export const mirrorSettingsSchema = z.object({
   guides: z.boolean().optional(),
   /** Whether the operator's yes covers every guide. Version 0.9.0 stores none, and drops it. */
   allGuides: z.boolean().optional(),
-  guideCheck: guideCheckSchema.optional(),
+  /** The commit in which a pass last checked `excludeGuides`. */
+  guideCommit: commitSchema.optional(),
+  /** The only pages that may be published while an item there has stopped matching. The index is disposable. */
+  pinnedPaths: z.array(z.string()).readonly().optional(),
   /** Hashes of the ADR template's lines that weren't withheld when a pass first saw them. */
   templateLines: z.array(z.string()).readonly().optional(),
 });
@@ -75,32 +69,19 @@ const storedMirrorSchema = mirrorSettingsSchema.extend({
   /** The keys of the held-back texts that an operator has released. */
   allowed: z.array(z.string()).readonly(),
   paused: z.boolean(),
+  /** The node that runs it, while the nodes share their mirrors. */
+  runner: z.string().optional(),
 });
 export type StoredMirror = Readonly<z.infer<typeof storedMirrorSchema>>;
 
-const MIRROR_LIST: ListFile<StoredMirror> = {
+export const MIRROR_LIST: ListFile<StoredMirror> = {
   name: 'mirrors',
   format: 1,
+  sharedPrefix: MIRROR_PREFIX,
   itemSchema: storedMirrorSchema,
   getKey: ({ project }) => project,
   consequence: 'no mirror is running',
 };
 
-/** @throws HubError `bad_data` if the file is invalid */
-export const readMirrorList = (disk: Disk, dataDir: string): Promise<readonly StoredMirror[]> =>
-  readListFile(MIRROR_LIST, disk, dataDir);
-
-export const writeMirrorList = (disk: Disk, dataDir: string, mirrors: readonly StoredMirror[]): Promise<void> =>
-  writeListFile(MIRROR_LIST, disk, dataDir, mirrors);
-
 /** An older log lacks later redactions, so a pass would publish their text again, all the more if it was once allowed. */
 export const pauseMirror = (mirror: StoredMirror): StoredMirror => ({ ...mirror, paused: true, allowed: [] });
-
-/** Reads the mirrors for a backup or a restore. See {@link readMergedLists}. */
-export async function readPausedMirrors(disk: Disk, ...dataDirs: readonly string[]): Promise<readonly StoredMirror[]> {
-  const mirrors = await readMergedLists(MIRROR_LIST, disk, dataDirs);
-  return mirrors.map((mirror) => ({
-    ...pauseMirror(mirror),
-    url: hasLogin(mirror.url) ? hideLogins(mirror.url) : mirror.url,
-  }));
-}

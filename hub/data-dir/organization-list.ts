@@ -1,7 +1,6 @@
 /** `organizations.json`: the organizations whose repositories this hub process mirrors. It has no tokens. */
 import * as z from 'zod';
-import type { Disk } from './disk';
-import { type ListFile, readListFile, readMergedLists, writeListFile } from './list-file';
+import type { ListFile } from './list-file';
 
 const organizationSchema = z.object({
   /** Its page, as the host spells it. */
@@ -20,32 +19,18 @@ const organizationSchema = z.object({
   /** The repositories that it has mirrored. If one has no mirror, an operator has removed that. */
   mirroredIds: z.array(z.number()).readonly(),
   paused: z.boolean(),
+  /** The node that lists it, while the nodes share their mirrors. */
+  runner: z.string().optional(),
+  /** Grows with each takeover and each change of its settings, so that no node carries out an outdated plan. */
+  epoch: z.int().optional(),
 });
 export type Organization = Readonly<z.infer<typeof organizationSchema>>;
 
-const ORGANIZATION_LIST: ListFile<Organization> = {
+export const ORGANIZATION_LIST: ListFile<Organization> = {
   name: 'organizations',
   format: 1,
+  sharedPrefix: 'organization',
   itemSchema: organizationSchema,
   getKey: ({ url }) => url,
   consequence: 'no organization is followed',
 };
-
-/** @throws HubError `bad_data` if the file is invalid */
-export const readOrganizationList = (disk: Disk, dataDir: string): Promise<readonly Organization[]> =>
-  readListFile(ORGANIZATION_LIST, disk, dataDir);
-
-export const writeOrganizationList = (
-  disk: Disk,
-  dataDir: string,
-  organizations: readonly Organization[],
-): Promise<void> => writeListFile(ORGANIZATION_LIST, disk, dataDir, organizations);
-
-/** Reads the organizations for a backup or a restore. See {@link readMergedLists}. */
-export async function readPausedOrganizations(
-  disk: Disk,
-  ...dataDirs: readonly string[]
-): Promise<readonly Organization[]> {
-  const organizations = await readMergedLists(ORGANIZATION_LIST, disk, dataDirs);
-  return organizations.map((organization) => ({ ...organization, paused: true }));
-}

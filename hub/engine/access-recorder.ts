@@ -4,9 +4,18 @@
  * individual requests. As a result, it captures every kind of change, including changes made through other nodes.
  */
 import { onHubError } from '../../core/base/errors';
-import { ACCESS_EVENTS, ACCESS_STATE, type AuditLog, MARK_STATE, SESSION_STATE } from '../monitoring/audit-log';
+import {
+  ACCESS_EVENTS,
+  ACCESS_STATE,
+  type AuditLog,
+  GUIDE_STATE,
+  MARK_STATE,
+  SESSION_STATE,
+} from '../monitoring/audit-log';
 import { encodeRows, hashAccess } from '../state/access-rows';
 import type { Command, CommandResult } from '../state/commands';
+import { toGuideMark } from '../state/guide-holds';
+import type { SharedItem } from '../state/shared-items';
 import type { LogLine } from '../store/log-reader';
 import { toMarkRecord } from '../store/mark-record';
 import type { LogEngine } from './log-engine';
@@ -33,6 +42,19 @@ function recordEndedSessions(engine: LogEngine, audit: AuditLog): void {
       .map((session) => ({ hub: engine.hubId, session }));
     if (lines.length > 0) audit.record(SESSION_STATE, lines);
     recorded = new Set(sessions);
+  };
+  recordChanges();
+  engine.onClients(recordChanges);
+}
+
+/** Records the shared guides' marks, and then each further one, whichever node an operator has used. */
+function recordGuideMarks(engine: LogEngine, audit: AuditLog): void {
+  const recorded = new WeakSet<SharedItem>();
+  const recordChanges = (): void => {
+    const items = (engine.clients.table.sharedItems ?? []).filter((item) => !recorded.has(item));
+    for (const item of items) recorded.add(item);
+    const lines = items.flatMap((item) => toGuideMark(item) ?? []).map((mark) => ({ hub: engine.hubId, ...mark }));
+    if (lines.length > 0) audit.record(GUIDE_STATE, lines);
   };
   recordChanges();
   engine.onClients(recordChanges);
@@ -79,6 +101,7 @@ export async function recordAccess(
 ): Promise<{ readonly engine: LogEngine; readonly audit: AuditLog }> {
   const getRecordedVersion = recordClients(engine, audit, keyPin);
   recordEndedSessions(engine, audit);
+  recordGuideMarks(engine, audit);
   recordMarks(engine, audit);
   // Other nodes may have marked entries while this node was stopped.
   writeMarks(engine, audit, await engine.marks());

@@ -1,7 +1,9 @@
 /** Command batching and watermark scheduling, shared by all engines. */
 import { EventEmitter } from 'node:events';
 import { HubError } from '../../core/base/errors';
-import { type Command, type CommandResult, DRAFT_VERSION, getCommandVersion } from '../state/commands';
+import { type Command, type CommandResult, DRAFT_VERSION, getCommandVersion, SHARING_VERSION } from '../state/commands';
+import type { ClientTable } from '../state/client-table';
+import { getSharingMode, MODE_KEY } from '../state/shared-items';
 import type { LogLine } from '../state/hub-state';
 import type { Hello } from '../../core/protocol/responses';
 
@@ -51,6 +53,10 @@ export function takeBatch<T extends PendingCommand>(queue: T[], maxBytes: number
 }
 
 export interface RunningNode {
+  /** Its `nodeId`. */
+  readonly id?: string;
+  /** Whether it has been heard from in the last moments. */
+  readonly isLive?: boolean;
   readonly address: string;
   /** The newest command version that the node supports. */
   readonly commandVersion: number;
@@ -76,13 +82,38 @@ function createUnsupportedError(nodes: readonly RunningNode[]): HubError {
   return new HubError('unsupported_version', sentences.filter((sentence) => sentence !== false).join(' '));
 }
 
-/** Rejects a command if any node is too old to apply it. @returns the remaining commands */
-export function rejectUnsupported<T extends PendingCommand>(batch: readonly T[], nodes: readonly RunningNode[]) {
+/** Once all nodes have shared their mirrors, a silent one still counts as upgraded, or nothing could take over from it. */
+export const assumeVersions = (nodes: readonly RunningNode[], table: ClientTable): readonly RunningNode[] =>
+  nodes.map((node) =>
+    node.isUnknown === true && getSharingMode(table) === 'shared' ? { ...node, commandVersion: SHARING_VERSION } : node,
+  );
+
+/** An older node can decode a `publish` that has an epoch, but would store what the others refuse. */
+export const getRequiredVersion = (command: Command): number =>
+  command.kind === 'publish' && command.epoch !== undefined ? SHARING_VERSION : getCommandVersion(command);
+
+function findVersionError(command: Command, nodes: readonly RunningNode[], table: ClientTable): HubError | undefined {
+  const version = getRequiredVersion(command);
+  const isNewest = version >= SHARING_VERSION;
+  const outdatedNodes = nodes.filter((node) => node.commandVersion < version);
+  if (outdatedNodes.length > 0) return createUnsupportedError(outdatedNodes);
+  if (!isNewest || getSharingMode(table) !== 'rollback' || (command.kind === 'share' && command.item.key === MODE_KEY))
+    return undefined;
+  const message = "The hub is prepared for a rollback to a version that doesn't support this.";
+  return new HubError('unsupported_version', message, { advice: 'To undo that: ctx hub prepare-rollback --cancel' });
+}
+
+/** Rejects a command if any node is too old to apply it, or is about to be. @returns the remaining commands */
+export function rejectUnsupported<T extends PendingCommand>(
+  batch: readonly T[],
+  nodes: readonly RunningNode[],
+  table: ClientTable,
+): T[] {
+  const assumedNodes = assumeVersions(nodes, table);
   return batch.filter(({ command, reject }) => {
-    const outdatedNodes = nodes.filter(({ commandVersion }) => commandVersion < getCommandVersion(command));
-    if (outdatedNodes.length === 0) return true;
-    reject(createUnsupportedError(outdatedNodes));
-    return false;
+    const error = findVersionError(command, assumedNodes, table);
+    if (error !== undefined) reject(error);
+    return error === undefined;
   });
 }
 

@@ -45,6 +45,8 @@ export interface LogEngine extends LogReader {
   readonly addresses: () => readonly string[];
   /** Returns the addresses of the other nodes, in order of preference. */
   readonly otherAddresses: () => readonly string[];
+  /** Identifies this node, also after a restart. Absent if there are no other processes. */
+  readonly nodeId?: string | undefined;
   /** Lists the hub's processes with their versions. Absent if there are no other processes. */
   readonly listRunningNodes?: () => readonly RunningNode[];
   /** Returns the engine's alerts, such as a failed store or corruption detected at run time. */

@@ -14,6 +14,7 @@ import { executeCommand, type LogEngine } from './log-engine';
 /**
  * Proposes a batch.
  * @param stamp stamps each entry, and can reject it
+ * @param epoch a mirror's, which must still be current when the batch is applied
  * @returns one result per entry
  * @throws HubError if the whole batch fails
  */
@@ -21,6 +22,7 @@ export async function proposeEntries<T extends PublishedEntry>(
   engine: LogEngine,
   entries: readonly T[],
   stamp: (entry: T) => AcceptedEntry,
+  epoch?: string,
 ): Promise<readonly EntryResult[]> {
   const acceptedEntries: AcceptedEntry[] = [];
   const rejections = new Map<T, EntryResult>();
@@ -35,7 +37,7 @@ export async function proposeEntries<T extends PublishedEntry>(
   }
   const results =
     acceptedEntries.length > 0
-      ? (await executeCommand(engine, { kind: 'publish', entries: acceptedEntries }, 'published')).entries
+      ? (await executeCommand(engine, { kind: 'publish', entries: acceptedEntries, epoch }, 'published')).entries
       : [];
   const resultIterator = results.values();
   return entries.map((entry) => {

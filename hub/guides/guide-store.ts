@@ -1,5 +1,5 @@
 /**
- * The guides that this node's mirrors publish: one disposable file for each project, outside the log, backups and
+ * The guides that mirrors publish, as this node serves them: one disposable file for each project, outside the log, backups and
  * snapshots. The store keeps no decisions. The mirrors remember the opt-in and what an operator has hidden or redacted.
  * See ADR-9.
  */
@@ -27,6 +27,8 @@ export class GuideStore {
 
   /** The guides that are held back for an operator, as of each project's last pass. */
   private readonly waitingPaths = new Map<string, Set<string>>();
+
+  private readonly withdrawals = new Set<Promise<unknown>>();
 
   constructor(
     dataDir: string,
@@ -104,7 +106,7 @@ export class GuideStore {
    * @returns whether the guide was stored
    */
   withdraw(project: string, guidePath: string): Promise<boolean> {
-    return this.enqueue(project, async () => {
+    const withdrawal = this.enqueue(project, async () => {
       if (!this.publishers.has(project)) return false;
       this.waitingPaths.get(project)?.delete(guidePath);
       const indexed = await this.worker.call('describe', project);
@@ -114,6 +116,21 @@ export class GuideStore {
       await this.worker.call('apply', project, { changed: [], removed: [guidePath] });
       return true;
     });
+    this.withdrawals.add(withdrawal);
+    return withdrawal.finally(() => this.withdrawals.delete(withdrawal));
+  }
+
+  /** Deletes a project's index, which then counts as unsearched. */
+  discard(project: string): Promise<void> {
+    return this.enqueue(project, async () => {
+      this.indexedProjects.delete(project);
+      await this.remove(project);
+    });
+  }
+
+  /** Resolves when the guides that have been withdrawn so far are gone. */
+  async awaitWithdrawals(): Promise<void> {
+    if (this.withdrawals.size > 0) await Promise.allSettled(this.withdrawals);
   }
 
   close(): Promise<void> {

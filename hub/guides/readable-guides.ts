@@ -38,6 +38,7 @@ export class ReadableGuides {
   }
 
   async search(request: GuideSearchRequest): Promise<FoundGuides> {
+    await this.store.awaitWithdrawals();
     const requested = request.projects && new Set(request.projects);
     const listRequested = (): string[] => this.listProjects().filter((project) => requested?.has(project) !== false);
     const projects = listRequested();
@@ -69,6 +70,7 @@ export class ReadableGuides {
     project: string,
     query: () => Promise<T | undefined>,
   ): Promise<GuideCoverage & { readonly result?: T }> {
+    await this.store.awaitWithdrawals();
     if (!this.listProjects().includes(project)) return { unsearched: [] };
     const result = this.store.isPublished(project) ? await query() : undefined;
     if (result === undefined) return { unsearched: [project] };

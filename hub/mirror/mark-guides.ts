@@ -1,4 +1,4 @@
-/** What `ctx hub hide`, `unhide` and `redact` do to guides. Only the node that runs a mirror has them. */
+/** What `ctx hub hide`, `unhide` and `redact` do to guides. A node can mark only those whose mirror it knows. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../core/base/errors';
 import { toSingleLine } from '../../core/entry/untrusted-text';
@@ -16,7 +16,7 @@ import { findMirror, isPublisher, toHubError } from './pass-context';
 const PASS_WAIT_MS = 20_000;
 
 const describeOtherNode = (project: string): string =>
-  `The guides of ${project} weren't changed, because another node runs its mirror. Run this command on the node where the mirror was added.`;
+  `The guides of ${project} weren't changed, because the node that runs its mirror hasn't shared it. Run this command on the node where the mirror was added.`;
 
 export class MirrorGuideMarker implements GuideMarker {
   constructor(private readonly getService: () => MirrorService) {}
@@ -36,14 +36,15 @@ export class MirrorGuideMarker implements GuideMarker {
 
   private async markPath(request: GuideMark, actor: string): Promise<MarkedGuide> {
     const { project, path, mark } = request;
-    const { context, passes } = this.getService();
+    const service = this.getService();
+    const { context } = service;
     const place = await this.locate(project);
     if (place === 'elsewhere') throw new HubError('invalid', describeOtherNode(project));
     const name = toSingleLine(`${project}/${path}`, 300);
     const holds = context.guides.listActiveHolds(project).filter((hold) => hold.path === path);
     const guide = await context.guides.read(project, path);
     const paths = await context.guides.listPaths(project);
-    const { held = [], skipped = [] } = passes.find(project)?.lastPass?.guides ?? {};
+    const { held = [], skipped = [] } = service.findPass(project)?.guides ?? {};
     const isKnown =
       holds.length > 0 || paths?.includes(path) === true || [...held, ...skipped].some(({ file }) => file === path);
     // Without an index, any path will do, because an operator repeats redactions before resuming a restored mirror.
@@ -89,9 +90,9 @@ export class MirrorGuideMarker implements GuideMarker {
   }
 
   async update({ project, mark }: Omit<GuideMark, 'path'>): Promise<void> {
-    const { context, passes } = this.getService();
-    if (findMirror(context, project)?.guides !== true) return;
-    const pass = passes.runNow(project, false);
+    const service = this.getService();
+    if (findMirror(service.context, project)?.guides !== true) return;
+    const pass = service.refresh(project);
     if (mark === 'shown') await Promise.race([pass, delay(PASS_WAIT_MS, undefined, { ref: false })]);
   }
 

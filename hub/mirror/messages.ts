@@ -2,9 +2,10 @@
 import type { ErrorCode } from '../../core/base/errors';
 import type { PublishedEntry } from '../../core/entry/entry';
 import type { FolderCount, OmissionCount } from '../../core/guides/page-summary';
-import type { Baseline, GuideCheck, MirrorSettings } from '../data-dir/mirror-list';
+import type { Baseline, MirrorSettings } from '../data-dir/mirror-list';
 import type { GuideHold } from '../state/guide-holds';
 import type { GuideChanges } from '../guides/guide-index';
+import type { Remembered } from '../withholding/erased-hashes';
 import type { HashGroup } from '../state/erased-lines';
 import type { ReaderNote } from '../../core/protocol/mirror';
 
@@ -64,6 +65,8 @@ export interface HeldGuide extends FileProblem, Pick<HeldEntry, 'reason'> {
   readonly isWaiting?: boolean;
 }
 
+export type GuideCheck = Pick<MirrorSettings, 'guideCommit' | 'pinnedPaths'>;
+
 export interface GuideReport {
   /** How many guides readers get. For a mirror without `--guides`, how many files would be read. */
   readonly count: number;
@@ -98,6 +101,8 @@ export interface Chapter {
 export interface GuideUpdate extends GuideChanges {
   /** The guides that entries came from. */
   readonly sources: readonly GuideHold[];
+  /** The withheld lines that published guides have kept, and that the hub hasn't stored yet. */
+  readonly kept: readonly Remembered[];
   /** The held guides that readers may know of. */
   readonly waiting: readonly string[];
   /** The guides that go when their record does. */
@@ -174,8 +179,8 @@ export interface Survey {
 interface MirrorCalls {
   /** Asks the server for a branch's commit. Without a branch, asks for the default one. */
   readonly check: (request: InClone & Remote & { branch: string | undefined }) => Promise<BranchTip>;
-  /** Makes the branch's tip the clone's `HEAD`. It may be newer than `commit`. */
-  readonly fetch: (request: InClone & Remote & BranchTip) => Promise<BranchTip>;
+  /** Makes the branch's tip the clone's `HEAD`. It may be newer than `commit`, unless `isExact` is set. */
+  readonly fetch: (request: InClone & Remote & BranchTip & { isExact?: boolean }) => Promise<BranchTip>;
   /** Makes a new clone of the tip's list of files, without their content or history. With `blobs`, adds those to it. */
   readonly peek: (request: InClone & Remote & { branch: string; blobs?: readonly string[] }) => Promise<void>;
   /** Deletes what a forced push has left behind in the clone. */

@@ -35,5 +35,11 @@ export const createMirrorActions = (service: MirrorService): Readonly<Record<str
     service.setGuides([project], false).then(() => ({})),
   ),
   mirror_archive: createAction(inProjectSchema, async ({ project }) => ({ archived: await service.archive(project) })),
+  prepare_rollback: createAction(z.object({ cancel: z.boolean() }), async ({ cancel }) => {
+    const { nodeId, listRunningNodes } = service.context.hub.engine;
+    if (nodeId !== undefined) await service.sharing.prepareRollback(!cancel);
+    const silent = (listRunningNodes?.() ?? []).filter(({ id, isLive }) => id !== nodeId && isLive !== true);
+    return { isNeeded: nodeId !== undefined, silent: silent.map(({ address }) => address) };
+  }),
   mirror_remove: createAction(inProjectSchema, async ({ project }) => ({ removed: await service.remove(project) })),
 });

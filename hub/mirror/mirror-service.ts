@@ -1,18 +1,11 @@
-/** Adds, lists, updates and removes this process's mirrors. */
+/** Adds, lists, updates and removes the hub's mirrors. */
 import path from 'node:path';
 import type { Logger } from 'pino';
-import { HubError } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { hideLogins } from '../../core/git/remote-url';
 import type { MirrorInfo } from '../../core/protocol/mirror';
-import { nodeDisk } from '../data-dir/disk';
-import {
-  hasFormerGuides,
-  type Membership,
-  type MirrorSettings,
-  readMirrorList,
-  type StoredMirror,
-  writeMirrorList,
-} from '../data-dir/mirror-list';
+import { hasFormerGuides, type Membership, type MirrorSettings, type StoredMirror } from '../data-dir/mirror-list';
+import type { Organization } from '../data-dir/organization-list';
 import { describeMirror } from '../state/mirrors';
 import type { Newcomer } from './choose-project';
 import { Clones, type CloneSource, removeClone } from './clones';
@@ -32,7 +25,14 @@ import { PassScheduler } from './pass-scheduler';
 import { describePause } from './pauses';
 import { type MirrorPreview, previewMirror, type PreviewRequest } from './preview';
 import type { PassResult } from './run-pass';
-import { loadOnce, StoredList } from './stored-list';
+import { Follower } from './follower';
+import { createMirrorKind } from './sharing/list-kinds';
+import { createReachWarner } from './sharing/reach';
+import type { SharedState } from './sharing/shared-state';
+import { Sharing } from './sharing/sharing';
+import { type RunnerNode, SilentNodes } from './sharing/silent-nodes';
+import { loadOnce, StoredList } from './sharing/stored-list';
+import { Takeover } from './takeover';
 import type { GuideStore } from '../guides/guide-store';
 import { PublishedGuides } from './published-guides';
 
@@ -40,15 +40,20 @@ import { PublishedGuides } from './published-guides';
 const START_GAP_MS = 250;
 /** How long a preview's clone waits for the mirror to be added. */
 const PREVIEW_KEPT_MS = 30 * 60_000;
+const NODE_CHECK_MS = 5_000;
 
 export interface MirrorStatus extends MirrorInfo {
-  /** `elsewhere` if the project is mirrored, but not by this process. */
+  /** `elsewhere` if the project is mirrored by a node that hasn't shared the mirror's settings. */
   readonly state: 'ok' | 'starting' | 'failing' | 'paused' | 'archived' | 'elsewhere';
   readonly settings?: MirrorSettings | undefined;
   readonly failure?: CallFailure | undefined;
   readonly lastPass?: PassResult | undefined;
   /** The host's default branch, if the mirror may have been meant to follow it. */
   readonly otherDefaultBranch?: string | undefined;
+  /** The node that runs it, if that is another one. */
+  readonly node?: RunnerNode | undefined;
+  /** Says which nodes couldn't serve its guides or take over. */
+  readonly reachWarning?: string | undefined;
 }
 
 const withoutChanges = (pass: PassResult): PassResult => ({
@@ -58,59 +63,111 @@ const withoutChanges = (pass: PassResult): PassResult => ({
   ...(pass.guides && { guides: { ...pass.guides, indexedCount: 0 } }),
 });
 
+const describeClaimFailure = ({ code, problem, advice }: HubError): CallFailure => ({
+  code,
+  problem: `This node couldn't update it, so it stays on its node. ${problem}`,
+  advice,
+});
+
 export class MirrorService {
   readonly context: PassContext;
   readonly passes: PassScheduler;
+  readonly follower: Follower;
+  readonly sharing: Sharing;
+  readonly nodes: SilentNodes;
+  private readonly takeover: Takeover;
   private readonly closing = new AbortController();
+  private nodeTimer: NodeJS.Timeout | undefined;
+  private isStarted = false;
+  private archivedProjects: readonly string[] = [];
 
   private readonly loadLists = loadOnce(async () => {
     await this.context.mirrors.load();
     await this.context.guides.load().catch((error: unknown) => this.logError(error));
   });
 
-  readonly load = loadOnce(async () => {
-    const { mirrors, clones } = this.context;
+  private readonly startOnce = loadOnce(async () => {
+    const { mirrors, clones, sharing } = this.context;
     await this.loadLists();
     // A preview that was never answered leaves its clone behind.
     await clones.removeAllExcept(mirrors.all);
-    for (const [index, { project }] of mirrors.all.entries()) this.passes.start(project, index * START_GAP_MS);
+    const own = mirrors.all.filter((mirror) => sharing.isRunHere(mirror));
+    for (const [index, { project }] of own.entries()) this.passes.start(project, index * START_GAP_MS);
+    this.isStarted = true;
+    if (sharing.nodeId === undefined || this.closing.signal.aborted) return;
+    this.follower.start();
+    this.nodeTimer = setInterval(() => this.checkNodes(), NODE_CHECK_MS).unref();
   });
+
+  /** Call this first, so that a command sees what other nodes have changed. Without a leader, it sees what this node has. */
+  readonly load = async (): Promise<void> => {
+    await this.startOnce();
+    const { engine } = this.context.hub;
+    if (engine.nodeId === undefined || engine.status().isLeaderless === true) return;
+    await engine
+      .catchUp()
+      .then(this.context.sync)
+      .catch(onHubError(() => undefined));
+  };
 
   constructor(
     hub: PassContext['hub'],
-    organizations: OrganizationAccess,
+    private readonly organizations: OrganizationAccess & { readonly list: StoredList<Organization> },
     guideStore: GuideStore,
-    dataDir: string,
+    state: SharedState,
     private readonly log: Logger,
   ) {
+    const onError = (error: unknown): void => this.logError(error);
+    const mirrors = new StoredList(createMirrorKind(state), state, (changed) => this.applyChanges(changed));
+    const onOutdated = (project: string): void => this.outdate(project);
+    const guides = new PublishedGuides(hub, guideStore, () => mirrors.all, state, onOutdated, onError);
+    this.sharing = new Sharing(state, [mirrors, organizations.list, guides.holds], () => this.switchSharing(), onError);
     this.context = {
       hub,
       organizations,
       process: new MirrorProcess((output) => log.error({ output }, 'the mirror process failed')),
-      clones: new Clones(path.join(dataDir, 'mirrors')),
-      mirrors: new StoredList(
-        () => readMirrorList(nodeDisk, dataDir),
-        (mirrors) => writeMirrorList(nodeDisk, dataDir, mirrors),
-        () => this.context.guides.selectProjects(),
-      ),
-      guides: new PublishedGuides(
-        hub,
-        guideStore,
-        () => this.context.mirrors.all,
-        dataDir,
-        (error) => this.logError(error),
-      ),
+      clones: new Clones(path.join(state.dataDir, 'mirrors')),
+      mirrors,
+      guides,
+      sharing: state,
+      sync: () => this.sharing.sync(),
     };
     this.passes = new PassScheduler(this.context, log);
+    this.follower = new Follower(this.context, log);
+    this.nodes = new SilentNodes(hub.engine);
+    this.takeover = new Takeover(this.context, this.nodes, log, this.closing.signal);
+    if (state.nodeId !== undefined) hub.engine.onClients(() => this.followRecords());
   }
 
   /** Call this before the hub takes requests, so that none finds a guide that must go. {@link start} reports a failure. */
-  prepare(): Promise<void> {
-    return this.loadLists().catch(() => undefined);
+  async prepare(): Promise<void> {
+    await this.sharing.prepare();
+    await this.loadLists().catch(() => undefined);
   }
 
   start(): void {
-    this.load().catch((error: unknown) => this.logError(error));
+    this.startOnce().catch((error: unknown) => this.logError(error));
+  }
+
+  /** Leaves out the mirrors that were removed, or replaced on another node. */
+  listPublishing(): readonly StoredMirror[] {
+    return this.context.mirrors.all.filter((mirror) => isPublisher(this.context, mirror));
+  }
+
+  /** Whether this node runs the project's mirror. */
+  isRunHere(project: string): boolean {
+    const mirror = findMirror(this.context, project);
+    return mirror === undefined || this.context.sharing.isRunHere(mirror);
+  }
+
+  /** The last pass of the runner, or this node's reading of the same commit. */
+  findPass(project: string): PassResult | undefined {
+    return (this.passes.find(project) ?? this.follower.find(project))?.lastPass;
+  }
+
+  /** Runs a pass, or else reads the runner's commit again. Never rejects. */
+  refresh(project: string): Promise<void> {
+    return this.isRunHere(project) ? this.passes.runNow(project, false) : this.follower.runNow(project);
   }
 
   async list(): Promise<readonly MirrorStatus[]> {
@@ -123,9 +180,15 @@ export class MirrorService {
         { ...info, state: info.archived ? 'archived' : 'elsewhere' },
       ]),
     );
+    const warnAboutReach = createReachWarner(this.context.hub.engine);
     for (const mirror of this.context.mirrors.all) {
-      if (mirror.paused || isPublisher(this.context, mirror))
-        statuses.set(mirror.project, this.describe(mirror, infos.get(mirror.project)));
+      if (!mirror.paused && !isPublisher(this.context, mirror)) continue;
+      const status = this.describe(mirror, infos.get(mirror.project));
+      const isShared = this.context.sharing.isActive && !['archived', 'paused'].includes(status.state);
+      statuses.set(mirror.project, {
+        ...status,
+        reachWarning: isShared ? warnAboutReach(mirror.project, mirror.runner) : undefined,
+      });
     }
     return [...statuses.values()].sort((a, b) => (a.project < b.project ? -1 : 1));
   }
@@ -133,6 +196,7 @@ export class MirrorService {
   /** @param newcomer is given if an organization adds the mirror */
   async preview(typed: PreviewRequest, newcomer?: Newcomer): Promise<MirrorPreview> {
     await this.load();
+    await this.context.hub.engine.catchUp();
     const request = { ...typed, url: this.context.organizations.findMember(typed.url)?.url ?? typed.url };
     const existing = this.findExisting(request, request.project);
     const discardLater = (): void => void this.discard(request).catch(() => undefined); // The next start deletes it.
@@ -163,7 +227,8 @@ export class MirrorService {
       if (previous !== undefined) await context.guides.copyHolds(project, previous.folder, settings.folder);
       const publisher = await setPublisher(context, settings);
       this.passes.start(project);
-      return [...others, { ...settings, publisher, position: context.hub.engine.head(), allowed, paused: false }];
+      const position = context.hub.engine.head();
+      return [...others, { ...settings, publisher, position, allowed, paused: false, runner: context.sharing.nodeId }];
     });
     const isWidened = previous !== undefined && hasFormerGuides(previous) && !hasFormerGuides(settings);
     if ((settings.guides === true) !== (previous?.guides === true) || isWidened)
@@ -181,12 +246,12 @@ export class MirrorService {
     const previous = findMirror(this.context, project);
     if (previous === undefined) return;
     await changeMirror(this.context, project, (mirror) => ({ ...mirror, url, member }));
-    this.passes.start(project);
+    if (this.isRunHere(project)) this.passes.start(project);
     await this.discard(previous);
   }
 
   /**
-   * Runs a pass of these mirrors, or of all. A pass that is under way may have missed the latest commit.
+   * Runs a pass of these mirrors, or of all, and takes those over that run on other nodes. A pass that is under way may have missed the latest commit.
    * @param earlierPasses those whose changes the result leaves out
    */
   async update(
@@ -195,9 +260,18 @@ export class MirrorService {
   ): Promise<readonly MirrorStatus[]> {
     await this.load();
     const isSelected = ({ project }: { readonly project: string }): boolean => projects?.includes(project) !== false;
-    await Promise.all(this.context.mirrors.all.filter(isSelected).map(({ project }) => this.passes.runNow(project)));
+    const claimFailures = new Map<string, CallFailure>();
+    const run = async (mirror: StoredMirror): Promise<void> => {
+      const { project } = mirror;
+      const onFailure = (error: unknown): unknown =>
+        claimFailures.set(project, describeClaimFailure(toHubError(error)));
+      if (this.takeover.isClaimable(mirror)) await this.takeover.claim(mirror).catch(onFailure);
+      await this.passes.runNow(project);
+    };
+    await Promise.all(this.context.mirrors.all.filter(isSelected).map(run));
     return (await this.list()).filter(isSelected).map(({ lastPass, ...status }) => ({
       ...status,
+      failure: claimFailures.get(status.project) ?? status.failure,
       lastPass: lastPass && earlierPasses.has(lastPass) ? withoutChanges(lastPass) : lastPass,
     }));
   }
@@ -230,7 +304,7 @@ export class MirrorService {
   async archive(project: string): Promise<boolean> {
     await this.load();
     const { archived } = await this.context.hub.mirrorAdmin.archive(project);
-    if (!archived || findMirror(this.context, project) === undefined) return archived;
+    if (!archived || findMirror(this.context, project) === undefined || !this.isRunHere(project)) return archived;
     // This ends a pass that is under way. The next one only deletes the clone.
     this.passes.start(project);
     await this.passes.runNow(project);
@@ -250,19 +324,73 @@ export class MirrorService {
 
   /** Deletes a clone, unless a mirror uses it. */
   async discard(source: CloneSource): Promise<void> {
-    await this.load();
+    await this.startOnce();
     const { clones, mirrors, process } = this.context;
-    const isUsed = (): boolean => mirrors.all.some(({ url, folder }) => url === source.url && folder === source.folder);
-    if (!isUsed()) await clones.use(source, async (clone) => (isUsed() ? undefined : removeClone(clone)));
+    await this.removeUnusedClone(source);
     if (mirrors.all.length === 0 && clones.isIdle) await process.stop();
   }
 
   async close(): Promise<void> {
     const { clones, mirrors, process } = this.context;
     this.closing.abort(new HubError('going_away', 'The hub is stopping.'));
+    clearInterval(this.nodeTimer);
     this.passes.close();
+    this.follower.close();
     await process.stop();
+    await this.sharing.close();
     await Promise.all([clones.settled(), mirrors.settled(), this.context.guides.settled()]);
+  }
+
+  /** Follows a change to the list, which another node may have made. */
+  private async applyChanges(changed: readonly StoredMirror[]): Promise<void> {
+    const selecting = this.context.guides.selectProjects();
+    if (this.isStarted && this.context.sharing.nodeId !== undefined && !this.closing.signal.aborted) {
+      this.passes.reconcile();
+      this.follower.reconcile();
+      // The next start deletes a clone that is left.
+      for (const mirror of changed) this.removeUnusedClone(mirror).catch(() => undefined);
+    }
+    await selecting;
+  }
+
+  /** Follows the other nodes' passes, and their archiving. */
+  private followRecords(): void {
+    if (!this.isStarted || this.closing.signal.aborted) return;
+    this.follower.reconcile();
+    const archived = this.context.hub.engine.clients.listArchivedProjects();
+    if (archived === this.archivedProjects) return;
+    this.archivedProjects = archived;
+    void this.context.guides.selectProjects();
+    for (const mirror of this.context.mirrors.all.filter(({ project }) => archived.includes(project)))
+      if (!this.context.sharing.isRunHere(mirror)) this.context.clones.use(mirror, removeClone).catch(() => undefined);
+  }
+
+  private switchSharing(): void {
+    if (!this.isStarted || this.closing.signal.aborted) return;
+    this.passes.reconcile();
+    this.follower.reconcile();
+    void this.passes.reportSharing();
+  }
+
+  /** A hold or a mark has changed, on any node. On its own, a runner finds that out with its next check. */
+  private outdate(project: string): void {
+    if (this.context.sharing.isActive && !this.isRunHere(project)) this.follower.reconcile();
+  }
+
+  private checkNodes(): void {
+    if (!this.context.sharing.isActive) return;
+    const items = [...this.context.mirrors.all, ...this.organizations.list.all];
+    this.nodes.observe(
+      items.flatMap(({ runner }) => (runner === undefined || runner === this.context.sharing.nodeId ? [] : runner)),
+    );
+    this.takeover.claimOrphans();
+    void this.follower.reportReach();
+  }
+
+  private async removeUnusedClone(source: CloneSource): Promise<void> {
+    const { clones, mirrors } = this.context;
+    const isUsed = (): boolean => mirrors.all.some(({ url, folder }) => url === source.url && folder === source.folder);
+    if (!isUsed()) await clones.use(source, async (clone) => (isUsed() ? undefined : removeClone(clone)));
   }
 
   private logError(error: unknown): void {
@@ -276,6 +404,11 @@ export class MirrorService {
     if (info.archived) return { ...info, state: 'archived', settings };
     const { lastPass, failure, otherDefaultBranch, succeededAt = info.checked_at } = this.passes.find(project) ?? {};
     const pause = describePause(mirror);
+    if (pause === undefined && !this.context.sharing.isRunHere(mirror)) {
+      const node = this.nodes.describe(mirror.runner);
+      const remoteState = info.stale ? 'failing' : info.commit === undefined ? 'starting' : 'ok';
+      return { ...info, state: remoteState, settings, lastPass: this.findPass(project), node };
+    }
     const state = pause ? 'paused' : failure ? 'failing' : lastPass ? 'ok' : 'starting';
     return {
       ...info,

@@ -6,7 +6,8 @@ import type { MirrorAdmin } from '../server/mirror-admin';
 import { type Clones, removeClone } from './clones';
 import type { CallFailure, Remote } from './messages';
 import type { MirrorProcess } from './mirror-process';
-import type { StoredList } from './stored-list';
+import type { StoredList } from './sharing/stored-list';
+import type { SharedState } from './sharing/shared-state';
 import type { PublishedGuides } from './published-guides';
 
 /** What a mirror needs from the organization that its repository belongs to. */
@@ -26,6 +27,9 @@ export interface PassContext {
   readonly mirrors: StoredList<StoredMirror>;
   readonly guides: PublishedGuides;
   readonly organizations: OrganizationAccess;
+  readonly sharing: SharedState;
+  /** Takes in what other nodes have changed, as far as this node has received it. */
+  readonly sync: () => Promise<void>;
 }
 
 export const toHubError = (error: unknown): HubError =>

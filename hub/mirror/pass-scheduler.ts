@@ -2,11 +2,13 @@
 import type { Logger } from 'pino';
 import { HubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
+import type { ReaderNote } from '../../core/protocol/mirror';
 import { pauseMirror, type StoredMirror } from '../data-dir/mirror-list';
-import { describeMirror, hasSameNotes } from '../state/mirrors';
+import { describeMirror, hasSameNotes, hasSameSharing } from '../state/mirrors';
+import type { SharedPass } from '../state/records';
 import { removeClone } from './clones';
 import { CHECK_INTERVAL_MS, getQuietIntervalMs } from './limits';
-import type { CallFailure } from './messages';
+import type { CallFailure, PassReport } from './messages';
 import {
   changeMirror,
   findMirror,
@@ -39,6 +41,18 @@ interface Activity {
   changedAtMs: number;
   /** Whether a success waits for the next batch of reports. */
   isUnreported?: boolean;
+  /** Whether a write may still arrive late, and so must be shut out with a new epoch. */
+  hasLostWrite?: boolean;
+  /** The settings that the last pass started with. */
+  settings?: string;
+}
+
+/** Leaves out what a pass itself changes. */
+const formatSettings = ({ url, folder, records, guides, allGuides, allowed, paused, member }: StoredMirror): string =>
+  JSON.stringify([url, folder, records, guides, allGuides, allowed, paused, member]);
+
+function hasFindings({ held, problems, leftOut = [], waiting = [] }: PassReport): boolean {
+  return held.length + problems.length + leftOut.length + waiting.length > 0;
 }
 
 export class PassScheduler {
@@ -63,6 +77,20 @@ export class PassScheduler {
     this.stop(project);
     this.activities.set(project, { stopping: new AbortController(), askedAtMs: -Infinity, changedAtMs: -Infinity });
     this.schedule(project, delayMs);
+  }
+
+  /** Starts the mirrors that have moved to this node, stops those that have left, and repeats those that have changed. */
+  reconcile(): void {
+    const own = this.context.mirrors.all.filter((mirror) => this.context.sharing.isRunHere(mirror));
+    const projects = new Set(own.map(({ project }) => project));
+    for (const project of this.activities.keys()) if (!projects.has(project)) this.stop(project);
+    for (const mirror of own) {
+      const { project } = mirror;
+      const activity = this.activities.get(project);
+      if (activity === undefined) this.start(project, 0);
+      else if (activity.settings !== undefined && activity.settings !== formatSettings(mirror))
+        this.schedule(project, 0);
+    }
   }
 
   stop(project: string): void {
@@ -110,7 +138,10 @@ export class PassScheduler {
       const nowMs = performance.now();
       const restMs = error === undefined ? 0 : (error.retryAfterMs ?? REST_FACTOR * (nowMs - startedAtMs));
       const isQuiet = nowMs - activity.changedAtMs > HOUR_MS;
-      this.schedule(project, Math.max(isQuiet ? getQuietIntervalMs(this.activities.size) : CHECK_INTERVAL_MS, restMs));
+      this.schedule(
+        project,
+        Math.max(isQuiet ? getQuietIntervalMs(this.context.mirrors.all.length) : CHECK_INTERVAL_MS, restMs),
+      );
     });
   }
 
@@ -123,18 +154,24 @@ export class PassScheduler {
 
   private async run(project: string, activity: Activity): Promise<void> {
     const { context } = this;
-    const { engine, mirrorAdmin } = context.hub;
+    const { engine } = context.hub;
     await engine.catchUp();
+    await context.sync();
+    if (activity.hasLostWrite === true) await this.renewEpoch(project, activity);
     const mirror = findMirror(context, project);
-    if (mirror === undefined || activity.stopping.signal.aborted) return;
+    if (mirror === undefined || !context.sharing.isRunHere(mirror) || activity.stopping.signal.aborted) return;
+    if (activity.settings !== formatSettings(mirror)) activity.isOutdated = true;
+    activity.settings = formatSettings(mirror);
     if (!mirror.paused && !(await engine.hasCursor(mirror.position))) await changeMirror(context, project, pauseMirror);
     if (!isPublisher(context, mirror)) {
       if (findMirror(context, project)?.paused === true) return;
+      // The node that has replaced it is about to share its settings.
+      if (context.sharing.isActive && engine.clients.findMirror(project) !== undefined) return;
       this.log.warn({ project }, 'mirror stopped, because it was removed or replaced on another node');
       await this.forget(mirror);
     } else if (!isArchived(context, project)) {
       const isPaused = findMirror(context, project)?.paused === true || mirror.member?.pause !== undefined;
-      return isPaused ? mirrorAdmin.report({ project, ok: false }) : this.publish(mirror, activity);
+      return isPaused ? this.report(mirror, { ok: false }) : this.publish(mirror, activity);
     }
     if (mirror.guides === true) await context.guides.selectProjects();
     return removeClone(context.clones.getPath(mirror));
@@ -159,8 +196,13 @@ export class PassScheduler {
     const record = context.hub.engine.clients.findMirror(project);
     const { commit, readerNotes: held = [] } = pass;
     activity.isUnreported =
-      record?.last_pass?.commit === commit && hasSameNotes(record, held) && !describeMirror(record, Date.now()).stale;
-    if (!activity.isUnreported) await context.hub.mirrorAdmin.report({ project, ok: true, commit, held });
+      record?.last_pass?.commit === commit &&
+      hasSameNotes(record, held) &&
+      hasSameSharing(record, this.describeSharing(mirror, pass)) &&
+      !describeMirror(record, Date.now()).stale;
+    // A new branch has a new publisher.
+    const reported = tip.branch === mirror.branch ? mirror : (findMirror(context, project) ?? mirror);
+    if (!activity.isUnreported) await this.report(reported, { ok: true, commit, held }, pass);
     Object.assign(activity, { lastPass: pass, failure: undefined, succeededAt: new Date().toISOString() });
   }
 
@@ -173,7 +215,7 @@ export class PassScheduler {
       ...(stored.publisher === mirror.publisher && {
         baseline: pass.baseline,
         templateLines: pass.templateLines,
-        guideCheck: pass.guideCheck ?? stored.guideCheck,
+        ...pass.guideCheck,
       }),
     }));
     const { commit, publishedIds, retired, held, problems } = pass;
@@ -198,16 +240,69 @@ export class PassScheduler {
     if (activity.failure?.problem !== error.problem) this.log.warn({ project }, `mirror failed: ${error.problem}`);
     // A pass may have published only a part.
     Object.assign(activity, { failure: toCallFailure(error), isOutdated: true, isUnreported: false });
+    if (error.code === 'no_leader' && error.outcome === 'unknown') activity.hasLostWrite = true;
     // If the hub can't write, the mirror becomes stale through its silence.
-    await this.context.hub.mirrorAdmin.report({ project, ok: false }).catch(() => undefined);
+    const mirror = findMirror(this.context, project);
+    if (mirror !== undefined) await this.report(mirror, { ok: false }).catch(() => undefined);
+  }
+
+  private async renewEpoch(project: string, activity: Activity): Promise<void> {
+    const { context } = this;
+    const mirror = findMirror(context, project);
+    if (
+      mirror !== undefined &&
+      context.sharing.isActive &&
+      context.sharing.isRunHere(mirror) &&
+      isPublisher(context, mirror)
+    )
+      await context.hub.mirrorAdmin.claim(project, mirror.publisher).then(context.sync);
+    activity.hasLostWrite = false;
+  }
+
+  private async report(
+    mirror: StoredMirror,
+    outcome: { readonly ok: boolean; readonly commit?: string; readonly held?: readonly ReaderNote[] },
+    pass = this.activities.get(mirror.project)?.lastPass,
+  ): Promise<void> {
+    const { project, publisher } = mirror;
+    if (!this.context.sharing.isRunHere(mirror)) return;
+    await this.context.hub.mirrorAdmin.report({
+      project,
+      publisher,
+      ...outcome,
+      shared: this.describeSharing(mirror, pass),
+    });
+  }
+
+  /** Until its first pass since the start, a runner repeats what was reported last. */
+  private describeSharing({ project, guides }: StoredMirror, pass: PassReport | undefined): SharedPass | undefined {
+    const { context } = this;
+    if (!context.sharing.isActive) return undefined;
+    const reported = context.hub.engine.clients.findMirror(project)?.last_pass?.shared;
+    const { commit } = context.guides.findSource(project) ?? { commit: reported?.guide_commit };
+    return {
+      guide_commit: guides === true ? commit : undefined,
+      has_findings: pass === undefined ? reported?.has_findings : hasFindings(pass) || undefined,
+    };
+  }
+
+  /** Tells the other nodes at once whether they may serve these mirrors' guides, and take over. */
+  async reportSharing(): Promise<void> {
+    const reports = this.context.mirrors.all.flatMap((mirror) => {
+      const { last_pass } = this.context.hub.engine.clients.findMirror(mirror.project) ?? {};
+      const activity = this.activities.get(mirror.project);
+      if (last_pass === undefined || (activity?.lastPass ?? activity?.failure) === undefined) return [];
+      return this.report(mirror, { ok: last_pass.has_failed !== true });
+    });
+    await Promise.allSettled(reports);
   }
 
   /** Each write replaces the whole client table, and the engine makes one write of commands that arrive together. */
   private async reportSuccesses(): Promise<void> {
     const reports = [...this.activities].flatMap(([project, activity]) => {
-      if (activity.isUnreported !== true) return [];
+      const mirror = activity.isUnreported === true ? findMirror(this.context, project) : undefined;
       activity.isUnreported = false;
-      return this.context.hub.mirrorAdmin.report({ project, ok: true });
+      return mirror === undefined ? [] : this.report(mirror, { ok: true });
     });
     await Promise.allSettled(reports);
   }

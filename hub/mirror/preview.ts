@@ -109,7 +109,6 @@ export async function previewMirror(
   const { clients } = hub.engine;
   const { existing, newcomer } = origin;
   const { url, folder, records = existing?.records ?? [] } = request;
-  await hub.engine.catchUp();
   const namedProject = request.project ?? existing?.project;
   const known = clients.findMirror(namedProject ?? '')?.mirror;
   const previous = existing ?? ((known?.folder ?? '') === folder ? known : undefined);
@@ -139,7 +138,8 @@ export async function previewMirror(
     baseline,
     guides,
     allGuides: request.allGuides ?? !keepsFormerGuides,
-    guideCheck: isUnrelated ? undefined : existing?.guideCheck,
+    guideCommit: isUnrelated ? undefined : existing?.guideCommit,
+    pinnedPaths: isUnrelated ? undefined : existing?.pinnedPaths,
     templateLines: existing?.templateLines,
   };
   if (isUnrelated && request.continues === true) throw createUnrelatedError(settings);
@@ -163,7 +163,7 @@ export async function previewMirror(
   } = await retryWithNewClone(planRequest.clone, plan, fetchAndPlan);
   return {
     ...report,
-    settings: { ...settings, baseline: report.baseline, guideCheck: report.guideCheck ?? settings.guideCheck },
+    settings: { ...settings, baseline: report.baseline, ...report.guideCheck },
     commit,
     replaces: hub.mirrorAdmin.findPublisherKind(project),
     isUnrelated,

@@ -3,8 +3,6 @@ import { posix } from 'node:path';
 import { entryKey, isFlagKind, type StoredEntry } from '../../core/entry/entry';
 import { getSourcePath } from '../../core/text/parse';
 import { SerialQueue } from '../../core/base/serial-queue';
-import { nodeDisk } from '../data-dir/disk';
-import { readGuideHolds, writeGuideHolds } from '../data-dir/guide-holds';
 import {
   addHolds,
   ALL_GUIDES,
@@ -20,17 +18,22 @@ import { type LogLine, parseMark } from '../store/log-reader';
 import type { Chapter, GuideRequest, GuideUpdate } from './messages';
 import type { GuideView } from '../../core/guides/guide';
 import { isReleasedHold } from '../withholding/guide-releases';
-import { loadOnce, StoredList } from './stored-list';
-import { getErrorMessage } from '../../core/base/errors';
+import { loadOnce, StoredList } from './sharing/stored-list';
+import { createHoldKind } from './sharing/list-kinds';
+import type { SharedState } from './sharing/shared-state';
+import { storeHashes } from '../engine/remember-lines';
+import { getErrorMessage, onHubError } from '../../core/base/errors';
 
 export class PublishedGuides {
-  private readonly holds: StoredList<GuideHold>;
+  readonly holds: StoredList<GuideHold>;
   private hasHolds = false;
   /** The projects whose guides the store may have. */
   private projects: ReadonlySet<string> = new Set();
   private readonly revisions = new Map<string, number>();
   /** As of each project's last pass. */
   private readonly chapters = new Map<string, readonly Chapter[]>();
+  /** The commit that each project's guides were last read from, or none if they were withdrawn since. */
+  private readonly sources = new Map<string, { readonly commit: string | undefined }>();
   private readonly logEvents = new SerialQueue();
 
   /** @throws HubError if the holds can't be read, in which case nothing is published */
@@ -46,13 +49,13 @@ export class PublishedGuides {
     private readonly hub: Pick<HubContext, 'engine' | 'hiddenEntries'>,
     private readonly store: GuideStore,
     private readonly listMirrors: () => readonly StoredMirror[],
-    dataDir: string,
+    sharing: SharedState,
+    private readonly onOutdated: (project: string) => void,
     private readonly onError: (error: unknown) => void,
   ) {
-    this.holds = new StoredList(
-      () => readGuideHolds(nodeDisk, dataDir),
-      (holds) => writeGuideHolds(nodeDisk, dataDir, holds),
-    );
+    const listOwnMirrors = (): readonly StoredMirror[] =>
+      listMirrors().filter(({ project, publisher }) => hub.engine.clients.findMirror(project)?.id === publisher);
+    this.holds = new StoredList(createHoldKind(listOwnMirrors), sharing, (changed) => this.applyHolds(changed));
     hub.engine.onCommit((lines) => {
       for (const line of this.projects.size > 0 ? lines : []) this.follow(line);
     });
@@ -73,6 +76,11 @@ export class PublishedGuides {
     this.projects = new Set(mirrors.map(({ project }) => project));
     for (const project of previous) if (!this.projects.has(project)) this.outdate(project);
     await this.store.setProjects(mirrors).catch(this.onError);
+  }
+
+  /** @returns undefined if no pass has dealt with the project's guides since the start */
+  findSource(project: string): { readonly commit: string | undefined } | undefined {
+    return this.sources.get(project);
   }
 
   /** Changes whenever a plan of the project's guides becomes outdated. */
@@ -99,11 +107,8 @@ export class PublishedGuides {
 
   /** Leaves out the sources of entries that readers have. */
   listHolds(project: string): readonly GuideHold[] {
-    const { keys } = this.hub.hiddenEntries;
     return this.holds.all.filter(
-      (hold) =>
-        hold.project === project &&
-        (hold.entry === undefined || keys.has(entryKey({ origin: project, id: hold.entry }))),
+      (hold) => hold.project === project && (hold.entry === undefined || this.isWithheld(project, hold.entry)),
     );
   }
 
@@ -127,31 +132,49 @@ export class PublishedGuides {
   }
 
   /** @returns false if the update was planned before the present revision, and so wasn't applied */
-  async apply(project: string, update: GuideUpdate, revision: number, signal: AbortSignal): Promise<boolean> {
+  async apply(
+    project: string,
+    update: GuideUpdate & { readonly commit: string },
+    revision: number,
+    signal: AbortSignal,
+  ): Promise<boolean> {
     const { changed, removed, sources, chapters, waiting, isFirst } = update;
     await this.note(sources);
+    // Without them, another node or a new index would hold those guides back.
+    if (update.kept.length > 0)
+      await storeHashes(this.hub.engine, project, 'operator', update.kept).catch(onHubError(() => undefined));
     signal.throwIfAborted();
     if (revision !== this.getRevision(project)) return false;
     this.chapters.set(project, chapters);
     this.store.setWaiting(project, waiting);
     if (isFirst || changed.length + removed.length > 0) await this.store.apply(project, { changed, removed });
+    this.sources.set(project, { commit: update.commit });
     return true;
   }
 
   /** Takes all of a project's guides away until its next successful pass. */
   async clear(project: string): Promise<void> {
     this.outdate(project);
+    this.sources.set(project, { commit: undefined });
+    if ((await this.listPaths(project)) !== undefined) await this.withdrawAll(project);
+  }
+
+  /** Leaves an empty index, so that searches don't miss the project. */
+  async withdrawAll(project: string): Promise<void> {
     this.store.setWaiting(project, []);
-    const removed = (await this.listPaths(project)) ?? [];
-    if (removed.length > 0) await this.store.apply(project, { changed: [], removed });
+    const removed = await this.listPaths(project);
+    if (removed?.length !== 0) await this.store.apply(project, { changed: [], removed: removed ?? [] });
+  }
+
+  /** Deletes the index, so that searches say that they couldn't search the project. */
+  discard(project: string): Promise<void> {
+    this.sources.delete(project);
+    return this.store.discard(project);
   }
 
   async mark(mark: GuideMark, details?: HoldDetails): Promise<void> {
     await this.load();
     await this.holds.update((holds) => applyGuideMark(holds, mark, details));
-    this.outdate(mark.project);
-    await this.selectProjects();
-    await this.enforce(mark.project);
   }
 
   /** A hold's path starts at the mirror's folder, so the same file has another path once that folder changes. */
@@ -167,6 +190,22 @@ export class PublishedGuides {
   /** Resolves when the log's lines so far have taken effect. */
   settled(): Promise<void> {
     return this.logEvents.settled();
+  }
+
+  /** Applies the holds that an operator has added or removed, on any node. */
+  private async applyHolds(changed: readonly GuideHold[]): Promise<void> {
+    if (!this.hasHolds) return;
+    // A pass notes sources as it goes, and they apply only once their entry is withheld.
+    const marks = changed.filter((hold) => hold.entry === undefined || this.isWithheld(hold.project, hold.entry));
+    const projects = new Set(marks.map(({ project }) => project));
+    if (projects.size === 0) return;
+    for (const { project, entry } of marks) if (entry === undefined) this.outdate(project);
+    await Promise.all([this.selectProjects(), ...[...projects].map((project) => this.enforce(project))]);
+    for (const project of projects) this.onOutdated(project);
+  }
+
+  private isWithheld(project: string, id: string): boolean {
+    return this.hub.hiddenEntries.keys.has(entryKey({ origin: project, id }));
   }
 
   private outdate(project: string): void {
@@ -204,6 +243,7 @@ export class PublishedGuides {
     } else if (!isFlagKind(mark.kind) && mark.kind !== 'unflagged') {
       this.outdate(project);
       this.logEvents.run(() => this.enforce(project, mark.kind === 'shown' ? [] : mark.ids)).catch(this.onError);
+      this.onOutdated(project);
     }
   }
 }

@@ -5,8 +5,9 @@ import { DAY_MS, HOUR_MS, pluralize } from '../../core/base/units';
 import type { PublishedEntry } from '../../core/entry/entry';
 import type { Baseline, StoredMirror } from '../data-dir/mirror-list';
 import { handlePublish } from '../server/publish';
+import { createOldEpochError } from '../state/mirrors';
 import type { BranchTip, PassReport } from './messages';
-import { getRemote, type PassContext, retryWithNewClone, toHubError } from './pass-context';
+import { changeMirror, getRemote, type PassContext, retryWithNewClone, toHubError } from './pass-context';
 import type { LineCounts } from '../engine/project-lines';
 import { readProjectLog } from './project-log';
 
@@ -45,7 +46,7 @@ function* splitIntoBatches(versions: readonly PublishedEntry[]): Generator<reado
 
 /** @returns how many versions were stored @throws HubError if the hub rejects one */
 async function publish(
-  { hub }: PassContext,
+  { hub, sharing }: PassContext,
   { project, publisher }: StoredMirror,
   versions: readonly PublishedEntry[],
   { marks }: LineCounts,
@@ -58,8 +59,10 @@ async function publish(
     if ((await hub.lines.count(project)).marks !== marks) break;
     signal.throwIfAborted();
     const identity = hub.mirrorAdmin.findPublisher(project, publisher);
-    if (identity === undefined) throw new HubError('forbidden', 'The mirror was removed or replaced on another node.');
-    for (const result of await handlePublish(hub, identity, batch)) {
+    if (identity === undefined) throw createOldEpochError();
+    // This process may stall for any time after that check.
+    const epoch = sharing.isActive ? publisher : undefined;
+    for (const result of await handlePublish(hub, identity, batch, { epoch })) {
       if (!('error' in result)) storedCount += Number(!result.duplicate);
       else if (result.error.code !== 'id_conflict') rejections.push(`${result.id}: ${result.error.message}`);
     }
@@ -93,7 +96,19 @@ export async function findTip(
   return { ...(await check(branch)), otherDefaultBranch: head?.branch };
 }
 
-/** @param previous is returned as it is if the tip, the log and the guides' index and holds haven't changed since */
+/** Whether the commit, the log and the guides' index and holds are as they were at that pass. */
+export async function isCurrentPass(
+  { hub, guides }: PassContext,
+  mirror: StoredMirror,
+  commit: string,
+  pass: PassResult | undefined,
+): Promise<boolean> {
+  const { versions, marks } = await hub.lines.count(mirror.project);
+  if (pass?.commit !== commit || pass.counts.versions !== versions || pass.counts.marks !== marks) return false;
+  return pass.guideRevision === guides.getRevision(mirror.project) && !(await guides.lacksIndex(mirror));
+}
+
+/** @param previous is returned as it is if nothing has changed since */
 export async function runPass(
   context: PassContext,
   mirror: StoredMirror,
@@ -101,17 +116,9 @@ export async function runPass(
   previous: PassResult | undefined,
   signal: AbortSignal,
 ): Promise<PassResult> {
-  const { hub, process, organizations, guides } = context;
+  const { process, organizations, guides } = context;
   const { project, url, member } = mirror;
-  const { versions, marks } = await hub.lines.count(project);
-  const hasGuides = previous?.guideRevision === guides.getRevision(project) && !(await guides.lacksIndex(mirror));
-  if (
-    hasGuides &&
-    previous.commit === tip.commit &&
-    previous.counts.versions === versions &&
-    previous.counts.marks === marks
-  )
-    return previous;
+  if (previous !== undefined && (await isCurrentPass(context, mirror, tip.commit, previous))) return previous;
   const clone = context.clones.getPath(mirror);
   const request = { ...tip, ...(await getRemote(context, mirror)), clone };
   const clearGuides = async (error: HubError): Promise<never> => {
@@ -129,47 +136,62 @@ export async function runPass(
   });
 }
 
+/**
+ * Plans a pass from the clone, and stores its guides. A failure of those doesn't keep the entries from readers.
+ * @returns in `applied` false if the guides' plan was outdated, or their failure
+ */
+export async function planClone(context: PassContext, mirror: StoredMirror, commit: string, signal: AbortSignal) {
+  const { hub, process } = context;
+  const { project, allowed } = mirror;
+  await hub.engine.catchUp();
+  await context.sync();
+  const guideRevision = context.guides.getRevision(project);
+  const guides = mirror.guides === true ? await context.guides.prepare(project) : undefined;
+  const counts = await hub.lines.count(project);
+  const log = await readProjectLog(hub, project, counts);
+  const clone = context.clones.getPath(mirror);
+  const request = { clone, settings: mirror, log, allowed, guides, lastCommit: findLastCommit(context, project) };
+  const { versions, guideUpdate, ...plan } = await process.call('plan', request, signal).catch(
+    onHubError(async (error): Promise<never> => {
+      // The commit that can't be read may have deleted a guide, or turned guides off.
+      if (guides !== undefined && commit !== request.lastCommit && !error.codeInfo.retry)
+        await context.guides.clear(project);
+      throw error;
+    }),
+  );
+  const applied =
+    guideUpdate &&
+    (await context.guides.apply(project, { ...guideUpdate, commit }, guideRevision, signal).catch(toHubError));
+  const report: PassResult = { ...plan, commit, guideRevision, counts };
+  return { versions, report, applied };
+}
+
 async function publishClone(
   context: PassContext,
   mirror: StoredMirror,
   commit: string,
   signal: AbortSignal,
 ): Promise<PassResult> {
-  const { hub, process } = context;
-  const { project, allowed } = mirror;
-  const clone = context.clones.getPath(mirror);
   const retired = new Map<string, PassReport['retired'][number]>();
   const publishedIds = new Set<string>();
   for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-    await hub.engine.catchUp();
-    const guideRevision = context.guides.getRevision(project);
-    const guides = mirror.guides === true ? await context.guides.prepare(project) : undefined;
-    const counts = await hub.lines.count(project);
-    const log = await readProjectLog(hub, project, counts);
-    const request = { clone, settings: mirror, log, allowed, guides, lastCommit: findLastCommit(context, project) };
-    const { versions, guideUpdate, ...report } = await process.call('plan', request, signal).catch(
-      onHubError(async (error): Promise<never> => {
-        // The commit that can't be read may have deleted a guide, or turned guides off.
-        if (guides !== undefined && commit !== request.lastCommit && !error.codeInfo.retry)
-          await context.guides.clear(project);
-        throw error;
-      }),
-    );
-    // A failure of the guides doesn't keep the entries from readers.
-    const applied =
-      guideUpdate && (await context.guides.apply(project, guideUpdate, guideRevision, signal).catch(toHubError));
+    const { versions, report, applied } = await planClone(context, mirror, commit, signal);
+    const { counts, guideCheck } = report;
+    // Other nodes must know of a broken exclusion before they hear of this commit, even if publishing fails.
+    if (guideCheck !== undefined && guideCheck.pinnedPaths?.join() !== mirror.pinnedPaths?.join())
+      await changeMirror(context, mirror.project, (stored) =>
+        stored.publisher === mirror.publisher ? { ...stored, ...guideCheck } : stored,
+      );
     const storedCount = await publish(context, mirror, versions, counts, signal);
     for (const entry of report.retired) retired.set(entry.id, entry);
     for (const id of report.publishedIds) publishedIds.add(id);
     if (storedCount < versions.length) continue;
     if (applied instanceof HubError) throw applied;
     if (applied === false) continue;
-    const totals = { publishedIds: [...publishedIds], retired: [...retired.values()] };
     return {
       ...report,
-      ...totals,
-      commit,
-      guideRevision,
+      publishedIds: [...publishedIds],
+      retired: [...retired.values()],
       counts: { ...counts, versions: counts.versions + storedCount },
     };
   }

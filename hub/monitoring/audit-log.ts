@@ -2,6 +2,7 @@
  * The audit log, `audit.jsonl`. The log records who did what and who was granted or denied access. It never contains
  * tokens, codes or entry text.
  */
+import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
@@ -27,7 +28,8 @@ export type AuditLog = Readonly<ReturnType<typeof openAuditLog>>;
 export const ACCESS_STATE = 'access_state';
 export const MARK_STATE = 'mark_state';
 export const SESSION_STATE = 'session_state';
-export const RECOVERY_RECORDS: ReadonlySet<string> = new Set([ACCESS_STATE, MARK_STATE, SESSION_STATE]);
+export const GUIDE_STATE = 'guide_state';
+export const RECOVERY_RECORDS: ReadonlySet<string> = new Set([ACCESS_STATE, MARK_STATE, SESSION_STATE, GUIDE_STATE]);
 /** The event for a guide that is hidden, unhidden or redacted, which a restore also replays. */
 export const GUIDE_MARK = 'guide_mark';
 /** The events whose effects are also captured in recovery records. */
@@ -55,6 +57,18 @@ function formatRecords(event: string, lines: readonly AuditFields[]): string {
 }
 
 export const auditPath = (dataDir: string): string => path.join(dataDir, 'audit.jsonl');
+
+/** The rotated files that exist next to an audit log, oldest first. */
+export const listRotatedFiles = (file: string): readonly string[] =>
+  Array.from({ length: LOG_FILES - 1 }, (_, index) => `${file}.${LOG_FILES - 1 - index}`).filter((name) =>
+    fs.existsSync(name),
+  );
+
+/** The files of a data directory's audit log, oldest first. */
+export function listAuditFiles(dataDir: string): readonly string[] {
+  const file = auditPath(dataDir);
+  return [...listRotatedFiles(file), ...(fs.existsSync(file) ? [file] : [])];
+}
 
 export function openAuditLog(dataDir: string, onWriteError: WriteErrorHandler) {
   const file = new RotatingFile(auditPath(dataDir), onWriteError);

@@ -28,7 +28,7 @@ export interface ControlDeps extends AdminContext {
   readonly stop: () => void;
   readonly rotateAdminToken: () => Promise<{ readonly token: string; readonly file: string }>;
   /** Creates a one-time code that signs the operator in to the web UI. */
-  readonly createSignInCode: () => { readonly code: string; readonly port: number };
+  readonly createSignInCode: () => Promise<{ readonly code: string; readonly port: number }>;
 }
 
 const createAction =
@@ -83,7 +83,7 @@ export function createControlActions(deps: ControlDeps): ReadonlyMap<string, Con
     ...createMirrorActions(deps.mirrors),
     ...createOrganizationActions(deps.organizations, deps.mirrors),
     token_rotate: () => deps.rotateAdminToken(),
-    page_code: () => Promise.resolve(deps.createSignInCode()),
+    page_code: () => deps.createSignInCode(),
     peer_list: async () => ({ cluster: requireCluster().identity.cluster, peers: await requireCluster().members() }),
     peer_add: createAction(z.object({ address: z.string() }), ({ address }) =>
       changeCluster({ action: 'add', address }),

@@ -2,6 +2,7 @@
 import { assertNotClusterNode } from '../cluster/node-data';
 import { type ClusterNode, openRaftEngine, type RaftEngineOptions } from '../cluster/open';
 import type { HubConfig } from '../config/config';
+import { openNodeId } from '../data-dir/node-id';
 import { nodeDisk } from '../data-dir/disk';
 import { writeDatabaseMarker, assertNotInDatabase, assertNoLocalEntries } from '../data-dir/database-marker';
 import type { DiskReserve } from '../data-dir/disk-reserve';
@@ -32,7 +33,7 @@ async function openConfiguredEngine(options: Options): Promise<Omit<OpenedEngine
     await assertNoLocalEntries(nodeDisk, dataDir);
     // Import lazily, because the module is large and only PostgreSQL hubs need it.
     const { openPostgresEngine } = await import('../engine/postgres/open');
-    const localNode = { version: options.version, address: advertise };
+    const localNode = { id: await openNodeId(nodeDisk, dataDir), version: options.version, address: advertise };
     const engine = await openPostgresEngine({ ...options, ...database, localNode });
     await writeDatabaseMarker(nodeDisk, dataDir, database.url.location);
     return { engine };

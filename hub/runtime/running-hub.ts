@@ -52,8 +52,10 @@ import { WebUiRoutes } from '../server/web-ui-routes';
 import { WebUiSignIn } from '../server/web-ui-sign-in';
 import { RateLimiter } from '../server/rate-limiter';
 import { MirrorService } from '../mirror/mirror-service';
-import { Organizations } from '../mirror/organization/organizations';
+import { SignInCodes } from '../server/sign-in-codes';
 import { OrganizationService } from '../mirror/organization/organization-service';
+import { Organizations } from '../mirror/organization/organizations';
+import { SharedState } from '../mirror/sharing/shared-state';
 import { watchMirrors } from './mirror-health';
 import { SemanticService } from '../semantic/semantic-service';
 import { removeVectors } from '../semantic/vector-file';
@@ -175,7 +177,9 @@ export class RunningHub {
       log.error({ err }, 'the guide index worker failed; it will restart on the next query'),
     );
     const context = this.createContext(stats);
-    this.guides.onChange = (project, publisher) => context.mirrorAdmin.reportGuides(project, publisher);
+    this.guides.onChange = (project, publisher) => {
+      if (this.mirrors.isRunHere(project)) context.mirrorAdmin.reportGuides(project, publisher);
+    };
     const searchIndex = new IndexService({
       file: dataFiles(config.dataDir).searchIndex,
       log: engine,
@@ -187,8 +191,9 @@ export class RunningHub {
       report: (cause) => alerts.report('search index', cause),
     });
     const semantic = (this.semantic = this.startSemanticSearch());
-    const organizations = new Organizations(config.dataDir);
-    this.mirrors = new MirrorService(context, organizations, this.guides, config.dataDir, log);
+    const sharedState = new SharedState(context.engine, config.dataDir);
+    const organizations = new Organizations(sharedState, () => this.mirrors.listPublishing());
+    this.mirrors = new MirrorService(context, organizations, this.guides, sharedState, log);
     this.organizations = new OrganizationService(organizations, this.mirrors, log);
     const webUi = new WebUiRoutes(
       context,
@@ -257,7 +262,12 @@ export class RunningHub {
       isOnlyHere: this.isOnlyHere,
       getConnectionInfo: () => ({ ...this.getPublicAddress(), certificate: this.certificate?.cert }),
     });
-    const signIn = new WebUiSignIn(auth, engine.hubId, () => this.getSigningKey());
+    const signIn = new WebUiSignIn(
+      auth,
+      engine.hubId,
+      () => this.getSigningKey(),
+      new SignInCodes(engine, () => this.getSigningKey()),
+    );
     const signInLimiter = new RateLimiter(SIGN_IN_BURST, 1 / 60);
     const { publishBurst, publishPerSecond, publishBytesPerDay } = config.limits;
     return {
@@ -342,8 +352,8 @@ export class RunningHub {
     const { config, alerts, openedEngine, crash, stop } = this.deps;
     // The sign-in code grants no additional access, because an operator on the hub's machine can already read the admin
     // token.
-    const createSignInCode = () => ({
-      code: signIn.createCode({ kind: 'admin', id: this.adminToken.id }),
+    const createSignInCode = async () => ({
+      code: await signIn.codes.create({ kind: 'admin', id: this.adminToken.id }),
       port: parseHubAddress(this.address).port,
     });
     return {

@@ -3,18 +3,22 @@ import { randomBytes } from 'node:crypto';
 import type { MirrorSource, ReaderNote } from '../../core/protocol/mirror';
 import { isRepositoryClient } from '../../core/protocol/roles';
 import { executeCommand } from '../engine/log-engine';
-import { hasSameNotes, PASS_RECORD_INTERVAL_MS } from '../state/mirrors';
-import type { ClientRecord } from '../state/records';
+import { hasSameNotes, hasSameSharing, PASS_RECORD_INTERVAL_MS } from '../state/mirrors';
+import type { ClientRecord, SharedPass } from '../state/records';
 import type { ClientIdentity } from './authenticator';
 import type { HubContext } from './hub-context';
 
 interface PassReport {
   readonly project: string;
+  /** The report is dropped if the mirror has another publisher by now. */
+  readonly publisher: string;
   readonly ok: boolean;
   /** The commit that is published in full. */
   readonly commit?: string | undefined;
   /** Without this, readers keep the notes that they have. */
   readonly held?: readonly ReaderNote[];
+  /** Missing unless the nodes share their mirrors. */
+  readonly shared: SharedPass | undefined;
 }
 
 type PublisherKind = 'token' | 'link' | 'mirror';
@@ -39,6 +43,17 @@ export class MirrorAdmin {
     if (previous !== undefined) audit.note('revoke', { client_id: previous.id, by: 'control' });
     audit.note('mirror', { by: 'control', client_id: id, project, branch: source.branch });
     return { client_id: id, replaced };
+  }
+
+  /**
+   * Makes this node a mirror's runner, with a new publisher, so that nothing from the old one is stored any more.
+   * @throws HubError `id_conflict` if `epoch` is no longer its publisher
+   */
+  async claim(project: string, epoch: string): Promise<void> {
+    const { engine, audit } = this.context;
+    const id = randomBytes(8).toString('hex');
+    await executeCommand(engine, { kind: 'mirror_claim', project, epoch, id, node: engine.nodeId ?? '' }, 'applied');
+    audit.note('mirror_claim', { by: 'control', client_id: id, project });
   }
 
   /** Says how a project's repository publishes, if it does. */
@@ -80,24 +95,26 @@ export class MirrorAdmin {
     if (mirror === undefined) return { archived: false };
     if (mirror.archived_at !== undefined) return { archived: true };
     await executeCommand(engine, { kind: 'archive', clientId: mirror.id, at: new Date().toISOString() }, 'applied');
+    // A takeover in between gives it another ID.
+    if (engine.clients.findMirror(project)?.id !== mirror.id) return this.archive(project);
     audit.note('archive', { by: 'control', client_id: mirror.id, project });
     return { archived: true };
   }
 
   /** Call this after every check of the repository. It writes only what changes the answer that clients get. */
-  async report({ project, ok, commit, held: notes }: PassReport): Promise<void> {
+  async report({ project, publisher: epoch, ok, commit, held: notes, shared }: PassReport): Promise<void> {
     const { engine } = this.context;
     const mirror = engine.clients.findMirror(project);
-    if (mirror === undefined) return;
+    if (mirror?.id !== epoch) return;
     const { has_failed = false, succeeded_at = '', commit: lastCommit, has_guides = false } = mirror.last_pass ?? {};
     const isRecent = Math.abs(Date.now() - Date.parse(succeeded_at)) < PASS_RECORD_INTERVAL_MS;
     const guides = this.publishesGuides(project);
     const held = notes ?? mirror.last_pass?.held ?? [];
     const isSame = (commit ?? lastCommit) === lastCommit && guides === has_guides && hasSameNotes(mirror, held);
-    if (isSame && (ok ? !has_failed && isRecent : has_failed)) return;
+    if (isSame && hasSameSharing(mirror, shared) && (ok ? !has_failed && isRecent : has_failed)) return;
     await executeCommand(
       engine,
-      { kind: 'mirror_pass', project, ok, commit, guides, held, at: new Date().toISOString() },
+      { kind: 'mirror_pass', project, ok, commit, guides, held, shared, epoch, at: new Date().toISOString() },
       'applied',
     );
   }
@@ -107,13 +124,21 @@ export class MirrorAdmin {
     const { engine } = this.context;
     const { id, last_pass } = engine.clients.findMirror(project) ?? {};
     if (id !== publisher || last_pass === undefined) return;
-    const { has_failed = false, has_guides = false, held, succeeded_at: at = new Date().toISOString() } = last_pass;
+    const {
+      has_failed = false,
+      has_guides = false,
+      held,
+      shared,
+      succeeded_at: at = new Date().toISOString(),
+    } = last_pass;
     const guides = this.publishesGuides(project);
     if (guides === has_guides) return;
     // If this fails, the next report makes up for it.
-    executeCommand(engine, { kind: 'mirror_pass', project, ok: !has_failed, guides, held, at }, 'applied').catch(
-      () => undefined,
-    );
+    executeCommand(
+      engine,
+      { kind: 'mirror_pass', project, ok: !has_failed, guides, held, shared, epoch: publisher, at },
+      'applied',
+    ).catch(() => undefined);
   }
 
   private findRepositoryClient(project: string): ClientRecord | undefined {

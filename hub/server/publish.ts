@@ -65,12 +65,19 @@ async function withMark(engine: LogEngine, origin: string, result: PublishResult
   return { ...result, draft: line === undefined ? '' : parseLineTail(line).meta?.draft };
 }
 
+interface PublishOptions {
+  /** The rejections of the entries that must wait for an operator. */
+  readonly holds?: ReadonlyMap<PublishedEntry, HubError> | undefined;
+  /** A mirror's, if another node could take it over. */
+  readonly epoch?: string | undefined;
+}
+
 /** Publishes a batch. @throws HubError if the whole batch fails: `disk_full`, `store_failed`, `no_leader`, … */
 export async function handlePublish(
   { engine, hiddenEntries, audit }: HubContext,
   identity: ClientIdentity,
   entries: readonly PublishedEntry[],
-  holds?: ReadonlyMap<PublishedEntry, HubError>,
+  { holds, epoch }: PublishOptions = {},
 ): Promise<readonly PublishResult[]> {
   const allowedSecrets = new Map<string, FoundSecret>();
   const { project, client, id: client_id } = identity;
@@ -78,7 +85,7 @@ export async function handlePublish(
   const storedIds = new Set<string>();
   for (const { id } of isMirrored ? entries.filter(isPromotion) : [])
     if ((await engine.find({ origin: project, id })) !== undefined) storedIds.add(id);
-  const entryResults = await proposeEntries(engine, entries, (entry) => {
+  const stamp = (entry: PublishedEntry): AcceptedEntry => {
     const hold = holds?.get(entry);
     if (hold !== undefined) throw hold;
     const secret = checkForSecrets(entry);
@@ -86,7 +93,8 @@ export async function handlePublish(
     const stampedEntry = stampEntry(isMirrored ? markAsDraft(entry, project, storedIds) : entry, identity);
     hiddenEntries.checkVersion(stampedEntry);
     return stampedEntry;
-  });
+  };
+  const entryResults = await proposeEntries(engine, entries, stamp, epoch);
   const results = entryResults.map(toPublishResult);
   for (const result of results) {
     const secret = allowedSecrets.get(result.id);

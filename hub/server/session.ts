@@ -311,12 +311,9 @@ export class Session {
         this.respond({ kind: 'status', request: request.request, status: context.status(identity) });
         break;
       case 'page_code':
-        this.respond({
-          kind: 'page_code',
-          request: request.request,
-          code: context.signIn.createCode(this.identity.kind === 'machine' ? this.identity : this.requireClient()),
-        });
-        break;
+        return context.signIn.codes
+          .create(this.identity.kind === 'machine' ? this.identity : this.requireClient())
+          .then((code) => this.respond({ kind: 'page_code', request: request.request, code }));
       case 'register':
         return this.register(request);
     }
@@ -348,7 +345,7 @@ export class Session {
       await quota?.assertAvailable(identity.person ?? identity.client, this.pendingRequests.get(requestNumber) ?? 0);
       const jobEntries = entries.filter((entry) => isFromJob(identity, entry));
       const holds = jobEntries.length > 0 ? await findJobHolds(this.context, identity.project, jobEntries) : undefined;
-      const results = await handlePublish(this.context, identity, entries, holds);
+      const results = await handlePublish(this.context, identity, entries, { holds });
       for (const result of results) if ('error' in result) countEvent('refused entry', result.error.code);
       this.respond({ kind: 'published', request: requestNumber, results });
     } catch (error) {

@@ -86,7 +86,7 @@ export class WebSignInRoutes {
     const redemption =
       typeof link === 'string'
         ? await this.redeemLink(link, getRemoteAddress(gate.guard, request))
-        : this.redeemCode(typeof code === 'string' ? code : '');
+        : await this.redeemCode(typeof code === 'string' ? code : '');
     if (redemption === undefined) return gate.rejectUnauthenticated(request);
     const { identity, cookie, session } = redemption;
     if (needsTabSession(request.headers)) return { ...this.describeUser(identity), session };
@@ -165,8 +165,8 @@ export class WebSignInRoutes {
     audit.note('sign_out', { by: getAuditName(identity), client_id: identity.id });
   }
 
-  private redeemCode(code: string): Redemption | undefined {
-    const redemption = this.context.signIn.redeem(code);
+  private async redeemCode(code: string): Promise<Redemption | undefined> {
+    const redemption = await this.context.signIn.redeem(code);
     if (redemption !== undefined)
       this.context.audit.note('page_sign_in', { client_id: redemption.identity.id, by: redemption.identity.kind });
     return redemption;

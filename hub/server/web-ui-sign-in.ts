@@ -7,7 +7,7 @@
  * A browser that can't keep the cookie gets the same value as a tab session. The web UI stores the value in the tab and
  * sends it explicitly, so it never reaches a server on another port.
  */
-import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
+import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { isSameOrigin } from '../network/origin-guard';
 import {
@@ -19,14 +19,10 @@ import {
   type WebIdentity,
 } from './authenticator';
 import { type EndedSession, formatSessionOwner } from '../state/ended-sessions';
+import type { SignInCodes } from './sign-in-codes';
 import { DAY_MS } from '../../core/base/units';
 import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
 
-const CODE_LIFETIME_MS = 60_000;
-const MAX_CODES = 1_000;
-/** A base-32 alphabet that omits easily confused letters. */
-const CODE_ALPHABET = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
-const CODE_LENGTH = 10;
 /** A cookie expires after this long without use. */
 const IDLE_TIMEOUT_MS = 30 * DAY_MS;
 /** A sign-out is remembered for longer than a cookie lasts, because a node may learn of it late or have another time. */
@@ -37,11 +33,6 @@ const MAX_SIGN_IN_LEAD_MS = 1_000;
 const OPERATOR_LIFETIME_MS = DAY_MS / 2;
 
 type Owner = Pick<WebIdentity, 'kind' | 'id'>;
-
-/** Normalizes a code that a user entered, which may contain lowercase letters, spaces or look-alike characters. */
-function normalizeCode(text: string): string {
-  return text.slice(0, 64).toUpperCase().replaceAll(/[\s-]/g, '').replaceAll('O', '0').replaceAll(/[IL]/g, '1');
-}
 
 const COOKIE_PATTERN =
   /^((client|machine|browser|admin)\.([0-9a-f]{16})\.([0-9a-z]{1,11})\.([0-9a-z]{1,11}))\.([\w-]{43})$/;
@@ -80,7 +71,6 @@ export interface Redemption {
 }
 
 export class WebUiSignIn {
-  private readonly codes = new Map<string, { readonly owner: Owner; readonly expiresAt: number }>();
   readonly cookieName: string;
   private lastSignInMs = 0;
 
@@ -89,31 +79,17 @@ export class WebUiSignIn {
     private readonly auth: Authenticator,
     hubId: string,
     private readonly getSigningKey: () => string,
+    readonly codes: SignInCodes,
   ) {
     // The `__Host-` prefix stops other hosts from setting the cookie. Including the hub ID gives each hub on the same
     // machine a separate cookie.
     this.cookieName = `__Host-ctx-${hubId.slice(0, 8)}`;
   }
 
-  /** Creates a one-time code such as `7K2QF-9MXTA`, valid for one minute. */
-  createCode({ kind, id }: Owner): string {
-    const now = Date.now();
-    for (const [code, { expiresAt }] of this.codes)
-      if (expiresAt < now || this.codes.size >= MAX_CODES) this.codes.delete(code);
-    const code = Array.from(randomBytes(CODE_LENGTH), (byte) => CODE_ALPHABET.charAt(byte % CODE_ALPHABET.length)).join(
-      '',
-    );
-    this.codes.set(code, { owner: { kind, id }, expiresAt: now + CODE_LIFETIME_MS });
-    return `${code.slice(0, CODE_LENGTH / 2)}-${code.slice(CODE_LENGTH / 2)}`;
-  }
-
   /** Redeems a code. @returns undefined if the code is invalid */
-  redeem(text: string): Redemption | undefined {
-    const code = normalizeCode(text);
-    const pendingCode = this.codes.get(code);
-    this.codes.delete(code);
-    if (pendingCode === undefined || pendingCode.expiresAt < Date.now()) return undefined;
-    return this.startSession(pendingCode.owner);
+  async redeem(text: string): Promise<Redemption | undefined> {
+    const owner = await this.codes.redeem(text);
+    return owner && this.startSession(owner);
   }
 
   /** The caller must have authenticated the owner. @returns undefined if the owner no longer has access */

@@ -5,6 +5,7 @@ import type { AccessChange, CommandFields } from './commands';
 import type { ClientRecord, MachineRecord, PersonRecord } from './records';
 import { type EndedSession, formatSessionOwner, mergeEndedSessions } from './ended-sessions';
 import { type HashGroup, mergeHashGroups } from './erased-lines';
+import type { SharedItem } from './shared-items';
 
 export interface ClientTable {
   readonly version: number;
@@ -12,6 +13,7 @@ export interface ClientTable {
   readonly people: readonly PersonRecord[];
   readonly erasedLines?: readonly HashGroup[] | undefined;
   readonly endedSessions?: readonly EndedSession[] | undefined;
+  readonly sharedItems?: readonly SharedItem[] | undefined;
   /**
    * In a cluster, the index of the Raft entry that produced this version. Storing the index makes log replay
    * idempotent.
@@ -30,6 +32,10 @@ export function withErasedLines(table: ClientTable, ...lists: readonly ClientTab
 /** Gives a table these ended sessions. Omits the field if there are none. */
 export const withEndedSessions = (table: ClientTable, endedSessions: ClientTable['endedSessions'] = []): ClientTable =>
   endedSessions.length === 0 ? table : { ...table, endedSessions };
+
+/** Gives a table these shared items. Omits the field if there are none. */
+export const withSharedItems = (table: ClientTable, sharedItems: ClientTable['sharedItems'] = []): ClientTable =>
+  sharedItems.length === 0 ? table : { ...table, sharedItems };
 
 /**
  * Ends a web UI session. A browser that signed in without ctx has only that session, so its machine is removed.

@@ -17,10 +17,12 @@ import {
   type PersonRecord,
   personSchema,
   recordSchema,
+  sharedPassSchema,
   withCurrentName,
 } from './records';
 import { endedSessionSchema } from './ended-sessions';
 import { hashGroupSchema } from './erased-lines';
+import { sharedItemSchema } from './shared-items';
 
 const idSchema = z.string().refine(isEntryId, 'is not a valid ID');
 const timestampSchema = z.string().refine(isTimestamp, 'is not a valid timestamp');
@@ -53,7 +55,8 @@ const minVersionSchema = z.int().min(1).optional();
 
 /** A command as sent between nodes, excluding entry content. */
 export const commandSchema = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('publish'), entries: z.array(acceptedEntrySchema) }),
+  /** With `epoch`, the publisher's ID, the entries are refused once another node has taken the mirror over. */
+  z.object({ kind: z.literal('publish'), entries: z.array(acceptedEntrySchema), epoch: z.string().optional() }),
   z.object({ kind: z.literal('mark'), mark: stampedMarkSchema }),
   /**
    * Replaces any active record with the same project and client name, regardless of ID. Read limits are preserved.
@@ -125,6 +128,15 @@ export const commandSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('unmirror'), clientId: z.string(), at: timestampSchema }),
   z.object({ kind: z.literal('erased_lines'), group: hashGroupSchema }),
   z.object({ kind: z.literal('sign_out'), session: endedSessionSchema, at: timestampSchema }),
+  z.object({ kind: z.literal('share'), item: sharedItemSchema, base: z.int().min(0) }),
+  /** Gives a mirror the publisher `id` and the runner `node`, if its publisher still is `epoch`. */
+  z.object({
+    kind: z.literal('mirror_claim'),
+    project: projectSchema,
+    epoch: z.string(),
+    id: machineSchema.shape.id,
+    node: z.string(),
+  }),
   z.object({ kind: z.literal('archive'), clientId: z.string(), at: timestampSchema }),
   z.object({
     kind: z.literal('mirror_pass'),
@@ -135,6 +147,9 @@ export const commandSchema = z.discriminatedUnion('kind', [
     guides: z.boolean().optional(),
     /** Likewise. Every report repeats the notes, so a node has them soon after its upgrade. */
     held: z.array(readerNoteSchema).readonly().optional(),
+    /** Earlier versions ignore these too. */
+    shared: sharedPassSchema.optional(),
+    epoch: z.string().optional(),
     at: timestampSchema,
   }),
 ]);
@@ -146,7 +161,7 @@ export interface AcceptedEntry extends Omit<StampedEntry, 'content'> {
 }
 
 export type Command =
-  | { readonly kind: 'publish'; readonly entries: readonly AcceptedEntry[] }
+  | { readonly kind: 'publish'; readonly entries: readonly AcceptedEntry[]; readonly epoch?: string | undefined }
   | Exclude<DeepReadonly<z.infer<typeof commandSchema>>, { readonly kind: 'publish' }>;
 
 export type CommandFields<Kind extends Command['kind']> = Omit<Extract<Command, { readonly kind: Kind }>, 'kind'>;
@@ -155,7 +170,7 @@ export type CommandFields<Kind extends Command['kind']> = Omit<Extract<Command, 
  * The newest command version that this build supports. Version 2 adds the `unflagged` mark; agent, repository and guest
  * tokens; and grants that leave a user's other clients pending. Version 3 adds `maxNewProjects`, version 4 adds
  * sign-in, version 5 adds drafts, version 6 adds mirrors, version 7 archives them, version 8 remembers erased
- * lines and adds browser sign-in, and version 9 ends web UI sessions.
+ * lines and adds browser sign-in, and version 9 ends web UI sessions and shares mirrors between nodes.
  */
 export const COMMAND_VERSION = 9;
 
@@ -177,6 +192,8 @@ const ERASED_LINES_VERSION = 8;
 export const BROWSER_VERSION = 8;
 /** Earlier versions can't decode the command. They ignore its result, and so may still serve the table. */
 const SIGN_OUT_VERSION = 9;
+/** Likewise. */
+export const SHARING_VERSION = 9;
 
 /** Names the features that make a cluster require this version. */
 export function describeRestrictions(version: number): string {
@@ -229,6 +246,9 @@ export function getCommandVersion(command: Command): number {
       return ERASED_LINES_VERSION;
     case 'sign_out':
       return SIGN_OUT_VERSION;
+    case 'share':
+    case 'mirror_claim':
+      return SHARING_VERSION;
     case 'publish':
       return command.entries.some(({ meta }) => meta?.draft !== undefined) ? DRAFT_VERSION : 1;
     case 'revoke':

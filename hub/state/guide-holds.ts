@@ -1,5 +1,6 @@
 /** The guides that mirrors must not publish. A hold has no text of its guide. No I/O. */
 import * as z from 'zod';
+import type { SharedItem } from './shared-items';
 
 /** The path that stands for all of a project's guides. */
 export const ALL_GUIDES = '';
@@ -30,6 +31,16 @@ export type HoldDetails = Pick<GuideHold, 'at' | 'hasErasedLines' | 'lines'>;
 
 export const getHoldKey = ({ project, path, cause, entry }: GuideHold): string =>
   JSON.stringify([project, path, cause, entry]);
+
+export const HOLD_PREFIX = 'hold';
+
+/** @returns what an operator did to a guide, if the item is such a hold or its deletion */
+export function toGuideMark({ key, value }: SharedItem): GuideMark | undefined {
+  if (!key.startsWith(`${HOLD_PREFIX} `)) return undefined;
+  const [project, path, cause] = JSON.parse(key.slice(HOLD_PREFIX.length)) as unknown[];
+  return guideMarkSchema.safeParse({ project, path, mark: value === undefined && cause === 'hidden' ? 'shown' : cause })
+    .data;
+}
 
 export const addHolds = (holds: readonly GuideHold[], added: readonly GuideHold[]): readonly GuideHold[] => [
   ...new Map([...holds, ...added].map((hold) => [getHoldKey(hold), hold])).values(),

@@ -14,6 +14,7 @@ import {
   withGranted,
   withRegistered,
   withRevoked,
+  withSharedItems,
   withSignedOut,
   type ClientTable,
 } from './client-table';
@@ -21,7 +22,17 @@ import type { AcceptedEntry, Command, CommandResult, EntryResult, StampedMark } 
 import { validateRegistration, withInvited, withJoined, withoutPerson, withRole, withSeen } from './people';
 import { withEnrolled, withIdentity, withRenewed } from './identities';
 import { validateNotLinked, withJob, withLinked } from './links';
-import { isActiveMirror, validateNotMirrored, withArchived, withMirror, withPass } from './mirrors';
+import {
+  createOldEpochError,
+  isActiveMirror,
+  isCurrentEpoch,
+  validateNotMirrored,
+  withArchived,
+  withClaim,
+  withMirror,
+  withPass,
+} from './mirrors';
+import { withSharedItem } from './shared-items';
 
 /** The entry metadata needed for deduplication. */
 export interface IndexedEntry {
@@ -76,6 +87,8 @@ class Draft {
     const { clients } = this;
     switch (command.kind) {
       case 'publish':
+        if (command.epoch !== undefined && !isCurrentEpoch(clients, command.epoch))
+          return { kind: 'refused', error: createOldEpochError() };
         return { kind: 'published', entries: command.entries.map((entry) => this.publish(entry)) };
       case 'mark':
         return this.mark(command.mark);
@@ -133,6 +146,10 @@ class Draft {
         return this.applyChange(withArchived(clients, command));
       case 'mirror_pass':
         return this.applyChange(withPass(clients, command));
+      case 'mirror_claim':
+        return this.applyChange(withClaim(clients, command));
+      case 'share':
+        return this.applyChange(withSharedItem(clients, command.item, command.base));
       case 'sign_out':
         this.clients = withSignedOut(clients, command);
         return { kind: 'applied' };
@@ -150,9 +167,12 @@ class Draft {
   ): CommandResult {
     if (newTable instanceof HubError) return { kind: 'refused', error: newTable };
     // The functions that change access know only about clients and users.
-    const { erasedLines, endedSessions } = this.clients;
+    const { erasedLines, endedSessions, sharedItems } = this.clients;
     if (newTable !== this.clients)
-      this.clients = withEndedSessions(withErasedLines(newTable, erasedLines), endedSessions);
+      this.clients = withSharedItems(
+        withEndedSessions(withErasedLines(newTable, erasedLines), endedSessions),
+        newTable.sharedItems ?? sharedItems,
+      );
     return toResult(newTable);
   }
 

@@ -8,7 +8,8 @@ import { isRepositoryClient, repositoryClientName } from '../../core/protocol/ro
 import type { ClientTable } from './client-table';
 import type { CommandFields } from './commands';
 import { LINK_DIGEST } from './links';
-import type { ClientRecord } from './records';
+import type { ClientRecord, SharedPass } from './records';
+import { MIRROR_PREFIX, type SharedItem } from './shared-items';
 
 /** How often an idle mirror's success is recorded. Each record rewrites the client table. */
 export const PASS_RECORD_INTERVAL_MS = 5 * 60_000;
@@ -51,6 +52,36 @@ export function withMirror(table: ClientTable, command: CommandFields<'mirror'>)
   return { version: table.version + 1, records: [...records, mirrorRecord], people: table.people };
 }
 
+export const createOldEpochError = (): HubError =>
+  new HubError('forbidden', 'The mirror was removed, or replaced on another node.');
+
+/** A mirror's epoch is its publisher's ID, which every takeover replaces. */
+export const isCurrentEpoch = ({ records }: ClientTable, epoch: string): boolean =>
+  records.some((record) => record.id === epoch && isActiveMirror(record));
+
+/**
+ * Moves a mirror to another node, and keeps its last pass. Only the records decide whether that succeeds, because
+ * every node has the same ones.
+ */
+export function withClaim(table: ClientTable, command: CommandFields<'mirror_claim'>): ClientTable | HubError {
+  const { project, epoch, id, node } = command;
+  const mirror = findMirror(table, project);
+  // A command may be delivered twice after a leader change.
+  if (mirror?.id === id) return table;
+  if (mirror?.id !== epoch)
+    return new HubError('id_conflict', `Another node has just taken over ${project}. Try again.`);
+  const moveItem = (item: SharedItem): SharedItem =>
+    item.key === `${MIRROR_PREFIX} ${project}` && typeof item.value === 'object'
+      ? { ...item, revision: item.revision + 1, by: node, value: { ...item.value, publisher: id, runner: node } }
+      : item;
+  return {
+    ...table,
+    version: table.version + 1,
+    records: table.records.map((record) => (record === mirror ? { ...record, id } : record)),
+    sharedItems: table.sharedItems?.map(moveItem),
+  };
+}
+
 /** Archives a mirror. The command names the publisher, so a late duplicate can't archive a mirror that was added again. */
 export function withArchived(table: ClientTable, { clientId, at }: CommandFields<'archive'>): ClientTable {
   const mirror = table.records.filter(isActiveMirror).find(({ id }) => id === clientId);
@@ -64,19 +95,24 @@ const formatNotes = (notes: readonly ReaderNote[]): string => notes.map(({ id, s
 export const hasSameNotes = ({ last_pass }: MirrorRecord, notes: readonly ReaderNote[]): boolean =>
   formatNotes(last_pass?.held ?? []) === formatNotes(notes);
 
+export const hasSameSharing = ({ last_pass }: MirrorRecord, shared: SharedPass | undefined): boolean =>
+  JSON.stringify(last_pass?.shared) === JSON.stringify(shared);
+
 /** Records how a pass ended. A failure keeps the last success. */
-export function withPass(table: ClientTable, command: CommandFields<'mirror_pass'>): ClientTable {
+export function withPass(table: ClientTable, command: CommandFields<'mirror_pass'>): ClientTable | HubError {
   const mirror = findMirror(table, command.project);
   if (mirror === undefined) return table;
+  if (command.epoch !== undefined && command.epoch !== mirror.id) return createOldEpochError();
   const commit = command.commit ?? mirror.last_pass?.commit;
   const { held = [] } = command;
-  const { has_guides: _guides, held: _held, ...previous } = mirror.last_pass ?? {};
+  const { has_guides: _guides, held: _held, shared: _shared, ...previous } = mirror.last_pass ?? {};
   const result = command.ok ? { succeeded_at: command.at } : { ...previous, has_failed: true as const };
   const last_pass = {
     ...result,
     ...(commit !== undefined && { commit }),
     ...(command.guides === true && { has_guides: true as const }),
     ...(held.length > 0 && { held }),
+    ...(command.shared && { shared: command.shared }),
   };
   const records = table.records.map((record) => (record === mirror ? { ...record, last_pass } : record));
   return { version: table.version + 1, records, people: table.people };

@@ -45,6 +45,15 @@ const identitySchema = accountSchema.extend({
   is_unconfirmed: z.literal(true).exactOptional(),
 });
 
+/** Part of a pass's record if its runner shares its settings. Other nodes may then serve the guides, and take over. */
+export const sharedPassSchema = z.object({
+  /** The commit whose guides are published. Missing if there are none, or they are withdrawn. */
+  guide_commit: z.string().optional(),
+  /** Whether it has held something back, or has other news for an operator. */
+  has_findings: z.literal(true).optional(),
+});
+export type SharedPass = Readonly<z.infer<typeof sharedPassSchema>>;
+
 const storedRecordSchema = z.looseObject({
   id: tokenIdSchema,
   project: projectSchema,
@@ -79,6 +88,7 @@ const storedRecordSchema = z.looseObject({
       has_guides: z.literal(true).exactOptional(),
       held: z.array(readerNoteSchema).readonly().exactOptional(),
       has_failed: z.literal(true).exactOptional(),
+      shared: sharedPassSchema.exactOptional(),
     })
     .exactOptional(),
 });

@@ -5,12 +5,10 @@
 import path from 'node:path';
 import { HubError, getErrorMessage } from '../../core/base/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { checkClients, encodeClients, withoutAppliedIndex } from '../data-dir/clients-file';
+import { checkClients, decodeClients, encodeClients, withoutClusterFields } from '../data-dir/clients-file';
 import { dataFiles, type DataFiles, writeHubId } from '../data-dir/data-directory';
 import { type Disk, type DiskFile, isDiskFull } from '../data-dir/disk';
 import { DATA_FORMAT, type Gap, type Meta, requireMeta, type Watermark, writeMeta } from '../data-dir/meta-file';
-import { readPausedMirrors, writeMirrorList } from '../data-dir/mirror-list';
-import { readPausedOrganizations, writeOrganizationList } from '../data-dir/organization-list';
 import { closeAfter, copyRange, createFile, readWholeFile, writeFully, writeNewFile } from '../data-dir/durable-file';
 import { type ClientTable, NO_CLIENTS } from '../state/client-table';
 import { emptyLogEnd, toWatermark } from './integrity/hash-chain';
@@ -19,10 +17,11 @@ import { openRecoveredLog } from './integrity/interrupted-writes';
 import { concatLines, type LogLine, parseMark } from './log-reader';
 import { redactCopy, getRedactedSequences, readRedactedSequences } from './redaction';
 import { shellQuote } from '../../core/base/shell-quote';
-import { readMergedGuideHolds, writeGuideHolds } from '../data-dir/guide-holds';
+import { readSavedMirrors, writeSavedMirrors } from './saved-mirrors';
 
 const AUDIT_FILE_PATTERN = /^audit\.jsonl(\.\d)?$/;
-const BACKUP_FILE_PATTERN = /^(hub\.(id|key)|(clients|meta|mirrors)\.json|entries\.jsonl|audit\.jsonl(\.\d)?)$/;
+const BACKUP_FILE_PATTERN =
+  /^(hub\.(id|key)|(clients|meta|mirrors|organizations|guide-holds)\.json|entries\.jsonl|audit\.jsonl(\.\d)?)$/;
 
 interface BackupTarget {
   readonly disk: Disk;
@@ -61,13 +60,6 @@ async function copyAudit(disk: Disk, sourceDir: string, targetDir: string): Prom
     const bytes = await readWholeFile(disk, path.join(sourceDir, name));
     if (bytes !== undefined) await writeNewFile(disk, path.join(targetDir, name), bytes);
   }
-}
-
-/** The mirrors are paused, because a hub can also be started in the backup's folder, without a restore. */
-async function copyMirrors(disk: Disk, sourceDir: string, targetDir: string): Promise<void> {
-  await writeMirrorList(disk, targetDir, await readPausedMirrors(disk, sourceDir));
-  await writeGuideHolds(disk, targetDir, await readMergedGuideHolds(disk, sourceDir));
-  await writeOrganizationList(disk, targetDir, await readPausedOrganizations(disk, sourceDir));
 }
 
 /** @param writeFiles writes everything except meta.json @throws HubError `bad_data` if the log is corrupt */
@@ -133,9 +125,10 @@ export async function backUpData(
     await checkClients(disk, sourceFiles);
     const clients = await readWholeFile(disk, sourceFiles.clients);
     const clientsBytes =
-      clients === undefined ? encodeClients(NO_CLIENTS) : withoutAppliedIndex(sourceFiles.clients, clients);
+      clients === undefined ? encodeClients(NO_CLIENTS) : withoutClusterFields(sourceFiles.clients, clients);
     await writeNewFile(disk, targetFiles.clients, clientsBytes);
-    await copyMirrors(disk, folder, targetFiles.folder);
+    const table = clients === undefined ? NO_CLIENTS : decodeClients(sourceFiles.clients, clients).table;
+    await writeSavedMirrors(disk, targetFiles.folder, await readSavedMirrors(disk, table, folder));
     // Back up the hub key, because clients use it to recognize the restored hub.
     const key = await readWholeFile(disk, sourceFiles.hubKey);
     if (key !== undefined) await writeNewFile(disk, targetFiles.hubKey, key);
@@ -181,11 +174,9 @@ export function backUpLines(options: LinesBackup): Promise<BackupReport> {
     await createFile(disk, targetFiles.entries, writeLines);
     await writeHubId(disk, targetFiles, hubId);
     if (key !== undefined) await writeNewFile(disk, targetFiles.hubKey, key);
-    await writeNewFile(disk, targetFiles.clients, encodeClients(clients));
-    if (folder !== undefined) {
-      await copyAudit(disk, folder, targetFiles.folder);
-      await copyMirrors(disk, folder, targetFiles.folder);
-    }
+    await writeNewFile(disk, targetFiles.clients, encodeClients({ ...clients, sharedItems: undefined }));
+    if (folder !== undefined) await copyAudit(disk, folder, targetFiles.folder);
+    await writeSavedMirrors(disk, targetFiles.folder, await readSavedMirrors(disk, clients, folder));
     return { format: DATA_FORMAT, hub_id: hubId, created_at, closed: true, log_inode: 0, watermark: end, gaps };
   };
   return backUp(options, writeFiles, async () => new Set(getRedactedSequences((await options.marks()).map(parseMark))));

@@ -1,8 +1,7 @@
 /** Restores a hub's log from a backup, preserving access changes made after the backup. */
-import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
-import { auditPath } from '../monitoring/audit-log';
+import { GUIDE_MARK, GUIDE_STATE, listAuditFiles, listRotatedFiles } from '../monitoring/audit-log';
 import { parseHubKey } from '../network/tls-certificate';
 import { readClients, writeClients } from '../data-dir/clients-file';
 import { type DataFiles, dataFiles, prepareDataDirectory, readHubId, writeHubId } from '../data-dir/data-directory';
@@ -16,22 +15,17 @@ import {
   removeIfExists,
   replaceWholeFile,
 } from '../data-dir/durable-file';
-import { readPausedMirrors, type StoredMirror, writeMirrorList } from '../data-dir/mirror-list';
-import { readPausedOrganizations, writeOrganizationList } from '../data-dir/organization-list';
+import { MIRROR_LIST, type StoredMirror } from '../data-dir/mirror-list';
+import { ORGANIZATION_LIST } from '../data-dir/organization-list';
+import { removeSharedItems } from '../data-dir/shared-items-file';
+import { mergeLists, readSavedMirrors, writeSavedMirrors } from './saved-mirrors';
 import { type ClientTable, NO_CLIENTS, withErasedLines } from '../state/client-table';
 import { isActiveMirror } from '../state/mirrors';
 import { requireIntact } from './integrity/diagnose';
 import { restoreAccess } from './replay/access';
-import { readAuditHistory, listRotatedFiles } from './replay/audit-history';
+import { readAuditHistory } from './replay/audit-history';
 import type { RedoItem } from './replay/redo';
-import { readMergedGuideHolds, writeGuideHolds } from '../data-dir/guide-holds';
 import { addHolds, applyGuideMark, guideMarkSchema } from '../state/guide-holds';
-import { GUIDE_MARK } from '../monitoring/audit-log';
-
-function listAuditFiles(folder: string): readonly string[] {
-  const file = auditPath(folder);
-  return [...listRotatedFiles(file), ...(fs.existsSync(file) ? [file] : [])];
-}
 
 /** Returns the latest time for which the backup is known to include all earlier access changes. */
 async function findBackupTime(folder: string, meta: Meta, { records, people }: ClientTable): Promise<string> {
@@ -121,14 +115,17 @@ export async function planRestore(
     key !== undefined && access.key !== undefined && parseHubKey(key.toString()).trust !== access.key;
   const hasAdminToken = (await disk.stat(targetFiles.adminToken)) !== undefined;
   const mirrorRecords = access.table.records.filter(isActiveMirror);
-  const mirrors = (await readPausedMirrors(disk, backupDir, ...(isSameHub ? [dataDir] : []))).filter(({ project }) =>
+  const saved = await readSavedMirrors(disk, NO_CLIENTS, backupDir);
+  const surviving = await readSavedMirrors(disk, survivingClients ?? NO_CLIENTS, isSameHub ? dataDir : undefined);
+  const mirrors = mergeLists(MIRROR_LIST, saved.mirrors, surviving.mirrors).filter(({ project }) =>
     mirrorRecords.some((record) => record.project === project),
   );
   const guideMarks = history.lines.flatMap((line) =>
-    line.event === GUIDE_MARK && line.at >= backupTime ? (guideMarkSchema.safeParse(line).data ?? []) : [],
+    [GUIDE_MARK, GUIDE_STATE].includes(line.event) && line.at >= backupTime
+      ? (guideMarkSchema.safeParse(line).data ?? [])
+      : [],
   );
-  const backupHolds = await readMergedGuideHolds(disk, backupDir);
-  const replayedHolds = guideMarks.reduce((holds, mark) => applyGuideMark(holds, mark), backupHolds);
+  const replayedHolds = guideMarks.reduce((holds, mark) => applyGuideMark(holds, mark), saved.holds);
   const accessSource = history.lastTime === '' ? 'the backup' : 'the backup and the audit log';
   return {
     backupFiles,
@@ -137,10 +134,14 @@ export async function planRestore(
     end,
     history,
     key: isKeyReplaced ? undefined : key,
-    clients: withErasedLines(access.table, backupClients.erasedLines, survivingClients?.erasedLines),
+    clients: withErasedLines(
+      { ...access.table, sharedItems: undefined },
+      backupClients.erasedLines,
+      survivingClients?.erasedLines,
+    ),
     mirrors,
-    guideHolds: addHolds(replayedHolds, isSameHub ? await readMergedGuideHolds(disk, dataDir) : []),
-    organizations: await readPausedOrganizations(disk, backupDir, ...(isSameHub ? [dataDir] : [])),
+    holds: addHolds(replayedHolds, surviving.holds),
+    organizations: mergeLists(ORGANIZATION_LIST, saved.organizations, surviving.organizations),
     clientsSource: survivingClients === undefined ? accessSource : 'the replaced hub',
     redoItems: [
       ...access.redoItems,
@@ -161,7 +162,7 @@ export async function planRestore(
 
 /** @returns the directory that the replaced files were moved to, if there were any */
 export async function applyRestore(disk: Disk, plan: RestorePlan, now: Date): Promise<string | undefined> {
-  const { backupFiles, targetFiles, meta, end, key, clients, mirrors } = plan;
+  const { backupFiles, targetFiles, meta, end, key, clients } = plan;
   const temporaryFile = `${targetFiles.entries}.restoring`;
   await removeIfExists(disk, temporaryFile);
   await closeAfter(await disk.open(backupFiles.entries, 'read'), (log) =>
@@ -172,9 +173,8 @@ export async function applyRestore(disk: Disk, plan: RestorePlan, now: Date): Pr
   await writeHubId(disk, targetFiles, meta.hub_id);
   if (key !== undefined) await replaceWholeFile(disk, targetFiles.hubKey, key);
   await writeClients(disk, targetFiles, clients);
-  await writeMirrorList(disk, targetFiles.folder, mirrors);
-  await writeGuideHolds(disk, targetFiles.folder, plan.guideHolds);
-  await writeOrganizationList(disk, targetFiles.folder, plan.organizations);
+  await writeSavedMirrors(disk, targetFiles.folder, plan);
+  await removeSharedItems(disk, targetFiles.folder);
   const log_inode = (await disk.stat(targetFiles.entries))?.inode;
   const changes = { raft: undefined, closed: true, watermark: end, log_inode, clients: clients.version };
   await writeMeta(disk, targetFiles, { ...meta, ...changes });

@@ -17,7 +17,7 @@ interface Node {
 }
 
 export class HubCluster {
-  private nodes: readonly Node[] = [];
+  nodes: readonly Node[] = [];
   private token = '';
   private readonly secretFile: string;
 

@@ -13,7 +13,7 @@ import { fanOutGroup } from './groups/fanout';
 import { idleGroup } from './groups/idle';
 import { memoryGroup } from './groups/memory';
 import { guidesGroup } from './groups/guides';
-import { mirrorGroup } from './groups/mirror';
+import { mirrorGroup, mirrorNodesGroup } from './groups/mirror';
 import { pageGroup } from './groups/page';
 import { postgresGroup } from './groups/postgres';
 import { projectHomeGroup } from './groups/project-home';
@@ -50,6 +50,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   prompts: promptsGroup,
   idle: idleGroup,
   mirror: mirrorGroup,
+  'mirror-nodes': mirrorNodesGroup,
   guides: guidesGroup,
   page: pageGroup,
   'project-home': projectHomeGroup,

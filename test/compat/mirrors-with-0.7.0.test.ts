@@ -81,7 +81,8 @@ story('a mirror that is upgraded from 0.7.0', () => {
 
   it('keeps numbers and flags in a reread, and redacted text out', async () => {
     const before = await find(reader, 'cron');
-    assert.match(await operate('mirror', '--reread', '--yes'), /Published 1, retired 0[^]*Held back[^]*0002-billing/);
+    const { stdout, stderr } = succeeded(await hubCommand(hub.dataDir, 'mirror', '--reread', '--yes'));
+    assert.match(stderr + stdout, /Held back[^]*0002-billing[^]*Published 1, retired 0/);
     for (const folder of [reader, oldClone]) {
       const { number, first_id, flag } = await find(folder, 'cron');
       assert.deepEqual([number, first_id, flag], [before.number, before.first_id, before.flag ?? assert.fail()]);

@@ -5,8 +5,8 @@ import { getTitle, type PublishedEntry, type StoredEntry } from '../../core/entr
 import { buildVersionChains } from '../../core/entry/version-chains';
 import { sha256 } from '../../core/machine/files/sha256';
 import { encodeJsonString, hashContent } from '../../core/protocol/log-line';
-import type { Baseline, GuideCheck } from '../../hub/data-dir/mirror-list';
-import type { PassPlan } from '../../hub/mirror/messages';
+import type { Baseline } from '../../hub/data-dir/mirror-list';
+import type { GuideCheck, PassPlan } from '../../hub/mirror/messages';
 import { planFromClone } from '../../hub/mirror/process/read-clone';
 import { QUIET_IO } from './quiet-io';
 import { type Files, newUpstream, type Upstream } from './upstream';
@@ -88,7 +88,7 @@ export class Mirror {
         ...settings,
         baseline: this.baseline,
         allGuides: true,
-        guideCheck: this.guideCheck,
+        ...this.guideCheck,
         templateLines: this.templateLines,
       },
       reread,

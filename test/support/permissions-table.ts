@@ -280,13 +280,13 @@ const OPERATORS_COMMANDS: Readonly<Record<string, readonly string[]>> = {
 const UNLISTED = ['show'];
 /** Commands that work only on the hub's machine, through its files or local control channel. */
 const ON_THE_HUBS_MACHINE =
-  'backup import mirror move open peer recover rejected repair restore start status stepdown stop token verify'.split(
+  'backup import mirror move open peer prepare-rollback recover rejected repair restore start status stepdown stop token verify'.split(
     ' ',
   );
 
 const namesOf = (help: string): readonly string[] => {
   const list = help.split('\nExample')[0] ?? '';
-  return [...list.matchAll(/^ {2}([a-z]+)/gm)].map(([, name = '']) => name).filter((name) => name !== 'help');
+  return [...list.matchAll(/^ {2}([a-z-]+)/gm)].map(([, name = '']) => name).filter((name) => name !== 'help');
 };
 
 const codeOf = (answer: Message): string | undefined => (answer['error'] as { code?: string } | undefined)?.code;

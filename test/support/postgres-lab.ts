@@ -2,6 +2,7 @@
  * Storage engines that share one PostgreSQL server, each connecting through its own proxy. Cutting an engine off from
  * the database simulates a dead hub process.
  */
+import { randomUUID } from 'node:crypto';
 import { parseDatabaseUrl } from '../../hub/config/database-url';
 import type { LogEngine } from '../../hub/engine/log-engine';
 import { openPostgresEngine } from '../../hub/engine/postgres/open';
@@ -24,7 +25,7 @@ export async function openLabHub(server: PostgresServer, schema: string, url?: s
   const warnings: string[] = [];
   const engine = await openPostgresEngine({
     url: parseDatabaseUrl(url ?? server.url(schema, proxy.port)),
-    localNode: { version: '0.0.0', address: undefined },
+    localNode: { id: randomUUID(), version: '0.0.0', address: undefined },
     maxAuthAgeMs: 60_000,
     warn: (message) => warnings.push(message),
     crash: (error) => crashes.push(error),

@@ -7,6 +7,7 @@ import type { AlertCause } from '../../monitoring/alerts';
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { QueryResultRow } from 'pg';
+import { NODE_ID_LENGTH } from '../../data-dir/node-id';
 import { COMMAND_VERSION } from '../../state/commands';
 import type { RunningNode } from '../batch';
 import type { EngineStatus } from '../log-engine';
@@ -38,13 +39,16 @@ interface NodeRow extends QueryResultRow {
 const getNodeName = ({ address, id }: NodeRow): string => address ?? `hub process ${id.slice(0, 8)}`;
 
 export interface LocalNode {
+  readonly id: string;
   readonly version: string;
   /** The address that clients use to reach this process. If absent, the process isn't advertised. */
   readonly address: string | undefined;
 }
 
 export class NodeRegistry implements HubProcesses {
-  readonly id = randomUUID();
+  /** Identifies this process. It starts with the node's ID, which outlasts a restart. */
+  readonly id: string;
+  readonly nodeId: string | undefined;
   private liveNodes: readonly NodeRow[] = [];
   private timer: NodeJS.Timeout | undefined;
   /** The number of test notifications that this process has sent since it last received a notification. */
@@ -55,7 +59,10 @@ export class NodeRegistry implements HubProcesses {
   constructor(
     private readonly schema: string,
     private readonly localNode: LocalNode | undefined,
-  ) {}
+  ) {
+    this.nodeId = localNode?.id;
+    this.id = `${localNode?.id ?? ''}${randomUUID()}`;
+  }
 
   async recordHeartbeat(connection: PgConnection): Promise<void> {
     const { schema, localNode } = this;
@@ -110,7 +117,12 @@ export class NodeRegistry implements HubProcesses {
   }
 
   listRunningNodes(): readonly RunningNode[] {
-    return this.liveNodes.map((node) => ({ address: getNodeName(node), commandVersion: node.command_version }));
+    return this.liveNodes.map((node) => ({
+      id: node.id.slice(0, NODE_ID_LENGTH),
+      isLive: true,
+      address: getNodeName(node),
+      commandVersion: node.command_version,
+    }));
   }
 
   /**

@@ -64,10 +64,11 @@ export async function openSchema(connection: PgConnection, schema: string, canCr
 // Conversion from the client table to rows.
 
 /** Earlier versions take every row of `clients` for a client or a user, so other rows get a table when there are any. */
-export const EXTRA_TABLES = ['erased_lines', 'ended_sessions'] as const;
+export const EXTRA_TABLES = ['erased_lines', 'ended_sessions', 'shared_items'] as const;
 
 function chooseTable({ id, record }: ClientChange): 'clients' | (typeof EXTRA_TABLES)[number] {
   if (id === ENDED_SESSIONS_ID) return 'ended_sessions';
+  if (record !== undefined && 'revision' in record) return 'shared_items';
   return record !== undefined && 'hashes' in record ? 'erased_lines' : 'clients';
 }
 

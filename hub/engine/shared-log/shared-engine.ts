@@ -10,17 +10,27 @@ import { HubError } from '../../../core/base/errors';
 import type { Clock } from '../../../core/base/program-io';
 import { type AlertCause, toAlertCause } from '../../monitoring/alerts';
 import { NO_CLIENTS } from '../../state/client-table';
-import { getCommandVersion, getEntryKeys } from '../../state/commands';
+import { getEntryKeys } from '../../state/commands';
 import { HubState } from '../../state/hub-state';
 import { emptyLogEnd } from '../../store/integrity/hash-chain';
 import { toIndexedEntry } from '../../store/log-ranges';
 import { type LogLine, StoredLine } from '../../store/log-reader';
-import { resolveBatch, EngineLoop, type RunningNode, type QueuedCommand, rejectUnsupported } from '../batch';
+import {
+  getRequiredVersion,
+  resolveBatch,
+  EngineLoop,
+  type RunningNode,
+  type QueuedCommand,
+  rejectUnsupported,
+} from '../batch';
 import type { EngineStatus, LogEngine } from '../log-engine';
 import { type LogStatements, type SharedLog, LogUnreachableError, withChanges } from './shared-log';
 
 /** The live hub processes that share the log. Only processes that accept clients have an address. */
-export interface HubProcesses extends Pick<LogEngine, 'addresses' | 'otherAddresses' | 'alerts' | 'handOver'> {
+export interface HubProcesses extends Pick<
+  LogEngine,
+  'addresses' | 'otherAddresses' | 'alerts' | 'handOver' | 'nodeId'
+> {
   readonly describe: () => Pick<EngineStatus, 'engine' | 'database'>;
   readonly listRunningNodes: () => readonly RunningNode[];
   /** Reloads the process list, which may be a few seconds old. Never rejects. */
@@ -63,6 +73,7 @@ export async function openSharedEngine(options: SharedEngineOptions): Promise<Lo
       writeFailure: engine.alerts[0]?.what,
       isLeaderless: engine.isLeaderless,
     }),
+    nodeId: processes.nodeId,
     listRunningNodes: () => processes.listRunningNodes(),
     head: () => state.head,
     readAfter: (sequence, maxBytes): Promise<readonly LogLine[]> => {
@@ -231,8 +242,8 @@ class SharedEngine {
   private async write(batch: readonly QueuedCommand[]): Promise<void> {
     const { processes } = this.options;
     // Refresh the process list, because a hub that is too old for these commands may have just started or stopped.
-    if (batch.some(({ command }) => getCommandVersion(command) > 1)) await processes.refresh();
-    await this.settle(rejectUnsupported(batch, processes.listRunningNodes()));
+    if (batch.some(({ command }) => getRequiredVersion(command) > 1)) await processes.refresh();
+    await this.settle(rejectUnsupported(batch, processes.listRunningNodes(), this.state.clients));
   }
 
   /** Settles every command with its result, or with an error if the log stays unreachable for too long. */
@@ -240,8 +251,8 @@ class SharedEngine {
     const { log, clock } = this.options;
     let batch = commands;
     let mayHaveSucceeded = false;
-    // Publishing usually succeeds without the write lock. Marks and client changes depend on the log's current state.
-    let needsLock = batch[0]?.command.kind !== 'publish';
+    // Publishing usually succeeds without the write lock. Marks, client changes and a mirror's epoch depend on the current state.
+    let needsLock = batch.some(({ command }) => command.kind !== 'publish' || command.epoch !== undefined);
     while (batch.length > 0) {
       try {
         const isStored = needsLock

@@ -3,11 +3,12 @@
  * (docs/reference/protocol/entries.md#line) as opaque bytes.
  */
 import type { Cursor } from '../../../core/protocol/log-line';
-import { type ClientTable, withEndedSessions, withErasedLines } from '../../state/client-table';
+import { type ClientTable, withEndedSessions, withErasedLines, withSharedItems } from '../../state/client-table';
 import type { LogLine } from '../../state/hub-state';
 import { type ClientRecord, type PersonRecord, withCurrentName } from '../../state/records';
 import type { EndedSession } from '../../state/ended-sessions';
 import type { HashGroup } from '../../state/erased-lines';
+import type { SharedItem } from '../../state/shared-items';
 
 /** Thrown when the log is unreachable or stops responding. */
 export class LogUnreachableError extends Error {
@@ -27,11 +28,11 @@ export interface Position {
   readonly isSameHistory: boolean;
 }
 
-type Row = ClientRecord | PersonRecord | HashGroup | readonly EndedSession[];
+type Row = ClientRecord | PersonRecord | HashGroup | SharedItem | readonly EndedSession[];
 
 /**
- * The new state of a client, a user or a group of hashes, which is absent if that was removed. A user's ID is
- * `person:<name>`, and a group's is its key.
+ * The new state of a client, a user, a group of hashes or a shared item, which is absent if that was removed. A user's ID is
+ * `person:<name>`, a group's is its key, and an item's is `item:<key>`.
  */
 export interface ClientChange {
   readonly id: string;
@@ -101,11 +102,12 @@ export const ENDED_SESSIONS_ID = 'ended_sessions';
 
 type Rows = ReadonlyMap<string, Row>;
 
-const toClientRows = ({ records, people, erasedLines = [], endedSessions }: ClientTable): Rows =>
+const toClientRows = ({ records, people, erasedLines = [], endedSessions, sharedItems = [] }: ClientTable): Rows =>
   new Map<string, Row>([
     ...records.map((record) => [record.id, record] as const),
     ...people.map((person) => [`${PERSON_ID_PREFIX}${person.name}`, person] as const),
     ...erasedLines.map((group) => [group.key, group] as const),
+    ...sharedItems.map((item) => [`item:${item.key}`, item] as const),
     ...(endedSessions === undefined ? [] : [[ENDED_SESSIONS_ID, endedSessions] as const]),
   ]);
 
@@ -127,12 +129,17 @@ export function withChanges(table: ClientTable, version: number, changes: readon
   const records: ClientRecord[] = [];
   const people: PersonRecord[] = [];
   const groups: HashGroup[] = [];
+  const items: SharedItem[] = [];
   let endedSessions: ClientTable['endedSessions'];
   for (const record of rows.values()) {
     if ('length' in record) endedSessions = record;
     else if ('machines' in record) people.push(record);
+    else if ('revision' in record) items.push(record);
     else if ('hashes' in record) groups.push(record);
     else records.push(withCurrentName(record));
   }
-  return withEndedSessions(withErasedLines({ version, records, people }, groups), endedSessions);
+  return withEndedSessions(
+    withErasedLines(withSharedItems({ version, records, people }, items), groups),
+    endedSessions,
+  );
 }

@@ -2,6 +2,7 @@
 import type { MirrorService } from '../mirror-service';
 import { changeMirror, findMirror, isArchived } from '../pass-context';
 import type { MemberChange } from './compare';
+import type { Organizations } from './organizations';
 import {
   type Addition,
   createTakenError,
@@ -52,10 +53,15 @@ async function change(mirrors: MirrorService, { kinds, project, url, folder, mem
 /** @returns the repositories that failed */
 export async function applyPlan(
   mirrors: MirrorService,
+  organizations: Organizations,
   { organization, changes, additions, guideStarts = [] }: OrganizationPlan,
   progress: Progress,
   signal: AbortSignal,
 ): Promise<readonly RepositoryProblem[]> {
+  const requireCurrent = async (): Promise<void> => {
+    await mirrors.load();
+    organizations.requireCurrent(organization);
+  };
   const steps = [
     ...changes.map((item) => ({ name: item.name, run: () => change(mirrors, item) })),
     ...additions.map((item) => ({ name: item.repository.name, run: () => add(mirrors, item) })),
@@ -63,17 +69,19 @@ export async function applyPlan(
   const problems = await progress.map(steps, async ({ name, run }) => {
     try {
       signal.throwIfAborted();
+      await requireCurrent();
       await run();
       return [];
     } catch (error) {
       return [describeFailure(organization, name, error)];
     }
   });
+  await requireCurrent();
   // An operator may have said no since the preview.
   const starting = guideStarts
     .map(({ preview }) => preview.settings.project)
     .filter((project) => findMirror(mirrors.context, project)?.guides !== false);
   if (starting.length > 0) await mirrors.setGuides(starting, true, organization.allGuides);
-  await progress.map(starting, (project) => mirrors.passes.runNow(project));
+  await progress.map(starting, (project) => mirrors.update([project]));
   return problems.flat();
 }

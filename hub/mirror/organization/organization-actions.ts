@@ -10,6 +10,8 @@ export interface MirrorList {
   readonly mirrors: readonly MirrorStatus[];
   /** A hub of 0.7.0 leaves them out. */
   readonly organizations?: readonly OrganizationStatus[];
+  /** Why the nodes don't share their mirrors. */
+  readonly notice?: string | undefined;
 }
 
 const noSchema = z.object({});
@@ -22,6 +24,7 @@ export function createOrganizationActions(
   const withOrganizations = async (statuses: readonly MirrorStatus[]): Promise<MirrorList> => ({
     mirrors: statuses,
     organizations: await organizations.list(),
+    notice: statuses.length === 0 ? undefined : mirrors.sharing.describeProblem(),
   });
   return {
     mirror_list: createAction(noSchema, async () => withOrganizations(await mirrors.list())),

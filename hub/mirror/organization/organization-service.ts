@@ -17,7 +17,8 @@ import type { Organizations } from './organizations';
 import { type Finding, type OrganizationPlan, planOrganization } from './plan';
 import { Progress } from './progress';
 import { type OrganizationRequest, resolveSettings } from './settings';
-import { loadOnce } from '../stored-list';
+import type { RunnerNode } from '../sharing/silent-nodes';
+import { loadOnce } from '../sharing/stored-list';
 
 /** The pause before a listing that comes early, because one has failed or a mirror has. */
 const RETRY_MS = 5 * CHECK_INTERVAL_MS;
@@ -33,6 +34,8 @@ export interface OrganizationStatus {
   readonly organization: Organization;
   readonly state: 'ok' | 'starting' | 'failing' | 'paused';
   readonly failure?: CallFailure | undefined;
+  /** The node that lists it, if that is another one. */
+  readonly node?: RunnerNode | undefined;
   /** What the last complete listing has found. */
   readonly outcome?: Outcome | undefined;
 }
@@ -70,7 +73,7 @@ export class OrganizationService {
         ({ project }) => !isArchived(this.mirrors.context, project),
       );
       if (members.length > 0 && members.every(({ guides }) => guides === undefined))
-        await this.organizations.save({ ...organization, guides: undefined });
+        await this.organizations.change(organization.url, (stored) => ({ ...stored, guides: undefined }));
     }
   });
 
@@ -97,6 +100,8 @@ export class OrganizationService {
   describe(): readonly OrganizationStatus[] {
     return this.organizations.all.map((organization) => {
       if (organization.paused) return { organization, state: 'paused', failure: describeRestore('organization') };
+      if (!this.isRunHere(organization))
+        return { organization, state: 'ok', node: this.mirrors.nodes.describe(organization.runner) };
       const { failure, outcome } = this.activities.get(organization.url) ?? {};
       return { organization, state: failure ? 'failing' : outcome ? 'ok' : 'starting', failure, outcome };
     });
@@ -126,8 +131,10 @@ export class OrganizationService {
       if (plan?.planId !== planId)
         throw new HubError('config', 'Nothing was changed, because the preview is outdated. Run the command again.');
       this.pending = undefined;
-      const organization = { ...plan.organization, ...(declinesGuides && { guides: false }) };
-      await this.organizations.save(organization);
+      const organization = await this.organizations.claim({
+        ...plan.organization,
+        ...(declinesGuides && { guides: false }),
+      });
       const visibility = plan.organization.includesPrivate ? 'private' : 'public';
       this.mirrors.context.hub.audit.note('mirror_organization', { by: 'control', visibility });
       await this.apply({ ...plan, organization });
@@ -152,7 +159,7 @@ export class OrganizationService {
       const organization = this.organizations.find(address);
       if (organization === undefined) return false;
       this.pending = undefined;
-      await this.organizations.save({ ...organization, guides: false });
+      await this.organizations.change(organization.url, (stored) => this.withNewEpoch({ ...stored, guides: false }));
       await stopMembers();
       return true;
     });
@@ -174,7 +181,11 @@ export class OrganizationService {
       for (const organization of this.organizations.all) {
         if (organization.paused || !isSelected(organization.url)) continue;
         await this.plan(organization, false)
-          .then((plan) => this.apply(plan))
+          .then(async (plan) => {
+            // This node has just listed it, so it can take over.
+            const own = this.isRunHere(organization) ? organization : await this.organizations.claim(organization);
+            await this.apply({ ...plan, organization: own });
+          })
           .catch((error: unknown) => this.recordFailure(organization, toHubError(error)));
       }
     });
@@ -186,6 +197,8 @@ export class OrganizationService {
       const { url } = this.organizations.find(address) ?? {};
       if (url === undefined) return undefined;
       await this.mirrors.load();
+      // Its runner must add no more mirrors.
+      await this.organizations.change(url, (stored) => this.withNewEpoch(stored));
       const projects = this.listMembers(url).flatMap(({ project }) =>
         isArchived(this.mirrors.context, project) ? [] : project,
       );
@@ -201,7 +214,20 @@ export class OrganizationService {
   }
 
   private enqueue<T>(work: () => Promise<T>): Promise<T> {
-    return this.queue.run(() => this.load().then(work));
+    return this.queue.run(async () => {
+      await this.load();
+      await this.mirrors.load().catch(() => undefined); // Whatever needs the mirrors reports that.
+      return work();
+    });
+  }
+
+  private isRunHere(organization: Organization): boolean {
+    return this.mirrors.context.sharing.isRunHere(organization);
+  }
+
+  /** Ends the plan that another node may be carrying out. */
+  private withNewEpoch(organization: Organization): Organization {
+    return this.isRunHere(organization) ? organization : { ...organization, epoch: (organization.epoch ?? 0) + 1 };
   }
 
   private listMembers(url: string): readonly StoredMirror[] {
@@ -215,6 +241,11 @@ export class OrganizationService {
   /** A mirror that starts to fail may have been renamed, deleted or made private. */
   private isDue(url: string): boolean {
     const activity = this.activities.get(url);
+    const organization = this.organizations.find(url);
+    if (organization !== undefined && !this.isRunHere(organization))
+      return (
+        this.mirrors.nodes.isGone(organization.runner) && (!activity?.failure || performance.now() >= activity.dueAtMs)
+      );
     if (activity === undefined || performance.now() >= activity.dueAtMs) return true;
     const isNew = (project: string): boolean => !activity.failingProjects.has(project);
     return performance.now() >= activity.retryAtMs && this.listFailingProjects(url).some(isNew);
@@ -232,7 +263,10 @@ export class OrganizationService {
     if (changes.length + additions.length > 0 && this.pending?.organization.url === url) this.pending = undefined;
     this.organizations.selections.set(url, selection);
     const previousIds = this.listMembers(url).flatMap(({ member }) => member?.id ?? []);
-    const problems = [...plan.problems, ...(await applyPlan(this.mirrors, plan, this.progress, this.closing.signal))];
+    const problems = [
+      ...plan.problems,
+      ...(await applyPlan(this.mirrors, this.organizations, plan, this.progress, this.closing.signal)),
+    ];
     const excludedIds = new Set(changes.flatMap(({ kinds, member }) => (kinds.includes('remove') ? member.id : [])));
     const addedIds = additions.flatMap(({ repository: { id, name } }) =>
       problems.some((problem) => problem.name === name) ? [] : id,
@@ -240,7 +274,7 @@ export class OrganizationService {
     const allIds = new Set([...organization.mirroredIds, ...previousIds, ...addedIds]);
     const mirroredIds = [...allIds].filter((id) => !excludedIds.has(id));
     if (mirroredIds.join() !== organization.mirroredIds.join())
-      await this.organizations.save({ ...organization, mirroredIds });
+      await this.organizations.change(url, (stored) => ({ ...stored, mirroredIds }));
 
     for (const { project, kinds, member } of changes)
       this.log.info({ project, changes: kinds, pause: member.pause }, "a mirror's repository has changed");

@@ -1,26 +1,32 @@
-/** The organizations that this process follows, and what their mirrors need from them. */
+/** The organizations that the hub follows, and what their mirrors need from them. */
 import { HubError } from '../../../core/base/errors';
-import { nodeDisk } from '../../data-dir/disk';
-import type { Membership, MirrorSettings } from '../../data-dir/mirror-list';
-import { type Organization, readOrganizationList, writeOrganizationList } from '../../data-dir/organization-list';
+import type { Membership, MirrorSettings, StoredMirror } from '../../data-dir/mirror-list';
+import type { Organization } from '../../data-dir/organization-list';
 import type { OrganizationAccess } from '../pass-context';
-import { loadOnce, StoredList } from '../stored-list';
+import { createOrganizationKind } from '../sharing/list-kinds';
+import type { SharedState } from '../sharing/shared-state';
+import { StoredList } from '../sharing/stored-list';
 import { getCloneUrl, getRepositoryName, isSameAddress } from './address';
 import { HostClient, type Repository } from './host-client';
 import { readTokenFile } from './token-file';
 
+const createOutdatedError = (): HubError =>
+  new HubError('config', 'Another node has changed the organization meanwhile.', { advice: 'Try again.' });
+
 export class Organizations implements OrganizationAccess {
-  private readonly list: StoredList<Organization>;
+  readonly list: StoredList<Organization>;
   /** The repositories that each organization may mirror, as of its last listing. */
   readonly selections = new Map<string, readonly Repository[]>();
 
-  readonly load = loadOnce(() => this.list.load());
+  constructor(
+    private readonly sharing: SharedState,
+    listOwnMirrors: () => readonly StoredMirror[],
+  ) {
+    this.list = new StoredList(createOrganizationKind(sharing, listOwnMirrors), sharing);
+  }
 
-  constructor(dataDir: string) {
-    this.list = new StoredList(
-      () => readOrganizationList(nodeDisk, dataDir),
-      (organizations) => writeOrganizationList(nodeDisk, dataDir, organizations),
-    );
+  load(): Promise<void> {
+    return this.list.load();
   }
 
   get all(): readonly Organization[] {
@@ -31,8 +37,33 @@ export class Organizations implements OrganizationAccess {
     return this.all.find((organization) => isSameAddress(organization.url, url));
   }
 
-  save(organization: Organization): Promise<void> {
-    return this.list.update((all) => [...all.filter(({ url }) => !isSameAddress(url, organization.url)), organization]);
+  /**
+   * Stores an organization's settings, and makes this node its runner.
+   * @param organization with the epoch that its plan is based on
+   * @returns it as it is stored
+   * @throws HubError `config` if another node has changed it since
+   */
+  async claim(organization: Organization): Promise<Organization> {
+    const { isActive, nodeId } = this.sharing;
+    const claimed = isActive ? { ...organization, runner: nodeId, epoch: (organization.epoch ?? 0) + 1 } : organization;
+    await this.list.update((all) => {
+      if (all.find(({ url }) => isSameAddress(url, organization.url))?.epoch !== organization.epoch)
+        throw createOutdatedError();
+      return [...all.filter(({ url }) => !isSameAddress(url, organization.url)), claimed];
+    });
+    return claimed;
+  }
+
+  change(url: string, change: (organization: Organization) => Organization): Promise<void> {
+    return this.list.update((all) =>
+      all.map((organization) => (organization.url === url ? change(organization) : organization)),
+    );
+  }
+
+  /** @throws HubError `config` if another node has taken it over or changed it */
+  requireCurrent({ url, epoch }: Organization): void {
+    const current = this.find(url);
+    if (current === undefined || current.epoch !== epoch) throw createOutdatedError();
   }
 
   async remove(url: string): Promise<void> {

@@ -56,5 +56,6 @@ export async function resolveSettings(
     allGuides: request.guides ?? existing?.allGuides,
     mirroredIds: existing?.mirroredIds ?? [],
     paused: false,
+    epoch: existing?.epoch,
   };
 }

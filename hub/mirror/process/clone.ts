@@ -5,7 +5,7 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { HubError } from '../../../core/base/errors';
+import { HubError, onHubError } from '../../../core/base/errors';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { createPrivateDir } from '../../../core/machine/files/platform';
 import { removeClone } from '../clones';
@@ -86,8 +86,16 @@ async function removePartialPacks(clone: string): Promise<void> {
     if (/^\.?tmp[_-]/.test(name)) await fsp.rm(path.join(folder, name), { force: true });
 }
 
+/** Another node has published this commit, and the branch may have moved on since. */
+const requireFetched = (clone: string, commit: string, signal: AbortSignal): Promise<string> =>
+  resolveCommit(clone, commit, signal).catch(
+    onHubError(() => {
+      throw new HubError('bad_data', 'The branch no longer has the commit that was published last.');
+    }),
+  );
+
 async function download(request: CallRequest<'fetch'>, signal: AbortSignal, maxBytes: number): Promise<BranchTip> {
-  const { clone, url, branch, commit } = request;
+  const { clone, url, branch, commit, isExact = false } = request;
   await removePartialPacks(clone);
   const isNew = !fs.existsSync(clone);
   if (isNew) {
@@ -99,7 +107,11 @@ async function download(request: CallRequest<'fetch'>, signal: AbortSignal, maxB
   await watchSpace(clone, maxBytes, signal, (limitedSignal) => runRemoteGit(clone, request, args, limitedSignal));
   if (!isNew && (await runGit(clone, ['rev-list', '-1', `${TIP_REF}..HEAD`], signal)) !== '')
     await fsp.writeFile(path.join(clone, PRUNE_MARKER), '');
-  await runGit(clone, ['update-ref', '--no-deref', 'HEAD', TIP_REF], signal);
+  await runGit(
+    clone,
+    ['update-ref', '--no-deref', 'HEAD', isExact ? await requireFetched(clone, commit, signal) : TIP_REF],
+    signal,
+  );
   // A repack briefly doubles the clone.
   await watchSpace(clone, Infinity, signal, (limitedSignal) =>
     runGit(clone, ['gc', '--auto', '--quiet'], limitedSignal),

@@ -9,7 +9,7 @@ import { decodeSource } from '../../../core/records/formats/source-text';
 import type { GuideHold } from '../../state/guide-holds';
 import { listComparableLines } from '../../withholding/comparable-lines';
 import { describeFindings } from '../../withholding/describe-findings';
-import { toKeptLine } from '../../withholding/erased-hashes';
+import { type Remembered, toKeptLine } from '../../withholding/erased-hashes';
 import { type Finding, findHolds } from '../../withholding/find-holds';
 import { isReleasedHold, toPathReleaseKey, toReleaseKey } from '../../withholding/guide-releases';
 import type { GuideRequest, HeldGuide } from '../messages';
@@ -70,11 +70,15 @@ function createFormerReleaseTest(
     cause === 'secret' ? hasSecretRelease && formerText.includes(text.split('\n', 1).join()) : hasLineRelease;
 }
 
-/** @returns undefined if the guide may be published */
+/**
+ * @param kept receives the lines that the guide keeps, if the hub hasn't stored those
+ * @returns undefined if the guide may be published
+ */
 export async function findGuideHold(
   changed: ChangedGuide,
   facts: PassFacts,
   known: GuideRequest,
+  kept: Remembered[],
 ): Promise<HeldGuide | undefined> {
   const { guide, bytes, redactions } = changed;
   const { request, withheld } = facts;
@@ -91,9 +95,11 @@ export async function findGuideHold(
   const toKey = ({ cause, text: covered }: Finding): string =>
     toReleaseKey(file, `\0${cause === 'secret' ? 'secret' : 'line'} ${redactionTimes}\n${covered}`);
   const isKept = await createKeptTest(changed, facts, known);
+  const keptLines = findings.filter((finding) => finding.cause !== 'secret' && isKept(finding.text));
+  kept.push(...keptLines.map((finding) => toKeptLine(file, finding.text)).filter((line) => !withheld.erased.has(line)));
   const wasReleased = createFormerReleaseTest(changed, findings, allowed);
   const isExcused = (finding: Finding): boolean =>
-    allowed.has(toKey(finding)) || wasReleased(finding) || (finding.cause !== 'secret' && isKept(finding.text));
+    allowed.has(toKey(finding)) || wasReleased(finding) || keptLines.includes(finding);
   const open = findings.filter((finding) => finding.isFinal === true || !isExcused(finding));
   // If the hub doesn't know what was redacted, every version needs a release.
   const isUnknown = redactions.some(({ hasErasedLines }) => hasErasedLines !== true);

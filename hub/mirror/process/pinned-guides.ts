@@ -18,7 +18,7 @@ export async function findPinnedPaths(
   { hashes }: GuideRequest,
 ): Promise<readonly string[] | undefined> {
   if (listIdleGlobs(pages).length === 0) return undefined;
-  const { commit = lastCommit, pinnedPaths } = settings.guideCheck ?? {};
+  const { guideCommit: commit = lastCommit, pinnedPaths } = settings;
   if (pinnedPaths !== undefined || commit === undefined) return pinnedPaths;
   // After a force-push, nothing says whether the item used to match.
   if (!(await hasCommittedPath(clone, commit, settings.folder))) return [...hashes.keys()];

@@ -10,8 +10,8 @@ import { countByFolder, countOmissions } from '../../../core/guides/page-summary
 import { explainReason } from '../../../core/guides/reasons';
 import { parseGuide } from '../../../core/guides/parse-guide';
 import type { GuideHold } from '../../state/guide-holds';
-import type { GuideCheck } from '../../data-dir/mirror-list';
-import type { FileProblem, GuideReport, GuideRequest, GuideUpdate, HeldGuide } from '../messages';
+import type { FileProblem, GuideCheck, GuideReport, GuideRequest, GuideUpdate, HeldGuide } from '../messages';
+import type { Remembered } from '../../withholding/erased-hashes';
 import { chooseGuides, type ChosenGuides, createRecordGuard } from './choose-guides';
 import { listChapters, type PassFacts, traceGuides } from './guide-sources';
 import { tryRead } from './tip-files';
@@ -47,6 +47,7 @@ const publishNone = ({ hashes }: GuideRequest, errors: readonly string[]): Guide
     removed: [...hashes.keys()],
     sources: [],
     chapters: [],
+    kept: [],
     waiting: [],
     isFirst: hashes.size === 0,
   },
@@ -66,6 +67,7 @@ async function readChanged(
   const guides: Guide[] = [];
   const held: HeldGuide[] = [];
   const skipped: FileProblem[] = [];
+  const kept: Remembered[] = [];
   for (const [file, read] of await facts.tip.files.read(paths, MAX_GUIDE_BYTES)) {
     let message = 'It has no text of its own.';
     const guide = tryRead(
@@ -73,12 +75,12 @@ async function readChanged(
       (problem) => (message = problem),
     );
     const hold =
-      guide && (await findGuideHold({ guide, bytes: read(), redactions: holds.get(file) ?? [] }, facts, known));
+      guide && (await findGuideHold({ guide, bytes: read(), redactions: holds.get(file) ?? [] }, facts, known, kept));
     if (guide === undefined) skipped.push({ file, message });
     else if (hold === undefined) guides.push(guide);
     else held.push(hold);
   }
-  return { guides, held, skipped };
+  return { guides, held, skipped, kept };
 }
 
 const BAD_PATH = /[\p{Cc}\\]/u;
@@ -123,7 +125,7 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
   // A redacted guide may have been cleaned and released, which every pass checks.
   const needsReading = (file: string): boolean => !isIndexed(file) || active.has(file);
   const openPaths = paths.filter((file) => !withdrawnFiles.has(file));
-  const { guides, held, skipped } = await readChanged(facts, openPaths.filter(needsReading), active, known);
+  const { guides, held, skipped, kept } = await readChanged(facts, openPaths.filter(needsReading), active, known);
   const published = new Set([...openPaths.filter((file) => !needsReading(file)), ...guides.map(({ path }) => path)]);
   const changed = guides.filter(({ path }) => !isIndexed(path));
   return {
@@ -140,11 +142,12 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
       changed: changed.map((guide) => ({ ...guide, hash: getHash(guide.path) })),
       removed: [...known.hashes.keys()].filter((file) => !published.has(file)),
       sources,
+      kept,
       waiting: held.filter(({ isWaiting }) => isWaiting).map(({ file }) => file),
       chapters: listChapters(facts, [...published], guard),
       isFirst: known.hashes.size === 0,
     },
-    guideCheck: { commit: await requireHead(request.clone), pinnedPaths: chosen.pinnedPaths },
+    guideCheck: { guideCommit: await requireHead(request.clone), pinnedPaths: chosen.pinnedPaths },
   };
 }
 

@@ -7,7 +7,6 @@ import { tryParseJson } from '../../../core/base/try-parse-json';
 import { rethrowFileError } from '../../../core/machine/files/file-errors';
 import type { AuditLine } from '../../../core/protocol/responses';
 import { ACCESS_EVENTS, GUIDE_MARK, RECOVERY_RECORDS } from '../../monitoring/audit-log';
-import { LOG_FILES } from '../../monitoring/logger';
 
 interface CorruptLine {
   /** The location, formatted as `file:line`. */
@@ -38,12 +37,6 @@ export function getTextField(line: AuditLine, field: string): string | undefined
   const value = line[field];
   return typeof value === 'string' ? value : undefined;
 }
-
-/** The rotated files that exist next to an audit log, oldest first. */
-export const listRotatedFiles = (file: string): readonly string[] =>
-  Array.from({ length: LOG_FILES - 1 }, (_, index) => `${file}.${LOG_FILES - 1 - index}`).filter((name) =>
-    fs.existsSync(name),
-  );
 
 /** Matches the start of an event, which may follow a log collector's prefix or a line truncated by a crash. */
 const LINE_START = /(?=\{"at":")/;

@@ -18,6 +18,7 @@ import { listChildProcesses, peakMib } from '../../support/process-stats';
 import { type Bench, Closer } from '../bench';
 import { pause, startChild } from '../children';
 import { CTX, type Hub, startHub } from '../hub';
+import { HubCluster } from '../hub-cluster';
 import { hasProc, residentBytes } from '../machine';
 import { atMost, figureRow, missingRow, type Row } from '../report';
 import { median } from '../statistics';
@@ -54,6 +55,8 @@ function respondFromApi(folder: string, url: URL, response: ServerResponse): voi
 
 /** A code host with Git's smart protocol. Its own work isn't counted. */
 class CodeHost {
+  requestCount = 0;
+
   private constructor(
     private readonly folder: string,
     private readonly server: https.Server,
@@ -81,7 +84,9 @@ class CodeHost {
       git.stdout.pipe(response);
     });
     await once(server.listen(0, '127.0.0.1'), 'listening');
-    return new CodeHost(folder, server, caFile);
+    const host = new CodeHost(folder, server, caFile);
+    server.on('request', () => host.requestCount++);
+    return host;
   }
 
   get url(): string {
@@ -110,10 +115,36 @@ class CodeHost {
   }
 }
 
+/** A hub and its mirror process. */
+const listProcesses = (hubPid: number): readonly number[] => [hubPid, ...listChildProcesses(hubPid, 'mirror.js')];
+
+/** Includes the Git processes that have ended. */
+function readCpuSeconds(hubPid: number): number {
+  const ticks = listProcesses(hubPid).flatMap((pid) =>
+    fs
+      .readFileSync(`/proc/${pid}/stat`, 'utf8')
+      .replace(/^.*\) /s, '')
+      .split(' ')
+      .slice(11, 15),
+  );
+  return ticks.reduce((sum, count) => sum + Number(count), 0) / 100;
+}
+
+/** Does what `ctx hub mirror --org <url> --token-file <file> --yes` does. */
+async function addOrganization(dataDir: string, url: string, expectedCount: number, guides?: true): Promise<void> {
+  const tokenFile = path.join(path.dirname(dataDir), 'token');
+  fs.writeFileSync(tokenFile, 'made-up');
+  const preview = await requestLocalHub(dataDir, 'mirror_org_preview', { url, tokenFile, guides }, TIMEOUT_MS);
+  const { planId } = preview as OrganizationPreview;
+  const { mirrors } = (await requestLocalHub(dataDir, 'mirror_org_add', { planId }, TIMEOUT_MS)) as MirrorList;
+  const count = mirrors.filter(({ state }) => state === 'ok').length;
+  if (count !== expectedCount) throw new Error(`${count} of ${expectedCount} repositories were mirrored`);
+}
+
 class MirroringHub {
   private constructor(
     readonly hub: Hub,
-    private readonly dataDir: string,
+    readonly dataDir: string,
   ) {}
 
   static async start(bench: Bench, { caFile }: CodeHost): Promise<MirroringHub> {
@@ -125,38 +156,18 @@ class MirroringHub {
     return new MirroringHub(await startHub(dataDir), dataDir);
   }
 
-  /** The hub and its mirror process. */
   get pids(): readonly number[] {
-    return [this.hub.child.pid, ...listChildProcesses(this.hub.child.pid, 'mirror.js')];
+    return listProcesses(this.hub.child.pid);
   }
 
-  /** Includes the Git processes that have ended. */
   readCpuSeconds(): number {
-    const ticks = this.pids.flatMap((pid) =>
-      fs
-        .readFileSync(`/proc/${pid}/stat`, 'utf8')
-        .replace(/^.*\) /s, '')
-        .split(' ')
-        .slice(11, 15),
-    );
-    return ticks.reduce((sum, count) => sum + Number(count), 0) / 100;
+    return readCpuSeconds(this.hub.child.pid);
   }
 
   /** Does what `ctx hub mirror <url> --yes` does: a preview, and the first pass. */
   async add(url: string): Promise<void> {
     const preview = await requestLocalHub(this.dataDir, 'mirror_preview', { url, folder: '' }, TIMEOUT_MS);
     await requestLocalHub(this.dataDir, 'mirror_add', (preview as MirrorPreview).settings, TIMEOUT_MS);
-  }
-
-  /** Does what `ctx hub mirror --org <url> --token-file <file> --yes` does. */
-  async addOrganization(url: string, expectedCount: number): Promise<void> {
-    const tokenFile = path.join(path.dirname(this.dataDir), 'token');
-    fs.writeFileSync(tokenFile, 'made-up');
-    const preview = await requestLocalHub(this.dataDir, 'mirror_org_preview', { url, tokenFile }, TIMEOUT_MS);
-    const { planId } = preview as OrganizationPreview;
-    const { mirrors } = (await requestLocalHub(this.dataDir, 'mirror_org_add', { planId }, TIMEOUT_MS)) as MirrorList;
-    const count = mirrors.filter(({ state }) => state === 'ok').length;
-    if (count !== expectedCount) throw new Error(`${count} of ${expectedCount} repositories were mirrored`);
   }
 
   /** Starts `ctx listen` in a new project. @returns a function that waits until it has printed a text */
@@ -214,7 +225,7 @@ async function measureManyMirrors(bench: Bench, host: CodeHost, closer: Closer):
     bench.say(`mirror, adding ${to - from} repositories`);
     for (let index = from; index < to; index++) host.merge(`acme/service-${index}.git`, 1, 10);
     const cpuBefore = hub.readCpuSeconds();
-    await hub.addOrganization(`${host.url}/acme`, to - from);
+    await addOrganization(hub.dataDir, `${host.url}/acme`, to - from);
     return hub.readCpuSeconds() - cpuBefore;
   };
   const addingSeconds = await addRepositories(0, firstCount);
@@ -264,6 +275,57 @@ export async function mirrorGroup(bench: Bench): Promise<readonly Row[]> {
       ...(await measureFirstPass(bench, host, 300)),
       ...(await measureFirstPass(bench, host, 3_000)),
       ...(await measureManyMirrors(bench, host, closer)),
+    ];
+  } finally {
+    await closer.closeAll();
+  }
+}
+
+/** Compares a single hub with a cluster, on the same idle repositories with one guide each. */
+export async function mirrorNodesGroup(bench: Bench): Promise<readonly Row[]> {
+  const facts = { group: 'mirror-nodes', durability: '' };
+  if (!hasProc) return [missingRow({ ...facts, name: 'mirrors', note: 'measuring CPU time requires /proc' })];
+  const count = bench.quick ? 10 : ALL_MIRRORS;
+  const closer = new Closer();
+  try {
+    const folder = bench.place.dir('code-host');
+    const host = closer.add(await CodeHost.start(folder));
+    for (let index = 0; index < count; index++) {
+      const name = `acme/service-${index}.git`;
+      fs.mkdirSync(path.join(folder, name), { recursive: true });
+      fs.writeFileSync(path.join(folder, name, 'README.md'), `# Service ${index}\n\nStart it before the workers.\n`);
+      host.merge(name, 1, 10);
+    }
+    /** Each mirror is checked once in an interval. The first one lets every node fetch. */
+    const measureIdle = async (dataDir: string, pids: readonly number[]) => {
+      await addOrganization(dataDir, `${host.url}/acme`, count, true);
+      await pause(getQuietIntervalMs(count));
+      const [requestsBefore, cpuBefore] = [host.requestCount, pids.map(readCpuSeconds)];
+      const seconds = (2 * getQuietIntervalMs(count)) / 1000;
+      await pause(seconds * 1000);
+      const percents = pids.map((pid, index) => ((readCpuSeconds(pid) - (cpuBefore[index] ?? 0)) / seconds) * 100);
+      return { requests: host.requestCount - requestsBefore, percents };
+    };
+    bench.say(`mirror-nodes, ${count} idle mirrors on a single hub`);
+    const hub = await MirroringHub.start(bench, host);
+    const single = await measureIdle(hub.dataDir, []).finally(() => hub.close());
+    bench.say(`mirror-nodes, ${count} idle mirrors on three nodes`);
+    const { nodes } = closer.add(await HubCluster.start(bench.place.dir('cluster')));
+    const pids = nodes.map(({ child }) => child.pid);
+    const { requests, percents } = await measureIdle(nodes[0]?.dataDir ?? '', pids);
+    const [runner = NaN, ...others] = percents;
+    const unit = '% of a core';
+    return [
+      figureRow({ ...facts, name: 'requests from a single hub', unit: 'requests', ours: single.requests }),
+      figureRow({ ...facts, name: 'requests from three nodes', unit: 'requests', ours: requests }),
+      figureRow({ ...facts, name: 'the runner: CPU usage', unit, ours: runner }),
+      figureRow({
+        ...facts,
+        name: 'the busier other node: CPU usage',
+        unit,
+        ours: Math.max(...others),
+        goal: atMost(2),
+      }),
     ];
   } finally {
     await closer.closeAll();

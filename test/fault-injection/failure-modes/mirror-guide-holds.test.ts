@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { startCluster } from '../../support/cluster-processes';
 import { filesWith } from '../../support/files-with';
 import { backupTarget, hubCommand, published, publishEach } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
@@ -255,29 +254,6 @@ describe('a pass that is under way', () => {
       }
     } finally {
       await hub.kill9();
-      removeTempDirs();
-    }
-  });
-});
-
-describe("a node that doesn't run the mirror", () => {
-  it('says where to hide its guides', async () => {
-    const cluster = await startCluster(3);
-    try {
-      const [owner = '', other = ''] = cluster.nodes.map(({ dataDir }) => dataDir);
-      succeeded(await hubCommand(owner, 'mirror', createShop().dir, '--guides', '--yes'));
-      for (const command of [
-        ['hide', 'shop/docs/a.md'],
-        ['hide', '--project', 'shop'],
-        ['mirror', '--project', 'shop', '--no-guides'],
-      ]) {
-        const { code, stderr } = await hubCommand(other, ...command);
-        assert.notEqual(code, 0);
-        assert.match(stderr, /on the node where the mirror was added/);
-        succeeded(await hubCommand(owner, ...command));
-      }
-    } finally {
-      await Promise.all(cluster.nodes.map(({ hub }) => hub.kill9()));
       removeTempDirs();
     }
   });

@@ -1,7 +1,24 @@
 // Mutants for mirrors. mutants.mjs explains their fields.
 const tests = ['test/unit/hub/mirror/pass.test.ts'];
 
+const TAKEOVER = ['test/fault-injection/mirror/takeover.test.ts'];
+
 export const mirrorPassMutants = [
+  {
+    name: 'takeover: a stalled runner publishes with its old epoch',
+    tests: TAKEOVER,
+    edits: [['isCurrentEpoch', 'record.id === epoch', 'epoch !== undefined']],
+  },
+  {
+    name: "takeover: a runner's lost write arrives after its next one",
+    tests: TAKEOVER,
+    edits: [['PassScheduler.run', 'activity.hasLostWrite === true', 'false']],
+  },
+  {
+    name: "takeover: an upgrade imports a former runner's settings",
+    tests: ['test/unit/hub/mirror/sharing.test.ts'],
+    edits: [['createMirrorKind', 'engine.clients.findMirror(mirror.project)?.id === mirror.publisher', 'true']],
+  },
   {
     name: 'archive: a restricted reader learns the names of all archived projects',
     tests: ['test/integration/cli/mirrors/archived-projects.test.ts'],

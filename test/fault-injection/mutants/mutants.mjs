@@ -866,7 +866,7 @@ export const mutants = [
   {
     name: 'writes data to PostgreSQL that an older hub cannot read',
     tests: ['test/integration/postgres/database-outages.test.ts'],
-    edits: [['rejectUnsupported', 'commandVersion < getCommandVersion(command)', 'false']],
+    edits: [['findVersionError', 'node.commandVersion < version', 'false']],
   },
   {
     name: 'sends the full history to a new client that requests recent entries',

@@ -20,6 +20,7 @@ import { type Claims, nowInSeconds, TestIssuer } from '../../../support/sign-in/
 import { createMemoryHub, type MemoryHub } from '../../../support/sign-in/memory-hub';
 import { createChallenge } from '../../../../hub/sign-in/challenge';
 import { parseSsoConfig } from '../../../../hub/config/sso-config';
+import { SignInCodes } from '../../../../hub/server/sign-in-codes';
 import { WebUiSignIn } from '../../../../hub/server/web-ui-sign-in';
 
 describe('access after signing in', () => {
@@ -156,10 +157,12 @@ describe('access after signing in', () => {
     it('and its jobs get no web UI session, even from someone who has the hub key', async () => {
       const { request } = await startJob();
       await register('hr', 'ada@desk');
-      const webUi = new WebUiSignIn(hub.auth, 'hub', () => MEMORY_HUB_KEY);
+      const codes = new SignInCodes(hub.engine, () => MEMORY_HUB_KEY);
+      const webUi = new WebUiSignIn(hub.auth, 'hub', () => MEMORY_HUB_KEY, codes);
       const ids = [...hub.state.clients.records.map(({ id }) => id), request.token.id];
-      const getsSession = (id: string) => webUi.redeem(webUi.createCode({ kind: 'client', id })) !== undefined;
-      assert.deepEqual(ids.map(getsSession), [false, true, false]);
+      const getsSession = async (id: string) =>
+        (await webUi.redeem(await codes.create({ kind: 'client', id }))) !== undefined;
+      assert.deepEqual(await Promise.all(ids.map(getsSession)), [false, true, false]);
     });
 
     it('is the only one for its repository and folder', async () => {

@@ -1,0 +1,48 @@
+/** `ctx hub prepare-rollback`: stops a cluster from writing what the previous version can't read. */
+import type { Command } from 'commander';
+import { requestLocalHub } from '../../core/machine/local-hub/control-client';
+import { addHubCommand, type CommandFlags, type CommandRun, type HubCommandContext } from './command-helpers';
+
+const TIMEOUT_MS = 60_000;
+
+const HELP = `
+Run this on any node before you roll a cluster, or hubs on PostgreSQL, back to
+0.9.0. Each mirror then stays on its node, and only that node has its guides.
+It ends by itself once every node has been upgraded again.
+
+Examples:
+  $ ctx hub prepare-rollback
+  $ ctx hub prepare-rollback --cancel`;
+
+interface Preparation {
+  /** False for a single hub. */
+  readonly isNeeded: boolean;
+  /** The addresses of the nodes that aren't running. */
+  readonly silent: readonly string[];
+}
+
+function describe({ isNeeded, silent }: Preparation, isCanceled: boolean): string {
+  if (!isNeeded) return 'A single hub needs no preparation. Nothing was changed.\n';
+  if (isCanceled) return 'The nodes share their mirrors again.\n';
+  const warning =
+    silent.length === 0 ? '' : `First start ${silent.join(', ')} with this version, so that it catches up.\n`;
+  return `Prepared. ${warning}Wait until "ctx hub status" is healthy, then roll back one node at a time.\n`;
+}
+
+async function prepareRollback(run: CommandRun<CommandFlags<never, 'cancel'>>): Promise<void> {
+  const cancel = run.flags.cancel === true;
+  const result = (await requestLocalHub(run.dataDir, 'prepare_rollback', { cancel }, TIMEOUT_MS)) as Preparation;
+  const fields = { prepared: result.isNeeded && !cancel, stopped_nodes: result.silent };
+  run.printResult('hub_rollback', fields, describe(result, cancel));
+}
+
+export function addPrepareRollbackCommand(hub: Command, context: HubCommandContext): void {
+  addHubCommand(
+    hub,
+    context,
+    'prepare-rollback',
+    'Prepare the nodes for the previous version',
+    HELP,
+    prepareRollback,
+  ).option('--cancel', 'Undo the preparation');
+}

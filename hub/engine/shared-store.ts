@@ -1,0 +1,64 @@
+/** Reads and changes the items that a hub's nodes share. */
+import { HubError } from '../../core/base/errors';
+import { COMMAND_VERSION } from '../state/commands';
+import { findSharedItem, getSharingMode, type SharedItem } from '../state/shared-items';
+import { assumeVersions, type RunningNode } from './batch';
+import { executeCommand, type LogEngine } from './log-engine';
+
+/** Each attempt means that another node's change has succeeded. */
+const MAX_ATTEMPTS = 8;
+
+export type SharingEngine = Pick<LogEngine, 'nodeId' | 'clients' | 'listRunningNodes' | 'propose' | 'catchUp'>;
+
+export const listOlderNodes = ({ listRunningNodes, clients }: SharingEngine): readonly RunningNode[] =>
+  assumeVersions(listRunningNodes?.() ?? [], clients.table).filter((node) => node.commandVersion < COMMAND_VERSION);
+
+/** A single hub has nobody to share with. */
+export const canShare = (engine: SharingEngine): boolean =>
+  engine.nodeId !== undefined &&
+  listOlderNodes(engine).length === 0 &&
+  getSharingMode(engine.clients.table) !== 'rollback';
+
+/**
+ * @param value undefined deletes the item
+ * @param base the revision that the change is based on
+ * @throws HubError `id_conflict` if the item has changed since then
+ */
+export async function putSharedItem(engine: SharingEngine, key: string, value: unknown, base: number): Promise<void> {
+  const item: SharedItem = {
+    key,
+    revision: Math.max(base + 1, Date.now()),
+    by: engine.nodeId ?? '',
+    // The other nodes get it as JSON.
+    value: value === undefined ? undefined : (JSON.parse(JSON.stringify(value)) as unknown),
+  };
+  await executeCommand(engine, { kind: 'share', item, base }, 'applied');
+}
+
+/** Runs `attempt` on the newest state, and again whenever another node was quicker. */
+export async function retryOnConflict<T>(engine: SharingEngine, attempt: () => Promise<T>): Promise<T> {
+  for (let count = 1; ; count++) {
+    await engine.catchUp();
+    try {
+      return await attempt();
+    } catch (error) {
+      if (!(error instanceof HubError) || error.code !== 'id_conflict' || count === MAX_ATTEMPTS) throw error;
+    }
+  }
+}
+
+/**
+ * @param change returns its argument to leave the item as it is
+ * @returns whether it has changed the item
+ */
+export const updateSharedItem = (
+  engine: SharingEngine,
+  key: string,
+  change: (value: unknown) => unknown,
+): Promise<boolean> =>
+  retryOnConflict(engine, async () => {
+    const { value, revision = 0 } = findSharedItem(engine.clients.table, key) ?? {};
+    const newValue = change(value);
+    if (newValue !== value) await putSharedItem(engine, key, newValue, revision);
+    return newValue !== value;
+  });

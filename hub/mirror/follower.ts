@@ -1,0 +1,197 @@
+/**
+ * Follows the mirrors that other nodes run. It indexes their guides at the commit that the runner has published, so
+ * that every node serves the same pages. It publishes nothing, and asks the code host only when that commit changes.
+ */
+import type { Logger } from 'pino';
+import { HubError } from '../../core/base/errors';
+import { HOUR_MS } from '../../core/base/units';
+import type { StoredMirror } from '../data-dir/mirror-list';
+import { removeClone } from './clones';
+import { CHECK_INTERVAL_MS } from './limits';
+import type { CallFailure } from './messages';
+import {
+  findMirror,
+  getRemote,
+  isArchived,
+  isPublisher,
+  type PassContext,
+  retryWithNewClone,
+  toCallFailure,
+  toHubError,
+} from './pass-context';
+import { isCurrentPass, type PassResult, planClone } from './run-pass';
+import { reportUnreachable } from './sharing/reach';
+
+/** What this node has to do for a mirror: nothing but check its access, take its guides away, or read a commit. */
+type Task =
+  | { readonly kind: 'probe' | 'wait' | 'clear' | 'discard' }
+  | { readonly kind: 'read'; readonly commit: string };
+
+interface Following {
+  readonly stopping: AbortController;
+  /** What the last attempt was based on. */
+  attempted?: { readonly mirror: StoredMirror; readonly task: string; readonly guideRevision: number };
+  /** The address and branch that this node has reached. */
+  reached?: string;
+  lastPass?: PassResult | undefined;
+  failure?: CallFailure | undefined;
+  retryDelayMs: number;
+  retryAtMs: number;
+}
+
+const formatTask = (task: Task): string => (task.kind === 'read' ? task.commit : task.kind);
+
+export class Follower {
+  private readonly followings = new Map<string, Following>();
+  private timer: NodeJS.Timeout | undefined;
+  private isClosed = false;
+
+  constructor(
+    private readonly context: PassContext,
+    private readonly log: Logger,
+  ) {}
+
+  readonly find = (project: string): Readonly<Following> | undefined => this.followings.get(project);
+
+  start(): void {
+    // The log and the index can change what a pass finds, and failures need another attempt.
+    this.timer ??= setInterval(() => {
+      for (const [project, { retryAtMs }] of this.followings)
+        if (performance.now() >= retryAtMs) void this.runNow(project);
+    }, CHECK_INTERVAL_MS).unref();
+    this.reconcile();
+  }
+
+  close(): void {
+    this.isClosed = true;
+    clearInterval(this.timer);
+    for (const project of this.followings.keys()) this.stop(project);
+  }
+
+  /** Acts on whatever has changed in the mirrors' settings or last passes. */
+  reconcile(): void {
+    if (this.timer === undefined || this.isClosed) return;
+    const { context } = this;
+    const mirrors = context.mirrors.all.filter((mirror) => this.isFollowed(mirror));
+    const projects = new Set(mirrors.map(({ project }) => project));
+    for (const project of this.followings.keys()) if (!projects.has(project)) this.stop(project);
+    for (const mirror of mirrors) {
+      const { project } = mirror;
+      const following = this.followings.get(project) ?? {
+        stopping: new AbortController(),
+        retryDelayMs: 0,
+        retryAtMs: 0,
+      };
+      this.followings.set(project, following);
+      const attempt = {
+        mirror,
+        task: formatTask(this.findTask(mirror)),
+        guideRevision: context.guides.getRevision(project),
+      };
+      const { attempted } = following;
+      if (
+        attempted?.mirror === mirror &&
+        attempted.task === attempt.task &&
+        attempted.guideRevision === attempt.guideRevision
+      )
+        continue;
+      if (attempted?.mirror !== mirror) following.lastPass = undefined;
+      following.attempted = attempt;
+      void this.runNow(project);
+    }
+  }
+
+  /** Never rejects. */
+  async runNow(project: string): Promise<void> {
+    const source = findMirror(this.context, project);
+    const following = this.followings.get(project);
+    if (source === undefined || following === undefined) return;
+    const { signal } = following.stopping;
+    await this.context.clones.use(source, async (clone) => {
+      const mirror = findMirror(this.context, project);
+      if (mirror === undefined || signal.aborted) return;
+      const error = await this.run(mirror, following, clone).then(() => undefined, toHubError);
+      if (!following.stopping.signal.aborted) await this.record(project, following, error);
+    });
+  }
+
+  /** Shares which repositories this node can't fetch. A failure only delays a warning. */
+  async reportReach(): Promise<void> {
+    if (!this.context.sharing.isActive) return;
+    const failing = [...this.followings].filter(([, { failure }]) => failure !== undefined);
+    const projects = failing.map(([project]) => project);
+    await reportUnreachable(this.context.hub.engine, projects).catch(() => undefined);
+  }
+
+  private isFollowed(mirror: StoredMirror): boolean {
+    const { context } = this;
+    if (context.sharing.isRunHere(mirror) || mirror.paused || mirror.member?.pause !== undefined) return false;
+    return isPublisher(context, mirror) && !isArchived(context, mirror.project);
+  }
+
+  private stop(project: string): void {
+    this.followings.get(project)?.stopping.abort(new HubError('going_away', 'The mirror is no longer followed.'));
+    this.followings.delete(project);
+  }
+
+  private findTask({ project, guides }: StoredMirror): Task {
+    const { last_pass } = this.context.hub.engine.clients.findMirror(project) ?? {};
+    if (last_pass === undefined) return { kind: 'wait' };
+    const { shared, commit } = last_pass;
+    // Its runner hasn't shared its settings and holds since it last ran an older version.
+    if (shared === undefined) return { kind: 'discard' };
+    if (guides === true)
+      return shared.guide_commit === undefined ? { kind: 'clear' } : { kind: 'read', commit: shared.guide_commit };
+    // An operator may ask this node what is held back.
+    return shared.has_findings === true && commit !== undefined ? { kind: 'read', commit } : { kind: 'probe' };
+  }
+
+  private async run(mirror: StoredMirror, following: Following, clone: string): Promise<void> {
+    const { context } = this;
+    const { project, url, branch } = mirror;
+    const { signal } = following.stopping;
+    const task = this.findTask(mirror);
+    if (task.kind === 'read') {
+      await this.read(mirror, task.commit, following, clone);
+      following.reached = `${url} ${branch}`;
+      return;
+    }
+    following.lastPass = undefined;
+    if (task.kind === 'discard') await context.guides.discard(project);
+    if (task.kind === 'clear') await context.guides.withdrawAll(project);
+    if (task.kind !== 'probe' || following.reached === `${url} ${branch}`) return;
+    await removeClone(clone);
+    await context.process.call('check', { ...(await getRemote(context, mirror)), clone, branch }, signal);
+    following.reached = `${url} ${branch}`;
+  }
+
+  private async read(mirror: StoredMirror, commit: string, following: Following, clone: string): Promise<void> {
+    const { context } = this;
+    const { signal } = following.stopping;
+    if (await isCurrentPass(context, mirror, commit, following.lastPass)) return;
+    const request = { ...(await getRemote(context, mirror)), clone, branch: mirror.branch, commit, isExact: true };
+    await retryWithNewClone(clone, async () => {
+      await context.process.call('fetch', request, signal);
+      // The runner has decided whether `excludeGuides` is broken.
+      const { report, applied } = await planClone(context, { ...mirror, guideCommit: commit }, commit, signal);
+      if (applied instanceof HubError) throw applied;
+      following.lastPass = { ...report, publishedIds: [], retired: [] };
+      await context.process.call('prune', { clone }, signal);
+    });
+  }
+
+  private async record(project: string, following: Following, error: HubError | undefined): Promise<void> {
+    // Without a leader, nothing says whether the commit is still the right one, and the repository isn't the problem.
+    if (error?.code === 'no_leader') return;
+    if (error !== undefined && error.problem !== following.failure?.problem)
+      this.log.warn({ project }, `cannot follow another node's mirror: ${error.problem}`);
+    following.failure = error && toCallFailure(error);
+    following.retryDelayMs =
+      error === undefined ? 0 : Math.min(HOUR_MS, 2 * following.retryDelayMs || CHECK_INTERVAL_MS / 2);
+    following.retryAtMs = performance.now() + following.retryDelayMs;
+    if (error === undefined) return;
+    // The commit that this node can't get may have deleted a guide.
+    following.lastPass = undefined;
+    await this.context.guides.discard(project).catch(() => undefined);
+  }
+}

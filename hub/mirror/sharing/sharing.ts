@@ -1,0 +1,149 @@
+/**
+ * Starts and stops the sharing of mirrors between nodes, and keeps this node's lists current. Nodes share them only
+ * while all can, and no rollback is prepared. See ADR-11.
+ */
+import { HubError } from '../../../core/base/errors';
+import { SerialQueue } from '../../../core/base/serial-queue';
+import { canShare, listOlderNodes, retryOnConflict } from '../../engine/shared-store';
+import { MODE_KEY, type SharingMode } from '../../state/shared-items';
+import { hasRunOlderVersion } from './older-version';
+import type { SharedState } from './shared-state';
+import { loadOnce, type StoredList } from './stored-list';
+
+/** Nothing announces that a node has been upgraded. */
+const CHECK_MS = 2_000;
+
+type List = Pick<StoredList<unknown>, 'isCopy' | 'load' | 'adopt' | 'refresh'>;
+
+export class Sharing {
+  private readonly steps = new SerialQueue();
+  private timer: NodeJS.Timeout | undefined;
+  private isClosed = false;
+  /** The items that the lists have taken in. */
+  private followed: unknown;
+  private lastProblem = '';
+  private readonly checkedModes = new WeakMap<object, Promise<boolean>>();
+
+  /** A corrupt list keeps this node from sharing. Whoever needs that list reports it. */
+  private readonly load = loadOnce(async () => {
+    await this.state.load();
+    for (const list of this.lists) await list.load();
+  });
+
+  /**
+   * @param lists the mirrors come first, because merging the others depends on them
+   * @param onSwitch called when sharing starts or stops
+   */
+  constructor(
+    private readonly state: SharedState,
+    private readonly lists: readonly List[],
+    private readonly onSwitch: () => void,
+    private readonly onError: (error: unknown) => void,
+  ) {}
+
+  /** Call this before the hub takes requests. It needs no other node. */
+  async prepare(): Promise<void> {
+    if (this.state.nodeId === undefined) return;
+    this.state.engine.onClients(() => this.syncInBackground());
+    this.timer = setInterval(() => this.syncInBackground(), CHECK_MS).unref();
+    await this.steps.run(() => this.load().then(() => this.follow())).catch(this.onError);
+  }
+
+  /**
+   * Call this before a pass or an operator's command, so that neither misses what another node has decided.
+   * @throws HubError if this node has to share its files first, and can't
+   */
+  async sync(): Promise<void> {
+    if (this.state.nodeId === undefined || this.isClosed) return;
+    await this.steps.run(async () => {
+      const isLoaded = await this.load().then(
+        () => true,
+        () => false,
+      );
+      if (!isLoaded) return;
+      await this.follow();
+      await this.endFinishedRollback();
+      if (!this.isWanted()) return;
+      if (this.state.listLost().length > 0) await this.state.restoreLost();
+      for (const list of this.lists) await list.adopt();
+      if (this.getMode() === undefined && !this.state.isEmpty) await this.setMode('shared');
+      await this.follow();
+    });
+  }
+
+  /** @throws HubError `unsupported_version` if a node is older, in which case nothing is shared anyway */
+  async prepareRollback(isPrepared: boolean): Promise<void> {
+    await this.sync();
+    await this.setMode(isPrepared ? 'rollback' : 'shared');
+    await this.sync();
+  }
+
+  /** @returns why the nodes don't share their mirrors, if there are several and they don't */
+  describeProblem(): string | undefined {
+    if (this.state.nodeId === undefined || this.state.isActive) return undefined;
+    const start = "No other node can serve or take over this node's mirrors";
+    if (this.getMode() === 'rollback')
+      return `${start}, because a rollback is prepared. To undo that: ctx hub prepare-rollback --cancel`;
+    const addresses = listOlderNodes(this.state.engine).map(({ address }) => address);
+    if (addresses.length === 0) return `${start} yet. ${this.lastProblem}`.trim();
+    return `${start} until these nodes are upgraded and running: ${addresses.join(', ')}`;
+  }
+
+  async close(): Promise<void> {
+    clearInterval(this.timer);
+    this.isClosed = true;
+    // An older version may start next, and needs the files as they are now.
+    if (this.followed !== undefined) await this.steps.run(() => this.follow()).catch(this.onError);
+    await this.steps.settled();
+  }
+
+  private syncInBackground(): void {
+    // One that waits already will see the same state.
+    if (this.steps.size > 1) return;
+    this.sync().then(
+      () => (this.lastProblem = ''),
+      (error: unknown) => {
+        const isExpected = error instanceof HubError && ['no_leader', 'going_away'].includes(error.code);
+        if (!isExpected && String(error) !== this.lastProblem) this.onError(error);
+        this.lastProblem = String(error);
+      },
+    );
+  }
+
+  private getMode(): unknown {
+    return this.state.listItems().get(MODE_KEY)?.value;
+  }
+
+  private isWanted(): boolean {
+    return canShare(this.state.engine) && this.getMode() !== 'rollback';
+  }
+
+  private setMode(mode: SharingMode): Promise<unknown> {
+    return retryOnConflict(this.state.engine, () =>
+      this.state.put(MODE_KEY, mode, this.state.listItems().get(MODE_KEY)),
+    );
+  }
+
+  /** A rollback is over once this node has run the older version, and every node has been upgraded again. */
+  private async endFinishedRollback(): Promise<void> {
+    const mode = this.state.listItems().get(MODE_KEY);
+    if (mode?.value !== 'rollback' || listOlderNodes(this.state.engine).length > 0) return;
+    const check = this.checkedModes.get(mode) ?? hasRunOlderVersion(this.state.dataDir, mode.revision);
+    this.checkedModes.set(mode, check);
+    if (await check) await this.setMode('shared');
+  }
+
+  private async follow(): Promise<void> {
+    const { state, lists } = this;
+    const areCopies = lists.every(({ isCopy }) => isCopy);
+    const isActive = areCopies && this.isWanted();
+    const isSwitch = isActive !== state.isActive;
+    const items = state.listItems();
+    if (!isSwitch && items === this.followed) return;
+    state.isActive = isActive;
+    await Promise.all(lists.map((list) => list.refresh()));
+    if (isSwitch) this.onSwitch();
+    if (areCopies) await state.save();
+    this.followed = items;
+  }
+}

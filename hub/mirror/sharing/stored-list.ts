@@ -1,0 +1,165 @@
+/**
+ * A list of mirrors, organizations or holds. Changes are made one at a time, and take effect once they are durable.
+ *
+ * On its own, the list is a file in the data directory. While the nodes share it, that file is only a copy of this
+ * node's part, for a rollback. Any other writer drops the mark that says so, and the file then wins: see {@link adopt}.
+ */
+import { SerialQueue } from '../../../core/base/serial-queue';
+import { nodeDisk } from '../../data-dir/disk';
+import { type ListFile, readMarkedList, writeListFile } from '../../data-dir/list-file';
+import { retryOnConflict } from '../../engine/shared-store';
+import type { SharedItem } from '../../state/shared-items';
+import type { SharedState } from './shared-state';
+
+export interface ListKind<Item> {
+  readonly file: ListFile<Item>;
+  /** Leaves out what only this node needs to know. */
+  readonly toShared: (item: Item) => object;
+  /** Completes a shared value. `previous` is the item as this node had it. */
+  readonly fromShared: (value: object, previous: Item | undefined) => unknown;
+  /** Whether the item belongs in this node's file. */
+  readonly isOwn: (item: Item) => boolean;
+  /**
+   * Applies what was changed in the file while the list wasn't shared.
+   * @param before the file's items when it last was a copy
+   */
+  readonly merge: (shared: readonly Item[], file: readonly Item[], before: readonly Item[]) => readonly Item[];
+}
+
+export class StoredList<Item> {
+  private items: readonly Item[] = [];
+  private fileItems: readonly Item[] = [];
+  /** Whether the file is an unchanged copy of what the nodes share. */
+  isCopy = false;
+  private readonly parsed = new WeakMap<SharedItem, Item | undefined>();
+  private readonly writes = new SerialQueue();
+
+  readonly load = loadOnce(async () => {
+    const { items, isCopy } = await readMarkedList(this.kind.file, nodeDisk, this.state.dataDir);
+    this.items = items;
+    this.fileItems = items;
+    this.isCopy = isCopy && this.state.engine.nodeId !== undefined;
+  });
+
+  /** @param onChange gets the items that were added, changed or removed */
+  constructor(
+    private readonly kind: ListKind<Item>,
+    private readonly state: SharedState,
+    private readonly onChange?: (changed: readonly Item[]) => Promise<void>,
+  ) {}
+
+  /** While the list is shared, this has every node's items. */
+  get all(): readonly Item[] {
+    return this.items;
+  }
+
+  /** @param change runs again if another node changes one of the same items first */
+  update(change: (items: readonly Item[]) => readonly Item[] | Promise<readonly Item[]>): Promise<void> {
+    return this.writes.run(async () => {
+      if (this.state.isActive) {
+        await retryOnConflict(this.state.engine, () => this.share(change));
+        return this.follow();
+      }
+      const items = await change(this.items);
+      await this.writeFile(items, false);
+      return this.setItems(items);
+    });
+  }
+
+  /** Shares what was changed in the file, and makes it a copy again. Doing that twice changes nothing. */
+  adopt(): Promise<void> {
+    return this.writes.run(async () => {
+      if (this.isCopy) return;
+      const before = this.parse(this.state.listSaved()).filter(this.kind.isOwn);
+      await retryOnConflict(this.state.engine, () =>
+        this.share((shared) => this.kind.merge(shared, this.fileItems, before)),
+      );
+      const own = this.listShared().filter(this.kind.isOwn);
+      // A hub without mirrors needs no files.
+      if (this.state.isEmpty) this.isCopy = true;
+      else await this.writeFile(own, true);
+    });
+  }
+
+  /** Takes in what other nodes have changed. */
+  refresh(): Promise<void> {
+    return this.writes.run(() => this.follow());
+  }
+
+  settled(): Promise<void> {
+    return this.writes.settled();
+  }
+
+  private async follow(): Promise<void> {
+    if (!this.isCopy) return;
+    const shared = this.listShared();
+    const own = shared.filter(this.kind.isOwn);
+    // A hold takes effect even if the disk is full.
+    await this.setItems(this.state.isActive ? shared : own);
+    const isSame = own.length === this.fileItems.length && own.every((item, index) => item === this.fileItems[index]);
+    if (!isSame) await this.writeFile(own, true);
+  }
+
+  private async share(change: (items: readonly Item[]) => readonly Item[] | Promise<readonly Item[]>): Promise<void> {
+    const { getKey } = this.kind.file;
+    const known = this.state.listItems();
+    const before = new Map(this.listShared().map((item) => [getKey(item), item]));
+    const after = new Map((await change([...before.values()])).map((item) => [getKey(item), item]));
+    const format = (item: Item | undefined): string => JSON.stringify(item && this.kind.toShared(item));
+    const changedKeys = [...new Set([...before.keys(), ...after.keys()])].filter(
+      (key) => before.get(key) !== after.get(key),
+    );
+    const results = await Promise.allSettled(
+      changedKeys.map(async (key) => {
+        const item = after.get(key);
+        const sharedKey = `${this.kind.file.sharedPrefix} ${key}`;
+        const base = known.get(sharedKey);
+        const isChanged = format(item) !== format(before.get(key));
+        const stored = isChanged ? await this.state.put(sharedKey, item && this.kind.toShared(item), base) : base;
+        // This keeps the fields that aren't shared.
+        if (stored !== undefined) this.parsed.set(stored, item);
+      }),
+    );
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
+  }
+
+  private listShared(): readonly Item[] {
+    return this.parse(this.state.listItems());
+  }
+
+  /** An item that hasn't changed stays the same object. */
+  private parse(sharedItems: ReadonlyMap<string, SharedItem>): readonly Item[] {
+    const { itemSchema, getKey, sharedPrefix } = this.kind.file;
+    const previous = new Map(this.fileItems.map((item) => [`${sharedPrefix} ${getKey(item)}`, item]));
+    return [...sharedItems.values()].flatMap((shared) => {
+      const { key, value } = shared;
+      if (!key.startsWith(`${sharedPrefix} `) || !(value instanceof Object)) return [];
+      if (!this.parsed.has(shared))
+        this.parsed.set(shared, itemSchema.safeParse(this.kind.fromShared(value, previous.get(key))).data);
+      return this.parsed.get(shared) ?? [];
+    });
+  }
+
+  private async setItems(items: readonly Item[]): Promise<void> {
+    const [before, after] = [new Set(this.items), new Set(items)];
+    const changed = [...this.items.filter((item) => !after.has(item)), ...items.filter((item) => !before.has(item))];
+    this.items = items;
+    if (changed.length > 0) await this.onChange?.(changed);
+  }
+
+  private async writeFile(items: readonly Item[], isCopy: boolean): Promise<void> {
+    await writeListFile(this.kind.file, nodeDisk, this.state.dataDir, items, isCopy);
+    this.fileItems = items;
+    this.isCopy = isCopy;
+  }
+}
+
+/** Returns a function that loads once. It tries again after a failure, so that a list can be repaired without a restart. */
+export function loadOnce(load: () => Promise<void>): () => Promise<void> {
+  let loading: Promise<void> | undefined;
+  return () =>
+    (loading ??= load().catch((error: unknown) => {
+      loading = undefined;
+      throw error;
+    }));
+}

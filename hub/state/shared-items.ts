@@ -1,0 +1,53 @@
+/**
+ * What the nodes of a cluster share about mirrors and sign-in codes, one item at a time. The state machine never looks
+ * into a value. A node that was rolled back has lost its items, so nothing in the log may depend on them. No I/O.
+ */
+import * as z from 'zod';
+import { HubError } from '../../core/base/errors';
+
+export const sharedItemSchema = z.object({
+  key: z.string(),
+  /** A time in milliseconds, but always above the revision that it replaces. The higher revision wins. */
+  revision: z.int().min(1),
+  /** The node that wrote it. */
+  by: z.string(),
+  /** Missing once the item is deleted. The key stays, so that an older copy can't bring it back. */
+  value: z.unknown().optional(),
+});
+export type SharedItem = Readonly<z.infer<typeof sharedItemSchema>>;
+
+/** The part of the client table that has them. */
+interface ItemTable {
+  readonly version: number;
+  readonly sharedItems?: readonly SharedItem[] | undefined;
+}
+
+/** Its value is `shared` once nodes share mirrors, and `rollback` while they must write nothing that 0.9.0 can't read. */
+export const MODE_KEY = 'mode';
+export type SharingMode = 'shared' | 'rollback';
+
+export const MIRROR_PREFIX = 'mirror';
+
+export const findSharedItem = ({ sharedItems = [] }: ItemTable, key: string): SharedItem | undefined =>
+  sharedItems.find((item) => item.key === key);
+
+export const getSharingMode = (table: ItemTable): SharingMode | undefined =>
+  findSharedItem(table, MODE_KEY)?.value as SharingMode | undefined;
+
+/** @param base the newest revision that the proposer knew of, so that it overwrites nothing unseen */
+export function withSharedItem<T extends ItemTable>(table: T, item: SharedItem, base: number): T | HubError {
+  const existing = findSharedItem(table, item.key);
+  // A command may be delivered twice after a leader change.
+  if (existing?.revision === item.revision && existing.by === item.by) return table;
+  if (existing !== undefined && (existing.revision > base || existing.revision >= item.revision))
+    return new HubError('id_conflict', 'Another node changed this at the same time. Try again.');
+  const others = (table.sharedItems ?? []).filter((other) => other !== existing);
+  return { ...table, version: table.version + 1, sharedItems: [...others, item] };
+}
+
+/** Keeps each key's highest revision. */
+export function mergeSharedItems(...lists: readonly (readonly SharedItem[])[]): Map<string, SharedItem> {
+  const items = new Map<string, SharedItem>();
+  for (const item of lists.flat()) if (item.revision > (items.get(item.key)?.revision ?? 0)) items.set(item.key, item);
+  return items;
+}

@@ -1,0 +1,75 @@
+/** Gathers a hub's mirrors, organizations and holds for a backup or a restore, from all of its nodes. */
+import type { Disk } from '../data-dir/disk';
+import { GUIDE_HOLDS } from '../data-dir/guide-holds';
+import { type ListFile, readListOrNothing, writeListFile } from '../data-dir/list-file';
+import { MIRROR_LIST, pauseMirror, type StoredMirror } from '../data-dir/mirror-list';
+import { type Organization, ORGANIZATION_LIST } from '../data-dir/organization-list';
+import { hasLogin, hideLogins } from '../../core/git/remote-url';
+import type { ClientTable } from '../state/client-table';
+import type { GuideHold } from '../state/guide-holds';
+import { isActiveMirror } from '../state/mirrors';
+
+export interface SavedMirrors {
+  readonly mirrors: readonly StoredMirror[];
+  readonly organizations: readonly Organization[];
+  readonly holds: readonly GuideHold[];
+}
+
+/** A paused mirror gets a new position when it is resumed. */
+const NO_POSITION = { position: { sequence: 0, digest: '' } };
+
+/** The last item with a key wins. */
+export const mergeLists = <Item>(
+  { getKey }: ListFile<Item>,
+  ...lists: readonly (readonly Item[])[]
+): readonly Item[] => [...new Map(lists.flat().map((item) => [getKey(item), item])).values()];
+
+/**
+ * The mirrors are paused, because a hub can also be started in a backup's folder, without a restore.
+ * @param dataDir a node's, whose files may be newer than the table if the nodes aren't sharing
+ */
+export async function readSavedMirrors(
+  disk: Disk,
+  table: ClientTable,
+  dataDir: string | undefined,
+): Promise<SavedMirrors> {
+  async function read<Item>(list: ListFile<Item>, isStale: (item: Item) => boolean = () => false) {
+    const shared = (table.sharedItems ?? []).flatMap(({ key, value }) =>
+      key.startsWith(`${list.sharedPrefix} `) && typeof value === 'object'
+        ? (list.itemSchema.safeParse({ ...NO_POSITION, ...value }).data ?? [])
+        : [],
+    );
+    const { items, isCopy } =
+      dataDir === undefined ? { items: [], isCopy: false } : await readListOrNothing(list, disk, dataDir);
+    // After a rollback, the table may have lost its items.
+    if (isCopy && table.sharedItems !== undefined) return shared;
+    return mergeLists(
+      list,
+      items,
+      shared,
+      items.filter((item) => !isStale(item)),
+    );
+  }
+  const publishers = new Set(table.records.filter(isActiveMirror).map(({ id }) => id));
+  const mirrors = await read(MIRROR_LIST, ({ publisher }) => !publishers.has(publisher));
+  return {
+    mirrors: mirrors.map((mirror) => ({
+      ...pauseMirror(mirror),
+      url: hasLogin(mirror.url) ? hideLogins(mirror.url) : mirror.url,
+      runner: undefined,
+    })),
+    organizations: (await read(ORGANIZATION_LIST)).map((organization) => ({
+      ...organization,
+      paused: true,
+      runner: undefined,
+    })),
+    holds: await read(GUIDE_HOLDS),
+  };
+}
+
+/** These files aren't copies, so a hub that starts from them shares what they say. */
+export async function writeSavedMirrors(disk: Disk, dataDir: string, saved: SavedMirrors): Promise<void> {
+  await writeListFile(MIRROR_LIST, disk, dataDir, saved.mirrors);
+  await writeListFile(GUIDE_HOLDS, disk, dataDir, saved.holds);
+  await writeListFile(ORGANIZATION_LIST, disk, dataDir, saved.organizations);
+}

@@ -1,0 +1,48 @@
+/** What a node shares from its own files after an upgrade, in whichever order the nodes get to it. */
+import assert from 'node:assert/strict';
+import type { StoredMirror } from '../../../../hub/data-dir/mirror-list';
+import type { Organization } from '../../../../hub/data-dir/organization-list';
+import { createHoldKind, createMirrorKind, createOrganizationKind } from '../../../../hub/mirror/sharing/list-kinds';
+import type { SharedState } from '../../../../hub/mirror/sharing/shared-state';
+import type { GuideHold } from '../../../../hub/state/guide-holds';
+
+const onNode = (nodeId: string) =>
+  ({ nodeId, engine: { clients: { findMirror: () => ({ id: 'current' }) } } }) as unknown as SharedState;
+const mirror = (publisher: string, fields = {}) =>
+  ({ project: 'shop', publisher, paused: false, ...fields }) as StoredMirror;
+const hold = (path: string, fields: Partial<GuideHold> = {}): GuideHold => ({
+  project: 'shop',
+  path,
+  cause: 'hidden',
+  ...fields,
+});
+
+describe("merging a node's files into what the nodes share", () => {
+  it("takes the current runner's settings, and never a former one's", () => {
+    const current = (shared: readonly StoredMirror[]) =>
+      createMirrorKind(onNode('one')).merge(shared, [mirror('current', { guides: false })], []);
+    const former = (shared: readonly StoredMirror[]) =>
+      createMirrorKind(onNode('two')).merge(shared, [mirror('replaced', { guides: true })], []);
+    for (const merged of [former(current([])), current(former([])), current(current([]))])
+      assert.deepEqual(merged, [mirror('current', { guides: false, runner: 'one' })]);
+  });
+
+  it("doesn't bring back an organization that another node has removed or taken over", () => {
+    const own = [{ url: 'https://example.org/acme', runner: 'one' } as Organization];
+    const taken = own.map((organization) => ({ ...organization, runner: 'two' }));
+    const { merge } = createOrganizationKind(onNode('one'), () => []);
+    assert.deepEqual(merge([], own, own), []);
+    assert.deepEqual(merge(taken, own, own), taken);
+  });
+
+  it("keeps every node's holds, except those that the runner has lifted", () => {
+    const before = [hold('lifted.md'), hold('erased.md', { cause: 'redacted' })];
+    const shared = [...before, hold('theirs.md')];
+    const listPaths = (ownMirrors: readonly StoredMirror[]): string[] =>
+      createHoldKind(() => ownMirrors)
+        .merge(shared, [hold('new.md')], before)
+        .map(({ path }) => path);
+    assert.deepEqual(listPaths([mirror('current')]), ['erased.md', 'theirs.md', 'new.md']);
+    assert.deepEqual(listPaths([]), ['lifted.md', 'erased.md', 'theirs.md', 'new.md']);
+  });
+});
