@@ -2,18 +2,15 @@
 import { HubError } from '../base/errors';
 import type { EntryType } from '../entry/entry';
 import { getTypeInfo } from '../entry/entry-types';
-import { scanBlocks } from '../base/blocks';
 import { omitGroupLabels } from './completeness';
 import type { Field } from '../text/fields';
 import { renderField } from '../text/labels';
 import type { Draft } from './model';
-import { isOpaque } from './outline';
+import { findLiteralText } from '../text/literal-text';
 import { readEntryText } from '../text/parse';
 
 export const readBodyFields = (type: EntryType, body = ''): readonly Field[] =>
-  getTypeInfo(type).form === 'heading' && body.includes('**')
-    ? readEntryText(body, scanBlocks(body).filter(isOpaque)).fields
-    : [];
+  getTypeInfo(type).form === 'heading' && body.includes('**') ? readEntryText(body, findLiteralText(body)).fields : [];
 
 /** @param replace returns a field's new text, `''` to remove the field, or undefined to keep it */
 export function replaceBodyFields(

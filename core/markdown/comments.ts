@@ -1,6 +1,6 @@
 /** Finds comments in Markdown, including entry ID comments. Runs in linear time. */
 import { scanBlocks } from '../base/blocks';
-import { findCodeSpans } from './code-spans';
+import { findCodeSpans } from '../text/code-spans';
 import type { Span } from '../text/fields';
 import { isInside } from './outline';
 import { blankLooseFence } from '../base/code-fence';

@@ -1,6 +1,6 @@
 /** Finds link and footnote definitions, such as `[spec]: https://…`, and the references to them. No I/O. */
 import type { MarkdownBlock } from '../base/blocks';
-import { findCodeSpans } from './code-spans';
+import { findCodeSpans } from '../text/code-spans';
 import type { Span } from '../text/fields';
 import { isInside } from './outline';
 

@@ -3,14 +3,13 @@
  * date, and the reason that the entry needs review. These fields are part of the content, so every version of ctx
  * preserves and displays them. No I/O.
  */
-import { scanBlocks } from '../base/blocks';
-import { isOpaque } from './outline';
 import type { EntryType } from '../entry/entry';
 import { toLf } from './fields';
 import { detectLineEnding } from './insert';
 import type { ContextEntry, Draft, Splice } from './model';
 import { hasHeadingEntries } from './parse';
 import { type MetadataFieldName, removeLabel, renderLabel } from '../text/labels';
+import { findLiteralText } from '../text/literal-text';
 import { readEntryText } from '../text/parse';
 import { planFieldChange } from '../text/edit';
 
@@ -46,7 +45,8 @@ export function setMetadataFields(text: string, entry: ContextEntry, metadata: M
   const indentedLine = new RegExp(String.raw`^( {0,3}\t| {0,${indent.length}})(.*)`, 'gm');
   const readerText = indent === '' ? ownText : ownText.replaceAll(indentedLine, '$2$1');
   const title = { start: 0, end: entry.titleSpan.end - span.start };
-  const entryText = readEntryText(readerText, [title, ...scanBlocks(ownText).filter(isOpaque)]);
+  const { spans, comments } = findLiteralText(ownText);
+  const entryText = readEntryText(readerText, { spans: [title, ...spans], comments });
   return (Object.entries(metadata) as [MetadataFieldName, string][]).flatMap(([key, value]) => {
     const change = planFieldChange(entryText, key, value, indent);
     const oldValue = removeLabel(ownText.slice(change.span.start, change.span.end)).replace(/^[ \t]+/, '');

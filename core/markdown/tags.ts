@@ -1,5 +1,5 @@
 /** Parses a task's `#name` and `#name:value` tags. Tags stay in the local file and aren't shared. */
-import { findCodeSpans } from './code-spans';
+import { findCodeSpans } from '../text/code-spans';
 import { isInside } from './outline';
 
 export interface TextWithTags {

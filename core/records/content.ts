@@ -41,13 +41,14 @@ export function formatRecordContent(record: DecisionRecord, getId: (location: Re
   return paragraphs.join('\n\n').replaceAll('\0', '\uFFFD').toWellFormed();
 }
 
-/** Lists a record's content, and then that of its `formerReading`, if it has one. */
+/** Lists a record's content, and then those of its `formerReadings`. */
 export function listRecordContents(
   record: DecisionRecord,
   getId: (location: RecordLocation) => string,
 ): readonly [string, ...string[]] {
-  const content = formatRecordContent(record, getId);
-  return record.formerReading
-    ? [content, formatRecordContent({ ...record, ...record.formerReading }, getId)]
-    : [content];
+  const { formerReadings = [] } = record;
+  return [
+    formatRecordContent(record, getId),
+    ...formerReadings.map((reading) => formatRecordContent({ ...record, ...reading }, getId)),
+  ];
 }

@@ -17,6 +17,9 @@ export interface RecordNumber {
 const MAX_DIGITS = 5;
 /** These words stand for a record of any series. */
 export const isGeneralSeries = (series: string): boolean => /^(?:adr|dr|decision|record|)$/.test(series);
+/** Templates have no number, or one such as 0 or 999. */
+export const isOwnNumber = (number: RecordNumber | undefined): boolean =>
+  !/^(?:0|9{3,})$/.test(String(number?.value ?? 0));
 const NUMBER_IN_QUERY = /(?<![\p{L}\p{N}])([a-z]{2,8})[-_ #]{0,2}(\d{1,5})(?![\p{L}\p{N}]|\.\d)|^\s*(\d{1,5})\s*$/giu;
 /** Each number adds terms to the search. */
 const MAX_QUERY_NUMBERS = 3;

@@ -1,6 +1,7 @@
 /** Reads one file's document, and the facts beside it. No I/O. */
 import { blankLooseFence } from '../base/code-fence';
 import { HubError } from '../base/errors';
+import { markReplacementLimits } from '../text/replacement-limits';
 import { classifyStatusText } from '../text/status';
 import { removeDocumentComments } from '../markdown/comments';
 import type { FoundDate } from '../markdown/dates';
@@ -41,9 +42,10 @@ export interface RecordFacts
   readonly date: FoundDate | undefined;
   /** What its other dates say about an ambiguous one. */
   readonly dateOrder?: DateOrder;
-  /** These two are the parts of `DecisionRecord.formerReading` that the file alone tells. */
+  /** These three are the parts of `DecisionRecord.formerReadings` that the file alone tells. */
   readonly withComments?: Partial<DecisionRecord>;
   readonly formerStatus?: StatusFacts;
+  readonly statusWithoutLimits?: StatusFacts;
 }
 
 export interface FileFacts {
@@ -137,7 +139,7 @@ function readRecord({ path, name }: Location, markdown: string, exists: Exists, 
     summary: summarize(title, record),
     document,
   };
-  return { facts, record, sections: listSections(record, classifyStatusText(statusText) !== undefined) };
+  return { facts, record, statusText, sections: listSections(record, classifyStatusText(statusText) !== undefined) };
 }
 
 function splitLog(name: string, markdown: string): readonly ParsedEntry[] {
@@ -155,24 +157,45 @@ function splitLog(name: string, markdown: string): readonly ParsedEntry[] {
   return isIndex ? [] : found;
 }
 
-function readText(location: Location, text: string, exists: Exists): FileFacts {
-  const { path, name, mayBeLog } = location;
-  const isMdx = /\.mdx$/i.test(path);
-  const markdown = removeDocumentComments(isMdx ? text : convertToMarkdown(path, text).markdown, isMdx);
+function readMarkdown(location: Location, markdown: string, exists: Exists): FileFacts {
+  const { name, mayBeLog } = location;
   const logEntries = mayBeLog ? makeKeysUnique(splitLog(name, markdown)) : [];
   if (logEntries.length > 0) {
     const results = logEntries.map((entry) => readRecord(location, entry.excerpt ?? entry.body ?? '', exists, entry));
     const sections = [...new Set(results.flatMap((result) => result.sections))];
     return { records: results.map(({ facts }) => facts), sections, isLog: true, isIndex: false, isTemplate: false };
   }
-  const { facts, record, sections } = readRecord(location, markdown, exists);
+  const { facts, record, statusText, sections } = readRecord(location, markdown, exists);
   return {
-    records: markdown.trim() === '' || isOnlyPointer(text) ? [] : [facts],
+    records: markdown.trim() === '' ? [] : [facts],
     sections,
     isLog: false,
     isIndex: isIndexText(facts.document),
-    isTemplate: isRecordTemplate(name, record),
+    isTemplate: isRecordTemplate(name, record, statusText),
   };
+}
+
+/** Takes only the status and the claims from the marked text, so that the document stays as it was written. */
+function applyLimits(facts: RecordFacts, marked: RecordFacts): RecordFacts {
+  const { status, stage, claims } = facts;
+  return {
+    ...facts,
+    status: marked.stage === stage ? status : marked.status,
+    stage: marked.stage,
+    claims: marked.claims,
+    statusWithoutLimits: { status, stage, claims },
+  };
+}
+
+function readText(location: Location, text: string, exists: Exists): FileFacts {
+  const isMdx = /\.mdx$/i.test(location.path);
+  const markdown = removeDocumentComments(isMdx ? text : convertToMarkdown(location.path, text).markdown, isMdx);
+  const file = readMarkdown(location, markdown, exists);
+  if (!file.isLog && isOnlyPointer(text)) return { ...file, records: [] };
+  const markedText = markReplacementLimits(markdown);
+  const marked = markedText === markdown ? [] : readMarkdown(location, markedText, exists).records;
+  if (marked.length !== file.records.length) return file;
+  return { ...file, records: file.records.map((facts, index) => applyLimits(facts, marked[index] ?? facts)) };
 }
 
 /** In front matter that isn't valid YAML, a comment can also end up in a fact. */

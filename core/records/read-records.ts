@@ -84,7 +84,8 @@ function selectFiles(
   const findObjection = createFileJudge(files);
   return files.filter((file) => {
     const message = findObjection(file);
-    if (message !== undefined) skipped.push({ path: file.path, message, isError: false });
+    if (message !== undefined)
+      skipped.push({ path: file.path, message, isError: false, isTemplate: file.facts.isTemplate });
     return message === undefined;
   });
 }
@@ -169,13 +170,19 @@ function toRecord(
   };
 }
 
-/** Returns the facts as 0.8.0 read them, which put a label's series first, and guessed that a date starts with the day. */
-function toFormerFacts(facts: StyledFacts): StyledFacts {
+/** Returns the facts as 0.9.0 read them, which took some partial replacements for whole ones. */
+function undoLimits(facts: StyledFacts): StyledFacts {
+  const { statusWithoutLimits: former } = facts;
+  // The cache drops a status that is undefined.
+  return former === undefined ? facts : { ...facts, ...former, status: former.status };
+}
+
+/** Turns the facts of 0.9.0 into those of 0.8.0, which put a label's series first, and guessed that a date starts with the day. */
+function undoCorrections(facts: StyledFacts): StyledFacts {
   const { number, date, formerStatus, folderDateOrder = 'day' } = facts;
   if ((number?.seriesIndex ?? date?.alternativeDay ?? formerStatus) === undefined) return facts;
   return {
     ...facts,
-    // The cache drops a status that is undefined.
     ...(formerStatus && { ...formerStatus, status: formerStatus.status }),
     number: number && { ...number, seriesIndex: 0 },
     dateOrder: folderDateOrder,
@@ -190,18 +197,23 @@ function addFormerReadings(
   facts: readonly StyledFacts[],
   origins: ReadonlyMap<string, FileOrigin> | undefined,
 ): readonly DecisionRecord[] {
-  const formerFacts = facts.map(toFormerFacts);
-  const linked = formerFacts.every((former, index) => former === facts[index]) ? [] : linkRecords(formerFacts).records;
-  const formerRecords = linked.map((record) => toRecord(record, origins?.get(record.source), []));
+  const listDifferences = (formerFacts: readonly StyledFacts[]): Partial<DecisionRecord>[] => {
+    if (formerFacts.every((former, index) => former === facts[index])) return [];
+    return linkRecords(formerFacts).records.map((linked, index) => {
+      const former = toRecord(linked, origins?.get(linked.source), []);
+      const names = CORRECTED_FACTS.filter(
+        (name) => JSON.stringify(former[name]) !== JSON.stringify(records[index]?.[name]),
+      );
+      return Object.fromEntries(names.map((name) => [name, former[name]]));
+    });
+  };
+  const withoutLimits = facts.map(undoLimits);
+  const inVersion9 = listDifferences(withoutLimits);
+  const inVersion8 = listDifferences(withoutLimits.map(undoCorrections));
   return records.map((record, index) => {
-    const former = formerRecords[index];
-    const differences = CORRECTED_FACTS.flatMap((name) =>
-      former === undefined || JSON.stringify(former[name]) === JSON.stringify(record[name])
-        ? []
-        : [[name, former[name]] as const],
-    );
-    const formerReading = { ...Object.fromEntries(differences), ...facts[index]?.withComments };
-    return Object.keys(formerReading).length === 0 ? record : { ...record, formerReading };
+    const readings = [inVersion9[index] ?? {}, { ...inVersion8[index], ...facts[index]?.withComments }];
+    const formerReadings = readings.filter((reading) => Object.keys(reading).length > 0);
+    return formerReadings.length === 0 ? record : { ...record, formerReadings };
   });
 }
 

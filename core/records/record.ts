@@ -47,10 +47,11 @@ export interface DecisionRecord extends RecordLocation {
   /** The whole file as Markdown with LF line ends, including its front matter, but without its title and comments. */
   readonly document: string;
   /**
-   * What 0.8.0 read differently: it kept the comments in front matter, and misread some labels, dates and statuses. This
-   * only serves to recognize what that version published or erased, and must never be shared.
+   * What released versions read differently. 0.9.0 took some partial replacements for whole ones. 0.8.0 also kept the
+   * comments in front matter, and misread some labels, dates and statuses. These only serve to recognize what those
+   * versions published or erased, and must never be shared.
    */
-  readonly formerReading?: Partial<DecisionRecord>;
+  readonly formerReadings?: readonly Partial<DecisionRecord>[];
 }
 
 /** Something to tell the user about a file or folder. */
@@ -63,6 +64,7 @@ export interface RecordNote {
 export interface SkippedFile extends RecordNote {
   /** Set if it may be a record, but can't be read. A template or an index isn't an error. */
   readonly isError: boolean;
+  readonly isTemplate?: boolean;
 }
 
 /** The paths that discovery has a claim on. */

@@ -2,6 +2,7 @@
 import { blankFencedCode } from '../base/code-fence';
 import { groupBy } from '../base/group-by';
 import { isPartialReplacement } from '../text/partial-replacement';
+import { LIMITING_WORDS } from '../text/replacement-limits';
 import { isPlaceholder } from '../markdown/fields';
 import type { ParsedEntry } from './formats/parsed-entries';
 import type { LinkResolver } from './formats/rewrite-links';
@@ -57,9 +58,6 @@ const CLAUSE_START = new RegExp(
   String.raw`(?:^[^\p{L}]*|(?:[.,;:(|→>~–—]| -|\d[-./]\d\d?[-./]\d{1,4}| and| but)[^\p{L}\p{N}]{0,9})(${SUBJECT} )?${HELPING_WORDS}(${PARTLY})?$`,
   'iu',
 );
-/** Matches words after a reference that limit it, as in "ADR 94 §2", "ADR 94's retry rule" and "ADR 94 for uploads". */
-const LIMITING_WORDS =
-  /^[*_]*(?:['’]s\b|[ ,(]{1,3}(?:§|(?:sections?|parts?|points?|clauses?|only|except|regarding|concerning|where|insofar|as far as|with (?:respect|regard)|in (?:respect|so far)|for(?! (?:the (?:following )?)?reasons?| good)|on (?:the|how|what))\b))/i;
 const PART_OF = /^(?:§|(?:section|some|most)\b|[a-z ]{0,80}\b(?:parts?|sections?|portions?) of )/i;
 /** In "the ADR 94 retry limits", the record only says whose part is meant. */
 const PART_NAMED_AFTER =

@@ -1,7 +1,9 @@
 /** Tells records, templates and indexes apart by their text. No I/O. */
+import { isStatusMenu } from '../text/record-head';
+import { classifyStatusText } from '../text/status';
 import { isPlaceholderTitle, isTemplate, isTemplateName, type RecordParts } from './formats/decision-record';
 import { classifyFieldName, normalizeFieldName } from './formats/field-names';
-import { getNameNumber } from './number';
+import { getNameNumber, isOwnNumber } from './number';
 import { isDatedName, toNameWords } from './paths';
 
 const RFC_SECTION =
@@ -28,22 +30,43 @@ export function isIndexText(document: string): boolean {
   return 2 * lines.filter((line) => /\.(?:mdx?|adoc|rst)\)/.test(line)).length >= lines.length;
 }
 
+const MAX_MENU_LENGTH = 1_000;
 const BLANK_NUMBER = /^\W{0,2}(?:[a-z]{2,4}[-_ ]?)?(?:x{3,5}|n{3,5}|0+x+|y{4}(?:-?mm-?dd)?)(?![a-z])[\W_]*/i;
 const TEMPLATE_WORD = /(?:^| )(?:template|tpl|skeleton|boilerplate|example|sample|vorlage|modele|plantilla)(?: |$)/;
 
+/** Whether a status only lists the choices, on one line or as a list. */
+function isUnchosenStatus(statusText: string): boolean {
+  const lines = statusText
+    .slice(0, MAX_MENU_LENGTH)
+    .split('\n')
+    .filter((line) => /\p{L}/u.test(line));
+  const isMenu = (line: string): boolean => {
+    const stages = line.split(/[|/]| or /i).map(classifyStatusText);
+    const hasAlternatives =
+      stages.includes('proposed') && stages.includes('holds') && !/\[x\]|~~|\*\*|\d{4}-/i.test(line);
+    // An example of a successor would look like a real one.
+    return hasAlternatives || isStatusMenu(line.replaceAll(/ by .*/gi, ''));
+  };
+  if (lines.some(isMenu)) return lines.every((line) => isMenu(line) || classifyStatusText(line) === undefined);
+  return isMenu(lines.join(lines.every((line) => line.includes('[ ]')) ? ' | ' : ', '));
+}
+
 /** Whether a file is a template. `0007-email-template.md` is a record about one. */
-export function isRecordTemplate(name: string, record: RecordParts): boolean {
+export function isRecordTemplate(name: string, record: RecordParts, statusText: string): boolean {
   const { title = '', parts } = record;
-  const hasOwnNumber = isDatedName(name) || !/^(?:0|9{3,})$/.test(String(getNameNumber(name)?.value ?? 0));
+  const hasOwnNumber = isDatedName(name) || isOwnNumber(getNameNumber(name));
   const hasBlankDate = parts.some(
     (part) => classifyFieldName(part.name) === 'date' && /^(?=\D*$).*y{4}/i.test(part.text.slice(0, 100)),
   );
   const hasBlankTitle = title !== '' && isPlaceholderTitle(title.replace(BLANK_NUMBER, ''));
+  const isUnfilled = !hasOwnNumber && (hasBlankDate || isUnchosenStatus(statusText));
+  // Number 0 may also be a team's first decision, but that one is filled in.
+  if (isUnfilled && getNameNumber(name) !== undefined) return true;
   const signs = [
     TEMPLATE_WORD.test(toNameWords(name)),
     BLANK_NUMBER.test(name) || BLANK_NUMBER.test(title) || name.startsWith('_'),
     hasBlankTitle || (!hasOwnNumber && /^(?:adr|rfc|decision record) template|^template(?: for|:|$)/i.test(title)),
-    hasBlankDate,
+    hasBlankDate || isUnfilled,
   ];
   if (signs.filter(Boolean).length > 1) return true;
   // `0012-templates.md` and `0012-go-template.md` are about templates.

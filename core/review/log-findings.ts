@@ -4,6 +4,7 @@ import { DAY_MS } from '../base/units';
 import type { Forgotten, Stage } from '../entry/stage';
 import { describeForgotten } from '../entry/stage-notes';
 import { getSerial, listSeries, type NamedRecord, type Series } from '../records/series';
+import { isPostponed } from '../text/status-doubt';
 
 /** The field names are those of `--json`. Paths and titles are untrusted text. */
 export type LogFinding = { readonly file: string; readonly line: number } & (
@@ -53,6 +54,7 @@ interface StagedRecord {
   readonly label?: string | undefined;
   readonly date?: string | undefined;
   readonly stage?: Stage | undefined;
+  readonly content: string;
 }
 
 const MIN_LATER_RECORDS = 3;
@@ -60,7 +62,10 @@ const MIN_DAYS = 30;
 
 export const hasPath = <R extends StagedRecord>(record: R): record is R & NamedRecord => record.path !== undefined;
 
-/** Finds the proposals that several accepted records of their series have overtaken. @returns how many have */
+/**
+ * Finds the proposals that several accepted records of their series have overtaken, unless they were postponed.
+ * @returns how many have
+ */
 export function findOvertaken<R extends StagedRecord & NamedRecord>(allSeries: readonly Series<R>[]): Map<R, number> {
   const counts = new Map<R, number>();
   for (const { prefix, records } of allSeries) {
@@ -69,7 +74,8 @@ export function findOvertaken<R extends StagedRecord & NamedRecord>(allSeries: r
     let count = 0;
     for (const [, peers] of ranks) {
       for (const record of peers)
-        if (record.stage === 'proposed' && count >= MIN_LATER_RECORDS) counts.set(record, count);
+        if (record.stage === 'proposed' && count >= MIN_LATER_RECORDS && !isPostponed(record.content))
+          counts.set(record, count);
       count += peers.filter(({ stage }) => stage === 'current').length;
     }
   }

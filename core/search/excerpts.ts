@@ -1,11 +1,9 @@
 /** Extracts fields and short plain-text excerpts from an entry's text, in linear time. */
-import { isOpaque } from '../markdown/outline';
 import { nameOptions } from './chosen-option';
 import { removeLineLabel } from './field-labels';
-import { scanBlocks } from '../base/blocks';
 import { isBookkeepingField } from '../text/labels';
 import { listPageFields, parseRecordContent, toPageMarkdown } from '../text/record-content';
-import { parseEntryText, readEntryText } from '../text/parse';
+import { parseEntryText } from '../text/parse';
 import { getTitle } from '../entry/entry';
 import { toSingleLine } from '../entry/untrusted-text';
 import { toPlainText, MAX_CONVERTED_CHARS, toPlainLine } from '../text/plain';
@@ -25,7 +23,7 @@ export function parseEntryFields(content: string) {
   const title = getTitle(content);
   // The heading truncates a long title, so keep the full title in the body.
   const start = toSingleLine(title).endsWith('…') ? 0 : title.length;
-  const text = readEntryText(content, scanBlocks(content).filter(isOpaque));
+  const text = parseEntryText(content);
   const ownFields = text.fields.filter(({ span }) => span.start >= start);
   const leadingText = content.slice(start, ownFields[0]?.span.start).trim();
   const [paragraph] = text.findAll('status');

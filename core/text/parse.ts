@@ -1,7 +1,7 @@
 /** An entry's text, parsed. Readers and writers both find its fields here, so that they agree. No I/O. */
-import { findFencedCode } from '../base/code-fence';
 import { lazy } from '../base/lazy';
 import { type Field, findFields, type Span } from './fields';
+import { blankSpans, findLiteralText, type LiteralText } from './literal-text';
 import { type EntryStatus, classifyField, classifyEntry } from './status';
 import { findOptionStatuses } from './option-statuses';
 import { SOURCE_MARKER, mayHaveField } from './markers';
@@ -22,26 +22,30 @@ export interface EntryText {
 /** Matches up to a blank line, a bold line, a heading, a code block, an ID comment or the end of an HTML block. */
 const PARAGRAPH = /^.*(?:\r?\n(?![ \t]*(?:\*\*|#{1,6} |```|~~~|<!-- ?ctx:|-->|<\/|\r?\n|$)).+)*/;
 
-function toFirstParagraph(text: string, field: Field): Field {
-  const [paragraph = ''] = PARAGRAPH.exec(text.slice(field.valueStart)) ?? [];
+function toFirstParagraph(text: string, field: Field, comments: readonly Span[]): Field {
+  const [lines = ''] = PARAGRAPH.exec(text.slice(field.valueStart)) ?? [];
+  const end = field.valueStart + lines.length;
+  // Replacing the start of a comment would reveal the rest of it.
+  const openComment = comments.find((comment) => comment.start < end && comment.end > end);
+  const paragraph = openComment ? text.slice(field.valueStart, openComment.start).trimEnd() : lines;
   return { ...field, value: paragraph.trim(), span: { ...field.span, end: field.valueStart + paragraph.length } };
 }
 
-/** @param skippedBlocks sorted blocks in which a label is only text */
-export function readEntryText(raw: string, skippedBlocks: readonly Span[]): EntryText {
+export function readEntryText(raw: string, { spans: skippedBlocks, comments }: LiteralText): EntryText {
+  const visibleText = blankSpans(raw, comments);
   const span = { start: 0, end: raw.length };
   const fields = findFields(raw, span, skippedBlocks);
-  const { optionStatuses, optionsStart } = findOptionStatuses(raw, fields);
+  const { optionStatuses, optionsStart } = findOptionStatuses(visibleText, fields);
   const candidates = fields.filter((field) => STATUS_NAME.test(field.name) && !optionStatuses.has(field));
   const labeledStatus = candidates.find(({ key }) => key === 'status');
   // Classifying is slow, and most entries leave no choice.
   const isAmbiguous = candidates.some((field) => field !== labeledStatus);
   const statusField =
-    (isAmbiguous ? candidates.find((field) => classifyField(raw, field)) : undefined) ?? labeledStatus;
+    (isAmbiguous ? candidates.find((field) => classifyField(visibleText, field)) : undefined) ?? labeledStatus;
   const getNestedFields = lazy(() => findFields(raw, span, skippedBlocks, true));
   const findAll = (key: string): Field[] => {
     const found = key === 'status' ? [statusField] : getNestedFields().filter((field) => field.key === key);
-    return found.flatMap((field) => (field === undefined ? [] : toFirstParagraph(raw, field)));
+    return found.flatMap((field) => (field === undefined ? [] : toFirstParagraph(raw, field, comments)));
   };
   const keyedFields = fields.map((field) => (field === statusField ? { ...field, key: 'status' } : field));
   return {
@@ -49,7 +53,7 @@ export function readEntryText(raw: string, skippedBlocks: readonly Span[]): Entr
     fields: keyedFields,
     optionsStart,
     findAll,
-    getStatus: lazy(() => classifyEntry(raw, fields, statusField)),
+    getStatus: lazy(() => classifyEntry(visibleText, fields, statusField)),
   };
 }
 
@@ -59,7 +63,12 @@ let lastParsed: EntryText | undefined;
 export function parseEntryText(content: string): EntryText {
   if (lastParsed?.raw === content) return lastParsed;
   const record = parseRecordContent(content);
-  return (lastParsed = readEntryText(content, record === undefined ? findFencedCode(content) : [record.documentSpan]));
+  // The title is a heading in its file, so it can't open an HTML block.
+  const literalText = record
+    ? { spans: [record.documentSpan], comments: [] }
+    : findLiteralText(content.replace(/^</, '_'));
+  lastParsed = readEntryText(content, literalText);
+  return lastParsed;
 }
 
 /** Returns the first paragraph of a field, if the entry has it. */

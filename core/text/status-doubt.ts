@@ -3,15 +3,21 @@
  * reject a record with an unknown field. No I/O.
  */
 import { lazy } from '../base/lazy';
+import { getField } from './parse';
 import { REPLACED } from './partial-replacement';
 import { splitSentences, toPlainText } from './plain';
-import type { RecordContent } from './record-content';
-import { getRecordHead, isStatusMenu } from './record-head';
+import { parseRecordContent, type RecordContent } from './record-content';
+import { getRecordHead, getRecordStart, isStatusMenu, listOpeningParagraphs } from './record-head';
+import { buildPhrasePattern, foldText, POSTPONED_WORDS, POSTPONED_WORDS_CJK } from './status-words';
 
 const REJECTED =
   'rejected|declined|withdrawn|abandoned|abgelehnt|verworfen|rejetée?|rechazad[oa]|rejeitad[oa]|rifiutat[oa]|afgewezen|odrzucon[aey]|отклон[её]н[ао]?|却下|拒绝|반려';
 const RETIRED = `(?:${REPLACED}|${REJECTED}|retired|outdated|reverted|no longer (?:valid|appl|relevant|current|in (?:force|effect|use))|veraltet|廃止|废弃|폐기)`;
 const SELF = String.raw`this (?:\w+ )?(?:adr|rfc|decision|record|document|proposal|choice|design|approach|one)\b`;
+/** Unlike "this approach", these can't mean something that the record only describes. */
+const WHOLE_RECORD = String.raw`(?:this (?:adr|rfc|[a-z]ep|decision|record|document|proposal)|the (?:approach|design|solution) (?:described|proposed)(?: here| below| in this \w+)?)`;
+const HAS_BEEN = String.raw`(?:is|was|ha(?:s|ve) (?:\w+ )??been)(?<!not been|never been) (?:(?!not|never)\w+ ){0,2}`;
+const REFERENCE = String.raw`(?:the )?(?:adr|rfc|[a-z]ep|decision)?[- #]?\d`;
 
 const getPatterns = lazy(() => ({
   word: new RegExp(`${RETIRED}|(?:super[sc]edes|replaces) this`, 'i'),
@@ -27,6 +33,23 @@ const getPatterns = lazy(() => ({
       String.raw`(?:${SELF}[^.;:]{0,60}|\bthis|^it) (?:is|are|was|were|be|been) (?:(?!not|never)\w+ ){0,2}${RETIRED}`,
       String.raw`(?:super[sc]edes|replaces) ${SELF}`,
       String.raw`^(?:status|accepted)\b.{0,120}(?<!not) ${REPLACED} by`,
+    ].join('|'),
+    'i',
+  ),
+  /** In a section, most sentences are about the record's subject. */
+  notice: new RegExp(
+    [
+      String.raw`^[^a-z]*(?:\w+: )?${WHOLE_RECORD} ${HAS_BEEN}${RETIRED}`,
+      String.raw`^[^a-z]*(?:\w+: )?${REPLACED} by ${REFERENCE}`,
+    ].join('|'),
+    'i',
+  ),
+  /** An introduction may first say what the record is about. A number on the way turns to another record. */
+  introduction: new RegExp(
+    [
+      String.raw`^[^a-z]*(?:\w+: )?(?:${SELF} ${HAS_BEEN}${RETIRED}|super[sc]eded by )`,
+      String.raw`^[^a-z]*${SELF}\D{1,300} (?:it|which|that|and|but) ${HAS_BEEN}(?:super[sc]eded|${REPLACED} (?:by|with|in favou?r of) ${REFERENCE})`,
+      String.raw`^[^a-z]*${SELF} (?:describe|propose|document|outline)[sd] (?:an?|the|our) (?:now[- ])?${RETIRED} (?:approach|way|design|plan)\b`,
     ].join('|'),
     'i',
   ),
@@ -46,14 +69,20 @@ const listSentences = (markdown: string): readonly string[] =>
     .filter((block) => getPatterns().word.test(block) && !isStatusMenu(block.trim()))
     .flatMap((block) => splitSentences(toPlainText(block)));
 
-/** Finds the sentence in which a record's head or status says that it is superseded, rejected or deprecated. */
+const isOwnClaim = (sentence: string): boolean => !EMPTY_CLAIM.test(sentence) && !OTHER_SUBJECT.test(sentence);
+
+/** Finds the sentence in which a record's head, status or opening says that it is superseded, rejected or deprecated. */
 export function findRetiringSentence({ document }: RecordContent): string | undefined {
-  const { word, aboutItself } = getPatterns();
+  const { word, aboutItself, notice, introduction } = getPatterns();
   const head = getRecordHead(document);
-  if (!word.test(head)) return undefined;
-  return listSentences(head).find(
-    (sentence) => aboutItself.test(sentence) && !EMPTY_CLAIM.test(sentence) && !OTHER_SUBJECT.test(sentence),
+  const inHead = (word.test(head) ? listSentences(head) : []).find(
+    (sentence) => [aboutItself, notice, introduction].some((pattern) => pattern.test(sentence)) && isOwnClaim(sentence),
   );
+  if (inHead !== undefined || !word.test(getRecordStart(document))) return inHead;
+  const paragraphs = listOpeningParagraphs(document);
+  const [first = ''] = listSentences(paragraphs[0] ?? '');
+  if (introduction.test(first) && isOwnClaim(first)) return first;
+  return paragraphs.flatMap(listSentences).find((sentence) => notice.test(sentence) && isOwnClaim(sentence));
 }
 
 /** Whether a record says that it is retired. Some name their successor only among the links at the end. */
@@ -65,3 +94,19 @@ export const findRejection = ({ fields }: RecordContent): string | undefined =>
   getPatterns()
     .rejection.exec(fields.get('Status') ?? '')?.[0]
     .toLowerCase();
+
+/** Matches a clause that is a status, unlike "Deferred jobs are out of scope". */
+const getPostponement = lazy(
+  () =>
+    new RegExp(
+      String.raw`(?:^|[,;:.(|→–—-]|\b(?:is|was|been|but|and))\P{L}{0,9}${buildPhrasePattern(POSTPONED_WORDS)}(?! (?!(?:until|till|to|for|by|in|on|as|since|because|due|pending|\w+ly|bis|jusqu|hasta)\b)\p{L}|\p{L})|${POSTPONED_WORDS_CJK.replaceAll(' ', '|')}`,
+      'mu',
+    ),
+);
+
+/** Whether the team has put a proposal aside on purpose. Its status may be only the first word of what the record says. */
+export function isPostponed(content: string): boolean {
+  const record = parseRecordContent(content);
+  const lines = [getField(content, 'status') ?? '', ...getRecordHead(record?.document ?? '').split('\n')];
+  return lines.some((line) => getPostponement().test(foldText(line)) && !isStatusMenu(line));
+}

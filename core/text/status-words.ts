@@ -78,40 +78,53 @@ export const OBSOLETE_WORDS = `
   отклонен*, отвергнут*, отменен*, отозван*, устарел*, устаревш*, заменен*(?= на), заменен*(?= adr), заменен*~, в архиве
   폐기, 폐기됨, 거부됨, 거절됨, 기각, 기각됨, 대체됨, 철회, 철회됨, 사용 중단`;
 
-export const PROPOSED_WORDS = `
+/** These mark a proposal that the team has put aside on purpose. */
+export const POSTPONED_WORDS = `
+  on hold, deferred, postponed, paused, parked, blocked, backlog
+  zurückgestellt*, vertagt*, verschoben*, pausiert*, angehalten*
+  reporte*, suspendu*, en suspens, differe*, en pause
+  en espera, aplazad*, pospuest*, en pausa
+  em espera, adiad*, suspens*, em pausa
+  in sospeso, rimandat*, rinviat*, sospes*, in pausa
+  uitgesteld, aangehouden, opgeschort, in de wacht
+  odlozon*, wstrzyman*, zawieszon*
+  отложен*
+  보류`;
+
+export const PROPOSED_WORDS = `${POSTPONED_WORDS}
   proposed, proposal, propose~, propsed, suggested, suggestion, draft*, wip, work in progress, in progress, pending, open, rfc, request for comment*,
   in review, under review, in discussion, under discussion, under consideration, in consideration, under evaluation, being discussed, discussing, discussion,
   for review, for discussion, for comment*, to be decided, to be discussed, to be confirmed, to be approved, to be reviewed, needs revision, tbd, tbc,
-  on hold, deferred, postponed, paused, parked, undecided, unapproved, idea, planned, needs review, needs decision, needs approval, needs discussion,
+  undecided, unapproved, idea, planned, needs review, needs decision, needs approval, needs discussion,
   ready for review, review, provisional, incomplete, placeholder, new, submitted, candidate, experimental, exploring, investigating, trial, needs a, feedback welcome, under construction,
   tentative, preliminary, in preparation, in the works, outline, sketch, brainstorm*, early, upcoming, under study, under vote,
-  voting, in voting, last call, soliciting, unresolved, blocked, backlog, to do, todo, to be written, not started, in consultation, comments welcome, circulated,
+  voting, in voting, last call, soliciting, unresolved, to do, todo, to be written, not started, in consultation, comments welcome, circulated,
   in draft, stub, unfinished, ongoing, active discussion, considering, rfd, circulating, suggested
   vorgeschlagen*, vorschlag, entwurf*, offen*, in arbeit, in bearbeitung, in prüfung, in diskussion, in abstimmung, in klärung, in vorbereitung,
   zur diskussion, zur abstimmung, zur prüfung, zur entscheidung, zur freigabe, zu entscheiden, ausstehend*, steht aus, diskutiert, geplant*,
-  zurückgestellt*, vertagt*, verschoben*, unentschieden, idee, wartet auf, in review, in der diskussion, in beratung, angedacht,
+  unentschieden, idee, wartet auf, in review, in der diskussion, in beratung, angedacht,
   im entwurf, vorläufig*, zur kommentierung, geprüft wird, noch geprüft, geprüft~, in planung, unfertig*, unter vorbehalt, zur durchsicht, zur ansicht,
-  in begutachtung, pausiert*, angehalten*, strittig*, beantragt*, eingereicht*, skizze, arbeitsstand, in entstehung, wird geprüft, unvollständig*, in erarbeitung
+  in begutachtung, strittig*, beantragt*, eingereicht*, skizze, arbeitsstand, in entstehung, wird geprüft, unvollständig*, in erarbeitung
   propose*, proposition, brouillon*, ebauche*, en discussion, en cours*, en revue, en relecture, a valider, a decider, a discuter,
-  a l'etude, reporte*, suspendu*, en suspens, projet, a confirmer, differe*, en projet, a definir, en preparation, en redaction, provisoire*, en debat, en etude,
-  en evaluation, en examen, en consultation, soumis*, a revoir, a completer, en pause, en concertation, a approuver, en redaction, en chantier, suggere*
-  propuest*, borrador*, en revision, en discusion, en debate, en curso, en espera, en evaluacion, en estudio, pendiente*, aplazad*, pospuest*,
+  a l'etude, projet, a confirmer, en projet, a definir, en preparation, en redaction, provisoire*, en debat, en etude,
+  en evaluation, en examen, en consultation, soumis*, a revoir, a completer, en concertation, a approuver, en redaction, en chantier, suggere*
+  propuest*, borrador*, en revision, en discusion, en debate, en curso, en evaluacion, en estudio, pendiente*,
   por decidir, por aprobar, a decidir, en consideracion, en proceso, en borrador, por definir, sin decidir, en preparacion, en elaboracion, en consulta,
-  en redaccion, provisional*, sugerid*, planificad*, en pausa, en votacion, en tramite, por revisar, por confirmar, por validar, a definir, abiert*, en analisis, esperando
-  propost*, rascunho*, em analise, em discussao, em revisao, em avaliacao, em andamento, em espera, em estudo, em aberto, pendente*,
-  adiad*, a decidir, suspens*, em elaboracao, em votacao, em rascunho, a definir, em preparacao, em consulta, em curso, em consideracao, provisori*,
-  sugerid*, planejad*, por decidir, por aprovar, em pausa, em debate, abert*, minuta, esboco, em construcao, a aprovar, a discutir, indefinid*
-  bozza*, in discussione, in revisione, in sospeso, in valutazione, in corso*, da decidere, da approvare, da discutere, da valutare,
-  rimandat*, rinviat*, sospes*, apert*, in esame, in lavorazione, in bozza, da definire, in preparazione, in stesura, provvisori*, suggerit*, pianificat*, in pausa,
+  en redaccion, provisional*, sugerid*, planificad*, en votacion, en tramite, por revisar, por confirmar, por validar, a definir, abiert*, en analisis, esperando
+  propost*, rascunho*, em analise, em discussao, em revisao, em avaliacao, em andamento, em estudo, em aberto, pendente*,
+  a decidir, em elaboracao, em votacao, em rascunho, a definir, em preparacao, em consulta, em curso, em consideracao, provisori*,
+  sugerid*, planejad*, por decidir, por aprovar, em debate, abert*, minuta, esboco, em construcao, a aprovar, a discutir, indefinid*
+  bozza*, in discussione, in revisione, in valutazione, in corso*, da decidere, da approvare, da discutere, da valutare,
+  apert*, in esame, in lavorazione, in bozza, da definire, in preparazione, in stesura, provvisori*, suggerit*, pianificat*,
   in consultazione, in votazione, in fase di*, in studio, in elaborazione, da confermare, da rivedere, da validare, in dibattito, indecis*, pendente
   voorgesteld*, voorstel, concept*, in bespreking, in behandeling, in discussie, ter discussie, ter beoordeling, ter goedkeuring, ter besluitvorming,
-  uitgesteld, onder review, onder bespreking, open, in overweging, in beoordeling, aangehouden, te beslissen, in voorbereiding, in concept, voorlopig*, gepland, in uitvoering, in review,
-  in onderzoek, in overleg, ter review, ter beslissing, ter inzage, ter consultatie, onbeslist, ingediend, schets, te bespreken, opgeschort, in de wacht, idee, kladversie, klad, onderhanden
+  onder review, onder bespreking, open, in overweging, in beoordeling, te beslissen, in voorbereiding, in concept, voorlopig*, gepland, in uitvoering, in review,
+  in onderzoek, in overleg, ter review, ter beslissing, ter inzage, ter consultatie, onbeslist, ingediend, schets, te bespreken, idee, kladversie, klad, onderhanden
   proponowan*, zaproponowan*, propozycja, szkic*, robocz*, projekt, w dyskusji, do decyzji, do dyskusji, do zatwierdzenia,
-  do akceptacji, odlozon*, wstrzyman*, w przeglądzie, w przygotowaniu, niezatwierdzon*, rozwazan*, w toku, otwart*, do przeglądu, nierozstrzygniet*, do omówienia, wstępn*, tymczasow*, w opracowaniu, w konsultacji*,
-  planowan*, sugerowan*, zgłoszon*, do uzgodnienia, do potwierdzenia, do rozwazenia, w recenzji, brudnopis, zawieszon*, do weryfikacji, w ocenie, pomysł
-  предложен*, черновик, на рассмотрении, на обсуждении, на согласовании, отложен*
-  제안, 제안됨, 초안, 검토 중, 보류`;
+  do akceptacji, w przeglądzie, w przygotowaniu, niezatwierdzon*, rozwazan*, w toku, otwart*, do przeglądu, nierozstrzygniet*, do omówienia, wstępn*, tymczasow*, w opracowaniu, w konsultacji*,
+  planowan*, sugerowan*, zgłoszon*, do uzgodnienia, do potwierdzenia, do rozwazenia, w recenzji, brudnopis, do weryfikacji, w ocenie, pomysł
+  предложен*, черновик, на рассмотрении, на обсуждении, на согласовании
+  제안, 제안됨, 초안, 검토 중`;
 
 /**
  * Words that mean an entry is current. Unknown words also count as current, so this list matters only for words that
@@ -186,11 +199,13 @@ export const OBSOLETE_WORDS_CJK = String.raw`
   放棄 下线 驳回 駁回 归档 歸檔 废除 不再\S+ 未采纳 未採納 未通过 未通過 不采纳 不通过 未被采纳 不适用 不推荐(?:使用)?
   终止 移除 停止使用 不采用 不採用 未批准 不批准 未获批准 未获通过 废除 关闭 無效 已死 失敗 失败 不用`;
 
-export const PROPOSED_WORDS_CJK = String.raw`
+export const POSTPONED_WORDS_CJK = '保留 搁置 擱置 暂缓';
+
+export const PROPOSED_WORDS_CJK = String.raw`${POSTPONED_WORDS_CJK}
   未承認 未決定 未决定 未確定 未定 承認待ち 確認待ち 待ち 作成 作業 準備 調整 継続審議 仮 案 素案 未完 提案 検討 草案
-  ドラフト 下書き 原案 レビュー 議論 審議 保留 協議 たたき台 予定 待\S+ 进行 進行 草拟 初稿 未决 未定稿 暂定 提议 提議
+  ドラフト 下書き 原案 レビュー 議論 審議 協議 たたき台 予定 待\S+ 进行 進行 草拟 初稿 未决 未定稿 暂定 提议 提議
   草稿 讨论 討論 待定 待讨论 待討論 待批准 待审核 待审批 待审 待审议 待确认 待决定 评审 評審 审核 審核 审议 审查 尚未\S+
-  还未\S+ 征求意见 徵求意見 搁置 擱置 拟议 计划 起草 暂缓 考虑`;
+  还未\S+ 征求意见 徵求意見 拟议 计划 起草 考虑`;
 
 export const CURRENT_WORDS_CJK = `
   承認 採用 採択 決定 有効 合意 受理 実装 確定 可決 接受 采纳 採納 通过 通過 批准 生效 有效 决定 確認 确认 实施 實施

@@ -9,6 +9,7 @@ import type { Field } from './fields';
 import { lazy } from '../base/lazy';
 import { startsOption } from './option-statuses';
 import { isAmendment, isPartialReplacement, markPartialReplacement } from './partial-replacement';
+import { markReplacementLimits } from './replacement-limits';
 import * as words from './status-words';
 import { buildPhrasePattern, foldText } from './status-words';
 import { buildLabelPattern } from './labels';
@@ -277,8 +278,14 @@ function getProse(text: string, { valueStart, span }: Field): string {
   return field.slice(valueStart - span.start).trim() || text.slice(valueStart, span.start + field.length).trim();
 }
 
+/** Most statuses name no successor, and the patterns for limits are slow to compile. */
+const markLimits = (status: string): string =>
+  /\d|\]\(/.test(status) && / (?:by|durch|par|por|door)\b(?! \()/i.test(status)
+    ? markReplacementLimits(status)
+    : status;
+
 export const classifyField = (text: string, field: Field): EntryStatus | undefined =>
-  classifyStatusText(getTextBeforeOptions(getProse(text, field)));
+  classifyStatusText(markLimits(getTextBeforeOptions(getProse(text, field))));
 
 const isSuccessorField = (text: string, field: Field): boolean =>
   SUCCESSOR_FIELD_NAME.test(field.name) &&
@@ -328,10 +335,9 @@ function isObsoleteNotice(line: string, title: string): boolean {
 
 export function classifyEntry(content: string, fields: readonly Field[], statusField: Field | undefined): EntryStatus {
   if (fields.some((field) => isSuccessorField(content, field))) return 'past';
-  const [title = '', ...bodyLines] = content.split('\n', 4);
+  const [, title = '', firstBodyLine] = /^([^\n]*)\s*([^\n]+)?/.exec(content) ?? [];
   const fieldStatus = statusField && classifyField(content, statusField);
   const markerStatus = fieldStatus === 'past' ? fieldStatus : classifyTitle(title);
-  const firstBodyLine = bodyLines.find((line) => line.trim() !== '');
   return markerStatus === 'past' || (firstBodyLine !== undefined && isObsoleteNotice(firstBodyLine, title))
     ? 'past'
     : (fieldStatus ?? markerStatus ?? 'holds');

@@ -111,7 +111,7 @@ export class RecordItems {
       ? [{}, { authors: [] }, { date: undefined }, { authors: [], date: undefined }]
       : [];
     const retracted = earlierForms
-      .flatMap((facts) => (record.formerReading ? [facts, { ...record.formerReading, ...facts }] : [facts]))
+      .flatMap((facts) => [{}, ...(record.formerReadings ?? [])].map((reading) => ({ ...reading, ...facts })))
       .map((facts) => formatRecordContent({ ...record, ...facts }, this.getId))
       .find((text) => wasRetracted(versions, sha256Hex(text)));
     return retracted ?? toSharedForm(record, this.getId, contents);

@@ -5,7 +5,7 @@ import { scanBlocks } from '../../base/blocks';
 import { blankFencedCode } from '../../base/code-fence';
 import { PATH_WORD } from '../../entry/path-words';
 import { writeLink } from './markdown-writer';
-import { findCodeSpans } from '../../markdown/code-spans';
+import { findCodeSpans } from '../../text/code-spans';
 import { HTML_LINK, LINK_DESTINATION, unescapeDestination } from '../../markdown/linked-paths';
 import { isInside } from '../../markdown/outline';
 

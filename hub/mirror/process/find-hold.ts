@@ -15,8 +15,8 @@ export interface HoldInput {
   readonly listLegacyContents: (item: TipItem) => readonly string[];
 }
 
-const isReadableCopy = (version: LoggedVersion, { content, formerContent }: TipItem): boolean =>
-  !version.isWithheld && (version.content === content || version.content === formerContent);
+const isReadableCopy = (version: LoggedVersion, { content, formerContents = [] }: TipItem): boolean =>
+  !version.isWithheld && [content, ...formerContents].includes(version.content);
 
 /** Creates a function that lists the withheld versions which an item continues, or repeats as a whole. */
 function createVersionFinder({ chains, listLegacyContents }: HoldInput) {
@@ -30,7 +30,7 @@ function createVersionFinder({ chains, listLegacyContents }: HoldInput) {
     // A text that has counted since, or that was never taken from readers, needs no second release.
     const hasCounted = (text: string): boolean => counted.some(({ content }) => content === text);
     if (withheld.length === 0 || counted.some((version) => isReadableCopy(version, item))) return undefined;
-    const [sameText] = [item.content, item.formerContent ?? []].flat().flatMap((text) => findText(text) ?? []);
+    const [sameText] = [item.content, ...(item.formerContents ?? [])].flatMap((text) => findText(text) ?? []);
     if (sameText !== undefined || item.record === undefined) return sameText;
     // Neither a hash nor the lines show that a retracted edit was corrected, because it may have added only a short line.
     const newest = versions.at(-1);

@@ -137,13 +137,13 @@ function identifyItems(
   const recordItems = named.map((record): TipItem => {
     const { path: file, date } = record;
     const [ownId, ...ids] = listRecordIds(record, sha256);
-    const [content, formerContent] = listRecordContents(record, getId);
+    const [content, ...formerContents] = listRecordContents(record, getId);
     return {
       kind: 'record',
       id: getId(record),
       type: 'decision',
       content,
-      formerContent,
+      formerContents,
       file,
       date,
       ownId,
@@ -233,7 +233,14 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     items.flatMap(({ record }) => record ?? []),
     chains,
   );
-  const upgrade = new Upgrade({ ...facts, items, chains, recordFolders: records.folders, isReadable });
+  const upgrade = new Upgrade({
+    ...facts,
+    items,
+    chains,
+    recordFolders: records.folders,
+    templates: records.templates,
+    isReadable,
+  });
   const { withheld, templateLines } = await readWithheldText(request, tip, chains.versions);
   const readText = (file: string): string | undefined =>
     tryRead(

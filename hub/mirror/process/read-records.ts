@@ -16,6 +16,7 @@ export interface TipRecords {
   readonly leftOut: readonly FileProblem[];
   /** The files that were looked at but gave no record, with the reason. */
   readonly failures: ReadonlyMap<string, string>;
+  readonly templates: ReadonlySet<string>;
   readonly problems: readonly FileProblem[];
   readonly notes: readonly FileProblem[];
 }
@@ -71,6 +72,7 @@ export async function readTipRecords(
     folders,
     leftOut: doubtful.map(toProblem),
     failures: new Map(failures.map((skip) => [skip.path, skip.message])),
+    templates: new Set(skipped.filter(({ isTemplate }) => isTemplate).map((skip) => skip.path)),
     problems: [...links, ...errors.map(toProblem)],
     notes: [...notes, ...otherFiles].map(toProblem),
   };

@@ -7,7 +7,7 @@ export function listReaderNotes(item: TipItem, chain: Chain | undefined): readon
   const { shown, versions = [] } = chain ?? {};
   if (item.kind === 'adoption') return [];
   if (shown !== undefined) {
-    const isSame = shown.content === item.content || shown.content === item.formerContent;
+    const isSame = [item.content, ...(item.formerContents ?? [])].includes(shown.content);
     return isSame ? [] : [{ id: shown.id, type: shown.type, state: 'changed' }];
   }
   const draft = versions.findLast(({ isWithheld }) => !isWithheld);

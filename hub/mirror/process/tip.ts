@@ -31,8 +31,8 @@ export interface TipItem {
   /** An imported guideline stays in its project, unless a user has shared it. */
   readonly isGuideline?: boolean | undefined;
   readonly record?: DecisionRecord & RecordName;
-  /** A record's content as 0.8.0 laid it out, if that differs. See `DecisionRecord.formerReading`. */
-  readonly formerContent?: string | undefined;
+  /** A record's contents as released versions laid them out, if those differ. See `DecisionRecord.formerReadings`. */
+  readonly formerContents?: readonly string[];
   /** Set if only the upgrade has changed it, so that it waits for a reread. */
   readonly waits?: boolean;
   /** Set if readers have the same record already, in an earlier layout. */

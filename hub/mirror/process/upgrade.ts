@@ -12,12 +12,14 @@ import { isRemoval } from '../../../core/lifecycle/verdicts';
 import { isDerivedId } from '../../../core/markdown/model';
 import type { BaselineFacts } from './baseline';
 import { type Chain, findLegacyPath, type ProjectChains, type TipItem } from './tip';
+import { isOwnNumber, parseLabel } from '../../../core/records/number';
 import { listParents } from '../../../core/records/paths';
 
 interface UpgradeInput extends BaselineFacts {
   readonly items: readonly TipItem[];
   readonly chains: ProjectChains;
   readonly recordFolders: readonly string[];
+  readonly templates: ReadonlySet<string>;
   /** Whether a file is where the mirror looks for records, and gave no error. */
   readonly isReadable: (file: string) => boolean;
 }
@@ -65,7 +67,7 @@ export class Upgrade {
       if (item.record === undefined) return item;
       const isReread =
         chain?.shown !== undefined &&
-        (chain.shown.content === item.formerContent ||
+        (item.formerContents?.includes(chain.shown.content) === true ||
           (findLegacyPath(chain) === item.file && isSameRecord(item.record)));
       const isOverdue = chain === undefined && wasMerged(item.record);
       return { ...item, isReread, isOverdue, withheldParts: this.mayHaveOrphans(item, chain) ? this.orphanIds : [] };
@@ -73,7 +75,11 @@ export class Upgrade {
   }
 
   findLeftover(chain: Chain): Leftover | undefined {
-    const { baseline, isSameFile, isReadable } = this.input;
+    const { baseline, isSameFile, isReadable, templates } = this.input;
+    const published = parseRecordContent(chain.shown?.content ?? '');
+    // Up to 0.9.0, a template could pass for record 0. With any other number, a record may have been overwritten.
+    if (published !== undefined && templates.has(published.path) && !isOwnNumber(parseLabel(published.label ?? '')))
+      return { file: published.path, waits: false, wasNeverRecord: true };
     const file = findLegacyPath(chain);
     const meta = parseMirrorMeta(chain.shown ?? {});
     // A mirror of 0.7.0 left what users had shared alone while the branch had no `.context`.

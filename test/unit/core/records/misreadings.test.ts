@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { getStage } from '../../../../core/entry/stage';
 import { formatRecordContent } from '../../../../core/records/content';
+import { isPostponed } from '../../../../core/text/status-doubt';
 import { describeStatus } from '../../../../core/view/status-remarks';
 import { adr, readFiles } from '../../../support/record-trees';
 
@@ -8,12 +9,12 @@ const withHead = (head: string): string =>
   `# Cron\n\n${head}\n\n## Context\n\nIt is slow.\n\n## Decision\n\nWe switch.`;
 const withStatus = (status: string): string => adr('Cron', status);
 
-async function read(text: string) {
-  const { records } = await readFiles({ 'adr/0001-cron.md': text, 'adr/0002-queue.md': adr('Queue') });
+async function read(text: string, successor = adr('Queue')) {
+  const { records } = await readFiles({ 'adr/0001-cron.md': text, 'adr/0002-queue.md': successor });
   const [record = assert.fail()] = records;
   const content = formatRecordContent(record, () => 'other');
   const stage = getStage({ content });
-  return { ...record, stage, ...describeStatus({ content, stage }, []) };
+  return { ...record, content, stage, ...describeStatus({ content, stage }, []) };
 }
 
 describe('a record that is easy to misread', () => {
@@ -58,6 +59,140 @@ describe('a record that is easy to misread', () => {
       assert.deepEqual([record.stage, record.doubt], [stage, doubt]);
     });
   }
+
+  const withOpening = (text: string): string => `# Cron\n\n## Purpose\n\n${text}\n\n## Proposal\n\nRun hourly.`;
+  const RETIRING_OPENINGS = [
+    'This RFC describes how we ran jobs, and it has been superseded by a queue.',
+    'This RFC proposes a way to run jobs, which was\nlater replaced by ADR 9.',
+    'This document describes a now deprecated approach to jobs.',
+    'The approach described has been superseded by a queue.',
+    'Superseded by ADR 9.',
+    'This design is no longer valid.',
+  ];
+  for (const text of RETIRING_OPENINGS)
+    it(`is quoted if it opens with ${JSON.stringify(text)}`, async () => {
+      for (const layout of [
+        withOpening(text),
+        withOpening(`> ${text}`),
+        withOpening(text).replace('##', '## Toc\n\n##'),
+      ])
+        assert.equal((await read(layout)).doubt, text.replace('\n', ' '));
+      const { stage, doubt } = await read(withHead(text));
+      assert.ok(stage === 'obsolete' || doubt !== undefined);
+    });
+
+  it('is quoted if a later section opens with a notice about the whole record', async () => {
+    const notice = 'This ADR was abandoned in May.';
+    assert.equal((await read(adr('Cron', 'Accepted', `We switch. ${notice}`))).doubt, notice);
+  });
+
+  const OTHER_OPENINGS = [
+    'This RFC explains how old tokens are replaced by new ones.',
+    'This RFC is about Moment, which was replaced by Luxon.',
+    'This ADR follows ADR 7, which was superseded by ADR 8.',
+    'This ADR removes a deprecated endpoint.',
+    'This decision will be superseded once the queue is ready.',
+    'This decision has not been superseded by ADR 9.',
+    'ADR 7 was superseded by ADR 8.',
+    'We tried threads. This approach was abandoned.',
+    'Our logger is old, and has been superseded by log4j.',
+  ];
+  for (const text of OTHER_OPENINGS)
+    it(`raises no doubt if it opens with ${JSON.stringify(text)}`, async () => {
+      const { stage, doubt } = await read(withOpening(text));
+      assert.deepEqual([stage, doubt], ['current', undefined]);
+    });
+
+  const LIMITS = [
+    '\n  Option B for receipts only; the shop sends the rest',
+    '\n  for uploads only.',
+    ', but only for uploads',
+    ' only where jobs overlap',
+    '\n  in part.',
+    ' — the retry limit\n  only.',
+    ', except for its retry limit',
+    '. The rest of that record\n  still applies.',
+    '; everything else remains in force',
+  ];
+  const NO_LIMITS = [
+    '.',
+    '\n- Only admins deploy.',
+    '\n\nOption B is cheaper.',
+    ', because cron only runs hourly.',
+    ': use only the queue.',
+    ' (Use cron). It is kept for reference only.',
+    ', kept for history only',
+    '. Everything else is obsolete too.',
+    '\n  in full, and not only for uploads.',
+  ];
+  for (const [endings, stage] of [
+    [LIMITS, 'current'],
+    [NO_LIMITS, 'obsolete'],
+  ] as const)
+    for (const ending of endings)
+      it(`is ${stage} if a replacement ends with ${JSON.stringify(ending)}`, async () => {
+        for (const link of ['[Cron only](0001-cron.md)', 'ADR-1']) {
+          const claim = `- **Supersedes** ${link}${ending}`;
+          assert.equal((await read(adr('Cron'), adr('Queue', 'Accepted', claim))).stage, stage);
+          assert.equal((await read(adr('Cron'), adr('Queue', `Accepted\n\n${claim}`))).stage, stage);
+        }
+        for (const layout of [withStatus, withHead]) {
+          const record = await read(layout(`Superseded by [Queue only](0002-queue.md)${ending}`));
+          assert.deepEqual([record.stage, record.doubt !== undefined], [stage, stage === 'current']);
+          assert.doesNotMatch(record.document, /\(in part/);
+        }
+      });
+
+  it('stays current if another record replaces only one of its parts', async () => {
+    const claims = [
+      'This partially\nsupersedes ADR-1.',
+      'Supersedes [ADR 1, option B](0001-cron.md).',
+      'Supersedes ADR-1, Option B',
+      'Supersedes: ADR 7 and ADR-1 (option 2)',
+      'Supersedes ADR-1\nfor uploads.',
+    ];
+    for (const claim of claims)
+      assert.equal((await read(adr('Cron'), adr('Queue', `Accepted\n\n${claim}`))).stage, 'current', claim);
+    assert.equal((await read(adr('Cron'), adr('Queue', 'Supersedes ADR 7 (option 2) and ADR-1'))).stage, 'obsolete');
+    assert.equal((await read(withStatus('Superseded by ADR-2, section 3'))).stage, 'obsolete');
+  });
+
+  it('is postponed only if its status says so', async () => {
+    const check = async (text: string): Promise<boolean> => isPostponed((await read(text)).content);
+    for (const status of ['Deferred', '⏸ ON HOLD', 'Zurückgestellt', 'Proposed (parked until May)', '保留'])
+      assert.ok(await check(withStatus(status)), status);
+    assert.ok(await check(withStatus('Proposed\n\nThis was postponed in May.')));
+    for (const status of [
+      'Proposed',
+      'Proposed. Deferred jobs are out of scope.',
+      'Draft | Deferred | Rejected\n\nDraft',
+    ])
+      assert.ok(!(await check(withStatus(status))), status);
+  });
+
+  it('is a template if it has no number of its own, and no status is chosen', async () => {
+    const list = async (name: string, status: string): Promise<number> =>
+      (await readFiles({ [`adr/${name}`]: adr('Name the choice', status), 'adr/0002-b.md': adr('B') })).records.length;
+    const MENUS = [
+      'PROPOSED or ACCEPTED or REJECTED',
+      '{draft | final}',
+      'Proposed, Accepted, Rejected, Superseded by ADR-0005',
+      '- [ ] Proposed\n- [ ] Accepted',
+      '- Proposed\n- Accepted\n- Deprecated\n- Superseded',
+    ];
+    for (const menu of MENUS) {
+      for (const name of ['adr_0000.md', '000-name-the-choice.md', '9999-x.md'])
+        assert.equal(await list(name, menu), 1, menu);
+      for (const name of ['0001-a.md', 'use-cron.md']) assert.equal(await list(name, menu), 2, menu);
+    }
+    for (const status of [
+      'Accepted',
+      'Proposed | Accepted | Rejected\n\nAccepted',
+      '- [x] Accepted\n- [ ] Rejected',
+      'Accepted / Implemented',
+    ])
+      assert.equal(await list('0000-use-adrs.md', status), 2, status);
+  });
 
   for (const [dates, day] of [
     ['6/9/23, reviewed 6/22/23', '2023-06-09'],
