@@ -28,9 +28,9 @@ export async function checkSettings({ root }: ProjectPaths): Promise<CheckResult
 /** @returns no result for a project without records */
 export async function checkRecords(paths: ProjectPaths, env: Env): Promise<CheckResults> {
   const { records, folders, skipped, doubtful } = await loadRecords(paths, env);
-  const duplicates = findDuplicateNumbers(listSeries(records)).map(
-    ({ label, other, file }) => `duplicate number ${label}: ${other}, ${file}`,
-  );
+  const duplicates = listSeries(records)
+    .flatMap((series) => findDuplicateNumbers(series))
+    .map(({ label, other, file }) => `duplicate number ${label}: ${other}, ${file}`);
   const otherFormats = skipped.filter((file) => !file.isError && isUnreadableDocument(file.path));
   const [errors = [], doubts = []] = [skipped.filter(({ isError }) => isError), [...doubtful, ...otherFormats]].map(
     (notes) => notes.map((note) => `${note.path}: ${note.message}`),

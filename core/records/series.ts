@@ -8,6 +8,7 @@ import { findHome, getFolderStatus, getName, getParent, isLogName, isSerialName 
 export interface NamedRecord {
   readonly path: string;
   readonly label?: string | undefined;
+  readonly date?: string | undefined;
 }
 
 export interface Series<R extends NamedRecord> {
@@ -75,7 +76,23 @@ export function listSeries<R extends NamedRecord>(records: readonly R[]): Series
   );
 }
 
-/** Chooses the series for a new record in a folder: that of a record which it replaces, or else the folder's largest. */
+/** This many records show that a team has moved on to another series. */
+const MIN_SUCCESSORS = 3;
+
+function isLatest(series: Series<NamedRecord>, rivals: readonly Series<NamedRecord>[]): boolean {
+  const listDates = ({ records }: Series<NamedRecord>): string[] => records.flatMap(({ date }) => date ?? []);
+  const lastOther = rivals
+    .filter((rival) => rival !== series)
+    .flatMap(listDates)
+    .sort()
+    .at(-1);
+  return lastOther !== undefined && listDates(series).filter((date) => date > lastOther).length >= MIN_SUCCESSORS;
+}
+
+/**
+ * Chooses the series for a new record in a folder: that of a record which it replaces, or else the one that the team
+ * has moved on to, or else the folder's largest.
+ */
 export function chooseSeries<R extends NamedRecord>(
   records: readonly R[],
   folder: string,
@@ -88,5 +105,10 @@ export function chooseSeries<R extends NamedRecord>(
     .filter(({ covers }) => covers(file))
     .sort((a, b) => countInFolder(b) - countInFolder(a) || b.records.length - a.records.length);
   const isReplaced = ({ path, label }: R): boolean => label !== undefined && replacedPaths.includes(path);
-  return candidates.find((series) => series.records.some(isReplaced)) ?? candidates[0];
+  const inFolder = candidates.filter((series) => countInFolder(series) > 0);
+  return (
+    candidates.find((series) => series.records.some(isReplaced)) ??
+    inFolder.find((series) => isLatest(series, inFolder)) ??
+    candidates[0]
+  );
 }

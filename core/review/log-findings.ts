@@ -26,26 +26,26 @@ export function describeLogFinding(finding: LogFinding, quote: (text: string) =>
 const COMPANION =
   /(?:^|\/)[^\d/]*\d+(?:[a-z](?![a-z])|\.\d)[^/]*$|\/(?:de|es|fr|ja|ko|pt|ru|zh)(?:[-_][a-z]{2,4})?\/[^/]+$/i;
 
+interface Duplicate {
+  readonly file: string;
+  readonly label: string;
+  readonly other: string;
+}
+
 /**
  * Reports each record that has the number of another one in its series.
  * @param isNew limits the findings to the records that a change adds
  */
 export function findDuplicateNumbers(
-  allSeries: readonly Series<NamedRecord>[],
+  { prefix, records }: Series<NamedRecord>,
   isNew: (record: NamedRecord) => boolean = () => true,
-): (LogFinding & { readonly kind: 'duplicate_number' })[] {
-  return allSeries.flatMap(({ prefix, records }) => {
-    let next = records.reduce((max, record) => Math.max(max, getSerial(record)), 0) + 1;
-    const numbered = prefix === '' ? [] : records.filter(({ path }) => !COMPANION.test(path));
-    return [...groupBy(numbered, ({ label = '' }) => label)].flatMap(([label, group]) => {
-      const [first, ...rest] = group.toSorted(
-        (a, b) => Number(isNew(a)) - Number(isNew(b)) || (a.path < b.path ? -1 : 1),
-      );
-      const other = first?.path ?? '';
-      return rest
-        .filter(isNew)
-        .map(({ path: file }) => ({ kind: 'duplicate_number' as const, file, line: 1, label, other, next: next++ }));
-    });
+): Duplicate[] {
+  const numbered = prefix === '' ? [] : records.filter(({ path }) => !COMPANION.test(path));
+  return [...groupBy(numbered, ({ label = '' }) => label)].flatMap(([label, group]) => {
+    const [first, ...rest] = group.toSorted(
+      (a, b) => Number(isNew(a)) - Number(isNew(b)) || (a.path < b.path ? -1 : 1),
+    );
+    return rest.filter(isNew).map(({ path: file }) => ({ file, label, other: first?.path ?? '' }));
   });
 }
 

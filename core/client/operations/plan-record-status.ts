@@ -15,7 +15,8 @@ import type { ProjectItem } from '../share-states/project-item';
 import type { RecordEdit, Step, Verdict } from './change';
 import type { LoadedProject } from './loaded-project';
 import { formatPath, isMarkdown, previewRecords, readRecordText } from './record-files';
-import { listNeighbors, readNeighbors, splitRecordPath } from './record-neighbors';
+import { readNeighbors } from './record-neighbors';
+import { listNeighbors, splitRecordPath } from '../records/numbering';
 import { holdRetirement, planOwnChange, toStep } from './share-rules';
 
 /** A decision that a record's status refers to. */
@@ -87,7 +88,13 @@ function toEdit(
   const text = editStatus(
     mention === undefined ? previousText : removeSupersedes(previousText, mention),
     { kind, successor: mention, reason: reason && escapeInline(reason.trim().replaceAll(/\s+/g, ' ')) },
-    readNeighbors(root, listNeighbors(records, splitRecordPath(record.path)[0])),
+    readNeighbors(
+      root,
+      listNeighbors(
+        records.filter(({ key }) => key === ''),
+        splitRecordPath(record.path)[0],
+      ),
+    ),
   );
   if (text !== undefined) return { kind: 'record', path: record.path, text, previousText };
   throw createStatusError(

@@ -6,7 +6,7 @@ import { isRuleEntryId } from '../../entry/rule-id';
 import { listDirectory } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { formatLocalDate, formatLocalDay } from '../../markdown/draft';
-import { nameRecord, parseName } from '../../records/writing/file-name';
+import { getStem, nameRecord } from '../../records/writing/file-name';
 import { renderRecord } from '../../records/writing/template';
 import type { Change, EntryUpdate, Plan, Policy, RecordEdit, Step } from './change';
 import type { LoadedProject } from './loaded-project';
@@ -21,40 +21,50 @@ import {
   toTarget,
 } from './plan-record-status';
 import { planUpdates } from './plan-update';
-import { formatPath, previewRecords, resolveInside } from './record-files';
-import { listNeighbors, listTakenNames, readNeighbors, readTemplate, splitRecordPath } from './record-neighbors';
-import { readRecordInput } from './record-input';
-import { listEmptySections } from '../../records/writing/outline';
+import { formatPath, isMarkdown, previewRecords, readRecordText, resolveInside } from './record-files';
+import { findTemplateZero, readNeighbors, readTemplate } from './record-neighbors';
+import { getRecordName, listNeighbors, listTakenNames, listTitleNumbers } from '../records/numbering';
+import type { DecisionRecord } from '../../records/record';
+import { isWholeDocument, readRecordInput } from './record-input';
+import { listEmptyFields, listEmptySections } from '../../records/writing/outline';
 import { removeNumber } from '../../records/writing/whole-document';
 import { classifyStatusText } from '../../text/status';
 import { readAuthorName } from '../../git/config';
-import { chooseSeries } from '../../records/series';
+import { chooseSeries, type Series } from '../../records/series';
 
 type Addition = Change<'add record'>;
+
+/** A new folder, such as one for a topic or a year, takes its style from the records around it. */
+function findNeighbors(records: readonly DecisionRecord[], series: Series<DecisionRecord> | undefined, folder: string) {
+  const inFolder = listNeighbors(series?.records ?? records, folder);
+  if (inFolder.length > 0) return inFolder;
+  return listNeighbors(series?.records ?? [], '.');
+}
 
 async function buildFile(
   loaded: LoadedProject,
   input: ReturnType<typeof readRecordInput> & { readonly about: readonly string[] },
   folder: string,
   targets: readonly Target[],
-): Promise<RecordEdit> {
+): Promise<{ readonly edit: RecordEdit; readonly neighbors: readonly DecisionRecord[] }> {
   const { root } = loaded.paths;
   const now = new Date();
-  const records = (await loaded.readRecords()).collection.records.filter(({ key }) => key === '');
+  const { collection } = await loaded.readRecords();
+  const records = collection.records.filter(({ key }) => key === '');
   const series = chooseSeries(
     records,
     folder,
     targets.flatMap((target) => target.path ?? []),
   );
-  const inFolder = listNeighbors(series?.records ?? records, folder);
-  const neighbors = inFolder.length > 0 ? inFolder : listNeighbors(series?.records ?? [], '.');
+  const neighbors = findNeighbors(records, series, folder);
   const outlines = readNeighbors(root, neighbors);
   const title = input.isDocument ? removeNumber(input.title, outlines) : input.title;
-  const { name, digits } = nameRecord(
+  const templateZero = neighbors.length > 0 ? undefined : findTemplateZero(collection, folder);
+  const { name, digits, numbered } = nameRecord(
     title,
     formatLocalDate(now),
-    neighbors.map((file) => splitRecordPath(file)[1]),
-    await listTakenNames(loaded, folder, series),
+    (templateZero ? [templateZero] : neighbors).map(getRecordName),
+    await listTakenNames({ root, folder, series, onNotice: loaded.options.onNotice }),
   );
   const file = path.posix.join(folder, name);
   if (fs.existsSync(resolveInside(root, file)))
@@ -65,17 +75,18 @@ async function buildFile(
   const record = {
     ...input,
     title,
-    digits,
+    digits: digits ?? listTitleNumbers(1, series)[0]?.toString(),
+    stem: getStem(name),
     day: formatLocalDay(now),
     author: await readAuthorName(root),
     replaces: targets.map((target) => toMention(target, file)),
   };
-  const text = renderRecord(record, readTemplate(root, folder, series?.home), outlines);
+  const template =
+    readTemplate(root, folder, series?.home) ?? (templateZero && readRecordText(root, templateZero.path));
+  const text = renderRecord(record, template, outlines);
   return {
-    kind: 'record',
-    path: file,
-    text,
-    numbered: digits && path.posix.join(folder, parseName(name).prefix + digits),
+    edit: { kind: 'record', path: file, text, numbered: numbered && path.posix.join(folder, numbered) },
+    neighbors,
   };
 }
 
@@ -112,12 +123,14 @@ function listNotes(
   text: string,
 ): string[] {
   const empty = isUnfinished ? [] : listEmptySections(text);
+  const emptyFields = isUnfinished || isWholeDocument(entry.source) ? [] : listEmptyFields(text);
   const index = listDirectory(path.join(root, folder)).find((name) =>
     /^(?:readme|index|toc|summary)\.\w+$/i.test(name),
   );
   const unmarked = targets.filter(({ id = '', path: file }) => file === undefined || isRuleEntryId(id));
   return [
     ...(empty.length === 0 ? [] : [`Fill in or remove the empty sections: ${formatPath(empty.join(', '))}.`]),
+    ...(emptyFields.length === 0 ? [] : [`Fill in or remove the empty fields: ${formatPath(emptyFields.join(', '))}.`]),
     ...(index === undefined
       ? []
       : [`If ${formatPath(path.posix.join(folder, index))} lists the records, add this one. ctx doesn't edit it.`]),
@@ -129,6 +142,13 @@ function listNotes(
   ];
 }
 
+const listFormatNotes = ([latest]: readonly DecisionRecord[]): string[] =>
+  latest === undefined || isMarkdown(latest.path)
+    ? []
+    : [
+        `The latest record is a ${formatPath(path.extname(latest.path))} file, but ctx writes only Markdown. Convert this one.`,
+      ];
+
 /** @throws HubError if anything is unclear. Nothing is written then. */
 export async function planRecord(loaded: LoadedProject, change: Addition, policy: Policy): Promise<Plan> {
   const { root } = loaded.paths;
@@ -137,7 +157,7 @@ export async function planRecord(loaded: LoadedProject, change: Addition, policy
   const allTargets = await Promise.all((change.entry.replaces ?? []).map((reference) => findTarget(loaded, reference)));
   const targets = [...new Map(allTargets.map((target) => [target.id ?? target.title, target])).values()];
   const input = readRecordInput(change);
-  const edit = await buildFile(loaded, { ...input, about: change.entry.about ?? [] }, folder, targets);
+  const { edit, neighbors } = await buildFile(loaded, { ...input, about: change.entry.about ?? [] }, folder, targets);
   const record = (await previewRecords(loaded, [edit])).find((candidate) => candidate.path === edit.path);
   if (record === undefined)
     throw new HubError(
@@ -161,7 +181,7 @@ export async function planRecord(loaded: LoadedProject, change: Addition, policy
   const retirements = isCurrent
     ? await planRetirements(loaded, targets, { ...toTarget(record, id, edit.text), id }, edit, policy)
     : [];
-  const notes = listNotes(root, change, folder, targets, edit.text);
+  const notes = [...listNotes(root, change, folder, targets, edit.text), ...listFormatNotes(neighbors)];
   const added = {
     id,
     file,

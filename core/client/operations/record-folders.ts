@@ -6,6 +6,8 @@ import { PROJECT_FILE } from '../../git/project-settings';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
+import { formatLocalDay } from '../../markdown/draft';
+import { sortNewestFirst } from '../records/numbering';
 import { parseSettings, updateSettings } from '../../records/settings';
 import { createHubDir } from '../project/hub-directory';
 import { CONTEXT_DIR, type ProjectPaths } from '../project/project-directory';
@@ -14,7 +16,7 @@ import type { LoadedProject } from './loaded-project';
 import { RECORD_EXTENSION } from '../../entry/record-source';
 import { listNamedFolders } from '../../records/named-folders';
 import { openTree } from './record-files';
-import { getFolderStatus, getName, isInFolder } from '../../records/paths';
+import { findHome, getFolderStatus, getName, isInFolder } from '../../records/paths';
 import { getScopeDepth, keepBest } from '../../view/record-reference';
 import { getTopic, listSeries } from '../../records/series';
 import type { DecisionRecord } from '../../records/record';
@@ -41,15 +43,41 @@ const selectNearest = (folders: readonly string[], files: readonly string[]): re
     (folder) => Math.max(...files.map((file) => getScopeDepth({ path: `${folder}/` }, `${file}/`))),
   );
 
-/** Narrows a folder down to the topic that has one of the files. If it only holds several series, any may be meant. */
+/** This many of the latest records show where a team files new ones. */
+const RECENT_COUNT = 5;
+const OPEN_STATUS = /^(?:accepted|approved|adopted|active)$/;
+const DATED_FOLDER = /(?<=\/)20\d\d(?:([-/])[01]\d)?(?=\/|$)/;
+
+/** Replaces the year or month in a folder's path with the present one. */
+function toPresentFolder(folder: string): string {
+  const [year = '', month = ''] = formatLocalDay(new Date()).split('-');
+  return folder.replace(DATED_FOLDER, (_, separator?: string) => (separator ? year + separator + month : year));
+}
+
+/** Narrows a folder down to the topic that has one of the files, or else to those that the latest records are in. */
 function selectTopics(folder: string, records: readonly DecisionRecord[], files: readonly string[]): readonly string[] {
-  const inFolder = records.filter((record) => record.key === '' && isInFolder(record.path, folder));
-  const topics = [...new Set(inFolder.map((record) => getTopic(record.path) || '.'))];
-  // A year's folder takes no new records once that year is over.
-  const below = topics.filter((topic) => topic.length > folder.length && !/\/20\d\d(?:\/|$)/.test(topic));
-  const visited = below.filter((topic) => files.some((file) => isInFolder(file, topic)));
+  const inFolder = records.filter((record) => isInFolder(record.path, folder));
+  const listTopics = (some: readonly DecisionRecord[]): string[] => [
+    ...new Set(some.map((record) => toPresentFolder(getTopic(record.path)) || '.')),
+  ];
+  const isBelow = (topic: string): boolean => topic !== folder && isInFolder(topic, folder);
+  const topics = listTopics(inFolder);
+  const visited = topics.filter((topic) => isBelow(topic) && files.some((file) => isInFolder(file, topic)));
   if (visited.length > 0) return selectNearest(visited, files);
-  return below.length === topics.length && listSeries(inFolder).length > 1 ? below : [folder];
+  // The numbers of several series don't say which records are the latest.
+  const isOneSeries = listSeries(inFolder).length === 1;
+  const recentTopics = isOneSeries ? listTopics(sortNewestFirst(inFolder).slice(0, RECENT_COUNT)) : topics;
+  if (recentTopics.length === 0 || !recentTopics.every(isBelow)) return [folder];
+  return recentTopics.length === 1 ? recentTopics : topics;
+}
+
+/** Returns a folder's subfolder for accepted records, if it has one. */
+function findOpenFolder(folder: string, files: readonly string[]): string {
+  const subfolders = files
+    .filter((file) => isInFolder(file, folder))
+    .map((file) => path.posix.relative(folder, file).split('/', 1).join());
+  const open = subfolders.find((name) => OPEN_STATUS.test(name.toLowerCase()));
+  return open === undefined ? folder : path.posix.join(folder, open);
 }
 
 async function readSetting({ paths, options }: LoadedProject): Promise<string | undefined> {
@@ -63,23 +91,23 @@ async function readSetting({ paths, options }: LoadedProject): Promise<string | 
   return folder && path.posix.normalize(folder.replaceAll('\\', '/')).replace(/(?<=.)\/$/, '');
 }
 
-/** Lists the folders that take new records, including one that another ADR tool has only set up. */
+/** Lists the folders that take new records, including one that has only a setting or a template so far. */
 async function listFolders(loaded: LoadedProject): Promise<readonly string[]> {
-  const { folders, records } = (await loaded.readRecords()).collection;
+  const { folders, records, skipped } = (await loaded.readRecords()).collection;
   const files = records.filter(({ key }) => key === '').map((record) => record.path);
   const found = folders
     .map((folder) => folder || '.')
     .filter((folder) => files.some((file) => file !== folder && isInFolder(file, folder)));
   if (found.length === 0) {
     const named = await listNamedFolders(await openTree(loaded, []), [], []);
-    return [...new Set(named.map((folder) => folder.path || '.'))].filter((folder) => !RECORD_EXTENSION.test(folder));
+    const templates = skipped.filter(({ isTemplate }) => isTemplate).map((template) => getTopic(template.path));
+    const prepared =
+      named.length > 0 ? named.map((folder) => folder.path) : templates.flatMap((topic) => findHome(topic)?.path ?? []);
+    return [...new Set(prepared.map((folder) => folder || '.'))].filter((folder) => !RECORD_EXTENSION.test(folder));
   }
   const open = found
-    .map((folder) => {
-      const accepted = path.posix.join(folder, 'accepted');
-      return files.some((file) => isInFolder(file, accepted)) ? accepted : folder;
-    })
-    .filter((folder) => /^(?:accepted|approved|adopted|active|)$/.test(getFolderStatus(getName(folder)) ?? ''));
+    .map((folder) => findOpenFolder(folder, files))
+    .filter((folder) => OPEN_STATUS.test(getFolderStatus(getName(folder)) ?? 'accepted'));
   return open.length > 0 ? open : found;
 }
 
@@ -98,8 +126,10 @@ export async function findDecisionPlace(
   if (folders.length === 0 || (namedFolder !== undefined && predecessors.length === 0))
     return { usual, folders: [namedFolder ?? DEFAULT_FOLDER] };
   const files = predecessors.length > 0 ? predecessors : [toRelativePath(root, near ?? root), ...about];
-  const { records } = items.collection;
-  return { usual, folders: selectNearest(folders, files).flatMap((folder) => selectTopics(folder, records, files)) };
+  const records = items.collection.records.filter(({ key }) => key === '');
+  const recordFiles = records.map((record) => record.path);
+  const topics = selectNearest(folders, files).flatMap((folder) => selectTopics(folder, records, files));
+  return { usual, folders: topics.map((topic) => findOpenFolder(topic, recordFiles)) };
 }
 
 /** @param folder undefined for `.context` */

@@ -6,15 +6,34 @@ import { listTreeEntries } from '../../git/committed-tree';
 import { findMergeTimes } from '../../git/merge-times';
 import { isImportable } from '../../records/formats/source-locations';
 import { getFileNumber } from '../../records/number';
-import { getTopic, listSeries, type NamedRecord } from '../../records/series';
+import { getTopic, listSeries, type NamedRecord, type Series } from '../../records/series';
 import { findDuplicateNumbers, findOvertaken, hasPath, type LogFinding, toForgotten } from '../../review/log-findings';
 import type { EntryView } from '../../view/entry-view';
 import type { Catalog } from '../catalog/catalog';
+import { findFreeNumbers, splitRecordPath } from '../records/numbering';
 import { readChange } from './change-decisions';
 import { createLinkReporter, listRecordLinks, type LocalRecord } from './record-links';
 
 const selectRecords = (entries: readonly EntryView[]): LocalRecord[] =>
   entries.filter(hasPath).filter(({ isRecord }) => isRecord === true);
+
+/** Suggests a number for each duplicate, starting with the one that a new record would get. */
+async function reportDuplicates(
+  { paths: { root }, options }: Catalog,
+  allSeries: readonly Series<NamedRecord>[],
+  isNew?: (record: NamedRecord) => boolean,
+): Promise<LogFinding[]> {
+  const findings: LogFinding[] = [];
+  for (const series of allSeries) {
+    const duplicates = findDuplicateNumbers(series, isNew);
+    if (duplicates[0] === undefined) continue;
+    const [folder] = splitRecordPath(duplicates[0].file);
+    const numbers = await findFreeNumbers(duplicates.length, { root, folder, series, onNotice: options.onWarning });
+    for (const [index, { file, label, other }] of duplicates.entries())
+      findings.push({ kind: 'duplicate_number', file, line: 1, label, other, next: numbers[index] ?? 0 });
+  }
+  return findings;
+}
 
 /** @param entries the project's */
 export async function checkLog(catalog: Catalog, entries: readonly EntryView[]): Promise<LogFinding[]> {
@@ -33,7 +52,7 @@ export async function checkLog(catalog: Catalog, entries: readonly EntryView[]):
   ]);
   const exists = (file: string): boolean => files.has(file) || fs.existsSync(path.join(root, file));
   return [
-    ...findDuplicateNumbers(allSeries),
+    ...(await reportDuplicates(catalog, allSeries)),
     ...links.filter(({ candidates }) => !candidates.some(exists)).map(createLinkReporter(root, [...files])),
     ...overtaken.flatMap(([{ path: file, title }, later]) => {
       const forgotten = toForgotten(later, mergeTimes.get(file), Date.now());
@@ -93,5 +112,6 @@ export async function checkLogChange(
       isUntracked || ranges.some((range) => overlaps(range, { start: finding.line, end: finding.line }));
     return isWritten || link.candidates.some((file) => atBase.has(file)) ? finding : [];
   });
-  return [...findDuplicateNumbers(listSeries(merged), (record) => !atBase.has(record.path)), ...brokenLinks];
+  const duplicates = await reportDuplicates(catalog, listSeries(merged), (record) => !atBase.has(record.path));
+  return [...duplicates, ...brokenLinks];
 }

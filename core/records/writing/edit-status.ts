@@ -37,7 +37,8 @@ function isReplaceable(field: Field, { text }: Outline): boolean {
   if (field.form === 'front matter' && /^\r?\n[ \t]+[^\s#]/.test(text.slice(field.line.end))) return false;
   // Later rows are a history.
   if (field.form === 'column' && /^\r?\n\|/.test(text.slice(field.line.end))) return false;
-  if (status === '' || /^[[!|>{<]|~~|→|->|^see\b/i.test(status)) return false;
+  // In a line such as `2025-01-05: Accepted`, a new status would need a new date.
+  if (!/\p{L}/u.test(status) || /^[[!|>{<]|~~|→|->|^see\b/i.test(status)) return false;
   const stage = classifyStatusText(status);
   // A link is wrapped, or says what replaces only a part.
   if (status.includes('[') && !status.includes('[^') && (stage !== 'past' || !status.includes(']'))) return false;

@@ -7,6 +7,8 @@ interface NameParts {
   readonly prefix: string;
   readonly digits: string | undefined;
   readonly date: string | undefined;
+  /** Set if the name has both a date and a number. */
+  readonly pair?: { readonly isDateFirst: boolean; readonly between: string } | undefined;
   readonly separator: string;
   readonly slug: string;
   /** Such as `.md` or `/README.md`. */
@@ -17,6 +19,8 @@ interface NameParts {
 const MAX_SLUG_LENGTH = 60;
 /** The spelling of names drifts, so only the latest ones count. */
 const RECENT_COUNT = 7;
+/** Three of these show that a team has changed its scheme. */
+const SCHEME_COUNT = 5;
 const YEAR = String.raw`(?:19|20)\d\d`;
 const DAY = String.raw`${YEAR}[-_.]?[01]\d[-_.]?[0-3]\d`;
 /** Four digits that start with `00` are more likely a number. */
@@ -27,6 +31,8 @@ const SERIAL = new RegExp(
   String.raw`^(\[?(?:[a-z]{1,12}[-_. ]){0,2}[a-z]{0,8}(?:${YEAR}[-_](?=0\d\d))?)(?:(${DATE})|(\d{1,6})(?!\d))(\]?[-_. ]*)`,
   'i',
 );
+const NUMBER_AFTER_DATE = /^([-_. ]+(?:(?:adr|rfc|dr)[-_ ]?)?)(\d{1,5})([-_. ]+|$)/i;
+const DATE_AFTER_NUMBER = new RegExp(String.raw`^([-_. ]+)(${DAY})([-_. ]+|$)`);
 /** A number this far above those of the folder's records is a year or a placeholder. */
 const MAX_NUMBER_GAP = 1_000;
 
@@ -39,6 +45,51 @@ export function parseName(name: string): NameParts {
   if (digits !== undefined && digits.length < 3 && getNameNumber(stem) === undefined && !/^[A-Z]{2}/.test(prefix))
     return { prefix: '', date, digits: undefined, separator: '', slug: stem, ending };
   return { prefix, date, digits, separator, slug: stem.slice(start.length), ending };
+}
+
+/** Moves a number after the date, or a date after the number, out of the slug. */
+function parsePair(parts: NameParts): NameParts {
+  const isDateFirst = parts.date !== undefined;
+  const rest = parts.separator + parts.slug;
+  const [start, between = '', second, separator = ''] =
+    (isDateFirst ? NUMBER_AFTER_DATE : DATE_AFTER_NUMBER).exec(rest) ?? [];
+  if (start === undefined) return parts;
+  const digits = isDateFirst ? second : parts.digits;
+  const date = isDateFirst ? parts.date : second;
+  return { ...parts, digits, date, pair: { isDateFirst, between }, separator, slug: rest.slice(start.length) };
+}
+
+/** Tells a count from the digits of a title or a ticket, as in `2024-03-11-12-factors.md`. */
+function isCounted(pairs: readonly NameParts[]): boolean {
+  const numbers = pairs.map(({ digits }) => Number(digits));
+  const isRun = numbers.length > 2 && Math.max(...numbers) - Math.min(...numbers) < 2 * numbers.length;
+  return (
+    isRun ||
+    pairs.some(({ digits, pair }) => digits?.startsWith('0') === true || /^\W*_*[a-z]/i.test(pair?.between ?? ''))
+  );
+}
+
+interface Scheme {
+  readonly model: NameParts;
+  /** The latest names that follow the scheme. */
+  readonly siblings: readonly NameParts[];
+  readonly parse: (name: string) => NameParts;
+}
+
+function findScheme(names: readonly string[]): Scheme {
+  const pairs = names
+    .slice(0, SCHEME_COUNT)
+    .map((name) => parsePair(parseName(name)))
+    .filter(({ pair }) => pair !== undefined);
+  const hasPairs =
+    2 * pairs.length > Math.min(names.length, SCHEME_COUNT) &&
+    (pairs[0]?.pair?.isDateFirst === false || isCounted(pairs));
+  const parse = (name: string): NameParts => (hasPairs ? parsePair(parseName(name)) : parseName(name));
+  const parts = names.map(parse);
+  const getShape = ({ prefix, date, digits, ending }: NameParts): string =>
+    [prefix, !date, !digits, ending.includes('/')].join();
+  const model = findMostCommon(parts.slice(0, SCHEME_COUNT), getShape) ?? parseName('0000-title.md');
+  return { model, siblings: parts.filter((part) => getShape(part) === getShape(model)).slice(0, RECENT_COUNT), parse };
 }
 
 /** Writes a date like most of the others. Unless one of them shows otherwise, the day precedes the month. */
@@ -59,19 +110,58 @@ function formatDate(now: string, dates: readonly string[]): string {
   return model.length === 'YYYY-MM'.length ? text.slice(0, model.length) : text;
 }
 
-function findNextNumber(prefix: string, records: readonly NameParts[], takenNames: readonly string[]): number {
-  const findHighest = (parts: readonly NameParts[]): number =>
-    parts.reduce((max, { digits = '0' }) => Math.max(max, Number(digits)), 0);
+const getPrefix = ({ model }: Scheme, now: string): string => model.prefix.replace(/\d{4}/, now.slice(0, 4));
+
+const getDate = ({ model, siblings }: Scheme, now: string): string | undefined =>
+  model.date &&
+  formatDate(
+    now,
+    siblings.flatMap((part) => part.date ?? []),
+  );
+
+const findHighest = (parts: readonly NameParts[]): number =>
+  parts.reduce((max, { digits = '0' }) => Math.max(max, Number(digits)), 0);
+
+/**
+ * Lists the numbers that the next records get, or none if the names have no numbers.
+ * @see nameRecord for the parameters
+ */
+export function listFreeNumbers(
+  count: number,
+  now: string,
+  names: readonly string[],
+  takenNames: readonly string[],
+): number[] {
+  const scheme = findScheme(names);
+  const { model, siblings, parse } = scheme;
+  if (model.digits === undefined) return [];
+  const prefix = getPrefix(scheme, now);
+  const firstDays = new Set(siblings.flatMap(({ date, digits }) => (Number(digits) === 1 ? date : [])));
+  // Some teams count only within a day.
+  const day = firstDays.size > 1 ? getDate(scheme, now) : undefined;
+  const isRival = ({ date }: NameParts): boolean => day === undefined || date === day;
+  const records = names.map(parse);
   const limit = findHighest(records) + MAX_NUMBER_GAP;
   const taken = takenNames
-    .flatMap((name) => [name, name.slice(name.indexOf('/') + 1)].map(parseName))
+    .flatMap((name) => [name, name.slice(name.indexOf('/') + 1)].map(parse))
     .filter((part) => /^(?:adr.?)?$/i.test(part.prefix) || part.prefix.toLowerCase() === prefix.toLowerCase())
-    .filter(({ slug, digits }) => !/^(?:adr.)?template$/i.test(slug) && Number(digits) < limit);
+    .filter((part) => !/^(?:adr.)?template$/i.test(part.slug) && Number(part.digits) < limit && isRival(part));
   // A draft on a branch is often parked at 99 or 999.
-  const highest = findHighest(taken.filter(({ digits = '' }) => !/^0*99+$/.test(digits)));
-  const isTaken = (number: number): boolean => taken.some(({ digits }) => Number(digits) === number);
-  const next = Math.max(highest, findHighest(records.filter((part) => part.prefix === prefix))) + 1;
-  return isTaken(next) ? next + 1 : next;
+  const highest = findHighest([
+    ...taken.filter(({ digits = '' }) => !/^0*99+$/.test(digits)),
+    ...records.filter((part) => part.prefix === prefix && isRival(part)),
+  ]);
+  const takenNumbers = new Set(taken.map(({ digits }) => Number(digits)));
+  const numbers: number[] = [];
+  for (let number = highest + 1; numbers.length < count; number++) if (!takenNumbers.has(number)) numbers.push(number);
+  return numbers;
+}
+
+/** Finds a word that says nothing about a record's subject, such as the `adr-` or the `.en` of `adr-cron.en.md`. */
+function findAffix(slugs: readonly string[], pattern: RegExp): string {
+  const affixes = slugs.map((slug) => pattern.exec(slug)?.[0] ?? '');
+  const affix = findMostCommon(affixes) ?? '';
+  return affixes.filter((other) => other === affix).length > Math.max(1, slugs.length / 2) ? affix : '';
 }
 
 function toSlug(title: string, slugs: readonly string[]): string {
@@ -92,36 +182,30 @@ function toSlug(title: string, slugs: readonly string[]): string {
  * @param names the paths of the folder's records from that folder, newest first
  * @param takenNames the paths of all files whose numbers are in use, including those on other branches
  * @param now `YYYY-MM-DD-HHMMSS`
- * @returns the path from the folder, and the number as it is written there
+ * @returns the path from the folder, the number as it is written there, and the name up to the number's end
  */
 export function nameRecord(
   title: string,
   now: string,
   names: readonly string[],
   takenNames: readonly string[],
-): { readonly name: string; readonly digits: string | undefined } {
-  const parts = names.map(parseName);
-  const getShape = ({ prefix, date, digits, ending }: NameParts): string =>
-    [prefix, !date, !digits, ending.includes('/')].join();
-  const model = findMostCommon(parts, getShape) ?? parseName('0000-title.md');
-  const siblings = parts.filter((part) => getShape(part) === getShape(model)).slice(0, RECENT_COUNT);
-  const prefix = model.prefix.replace(/\d{4}/, now.slice(0, 4));
-  const digits = model.digits && String(findNextNumber(prefix, parts, takenNames)).padStart(model.digits.length, '0');
-  const date =
-    model.date &&
-    formatDate(
-      now,
-      siblings.flatMap((part) => part.date ?? []),
-    );
+): { readonly name: string; readonly digits: string | undefined; readonly numbered: string | undefined } {
+  const scheme = findScheme(names);
+  const { model, siblings } = scheme;
+  const [number] = listFreeNumbers(1, now, names, takenNames);
+  const digits = model.digits && String(number).padStart(model.digits.length, '0');
+  const date = getDate(scheme, now);
+  const { isDateFirst = false, between = '' } = model.pair ?? {};
+  const prefix = getPrefix(scheme, now);
+  const start = prefix + (isDateFirst ? [date, digits] : [digits, date]).join(between);
   const separator = findMostCommon(siblings.map((part) => part.separator)) ?? '-';
-  const slug =
-    model.slug === ''
-      ? model.separator
-      : separator +
-        toSlug(
-          title,
-          siblings.map((part) => part.slug),
-        );
+  const slugs = siblings.map((part) => part.slug);
+  const words =
+    findAffix(slugs, /^(?:adr|rfc|decision)[-_ ]/i) + toSlug(title, slugs) + findAffix(slugs, /\.[a-z]{2,3}$/);
+  const slug = model.slug === '' ? model.separator : separator + words;
   const ending = /\.(?:mdx?|markdown)$/i.test(model.ending) ? model.ending : model.ending.replace(/\.\w+$/, '.md');
-  return { name: `${prefix}${digits ?? date ?? ''}${slug}${ending}`, digits };
+  return { name: start + slug + ending, digits, numbered: digits && (isDateFirst ? start : prefix + digits) };
 }
+
+/** Returns a record's name without its extension, or the name of its own folder. */
+export const getStem = (name: string): string => name.slice(0, name.length - parseName(name).ending.length);

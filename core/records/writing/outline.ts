@@ -202,3 +202,9 @@ export function listEmptySections(text: string): string[] {
     return isEmpty && !name.includes(': ') ? name : [];
   });
 }
+
+/** Names the fields below the title that have no value. */
+export const listEmptyFields = (text: string): string[] =>
+  outlineRecord(text)
+    .fields.filter(({ name, value, form }) => name !== '' && value === '' && form !== 'front matter')
+    .map(({ name }) => name);

@@ -42,11 +42,24 @@ export function findSection(sections: readonly Section[], wanted: string): Secti
 /** @param sections those for prose */
 export function findMainSections(sections: readonly Section[]): Record<'context' | 'decision', Section | undefined> {
   const summary = sections.find(({ name }) => isSummaryHeading(name));
-  const context = findSection(sections, 'context');
+  const found = findSection(sections, 'context');
+  const isSideNote = /^(?:goals?|objectives?|additional)\b/i.test(found?.name ?? '');
+  const context = (isSideNote ? findSection(sections, 'rationale') : undefined) ?? found;
   const decision = findSection(sections, 'decision') ?? summary ?? findSection(sections, 'design');
   const isKnownLanguage = sections.some(({ name }) => classifyFieldName(name) ?? /option|alternativ/i.test(name));
+  // Whatever a team calls it, the section that leads straight to the decision states the problem.
+  const [first, second] = sections;
+  const isLeadIn =
+    first !== undefined &&
+    second === decision &&
+    first !== summary &&
+    classifyFieldName(first.name) === undefined &&
+    !/option|alternativ|content/i.test(first.name);
   if (context !== undefined || decision !== undefined || isKnownLanguage)
-    return { context: context ?? findSection(sections, 'rationale') ?? summary, decision };
+    return {
+      context: context ?? (isLeadIn && decision ? first : undefined) ?? findSection(sections, 'rationale') ?? summary,
+      decision,
+    };
   // In any language, a record starts with the problem, and ends with the decision and its consequences.
   const top = sections.filter(({ heading }) => heading.level === sections[0]?.heading.level);
   return { context: top[0], decision: top.at(top.length > 2 ? -2 : -1) };

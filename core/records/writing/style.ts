@@ -1,16 +1,21 @@
 /** Works out what is usual among the records beside a new one. No I/O. */
 import { classifyFieldName, normalizeFieldName } from '../formats/field-names';
 import type { Outline } from './outline';
+import { findMostCommon } from './status-style';
 
 export interface Neighbor extends Outline {
-  /** The number in its file name. */
+  /** The number in its file name, or else in its title. */
   readonly digits: string | undefined;
+  /** Its name without the extension. */
+  readonly stem?: string;
 }
 
 export interface RecordStyle {
-  /** The folder's template, or else its most typical record. */
+  /** The folder's template while the latest records follow it, or else the most typical of those. */
   readonly model: Outline;
   readonly isTemplate: boolean;
+  /** Has the guidance, even if it isn't the model. */
+  readonly template: Outline | undefined;
   /** Newest first. */
   readonly neighbors: readonly Neighbor[];
 }
@@ -24,9 +29,20 @@ export const RECENT_NEIGHBORS = 10;
 export const getNameKey = (name: string): string =>
   classifyFieldName(name) ?? normalizeFieldName(name).replace(/s?(?: optional)?$/, '');
 
-/** Whether most neighbors pass the test. @returns undefined if there are too few to tell */
+/**
+ * Returns the value that the very latest records agree on, or else the one that most have, if there are enough to tell.
+ * @param values newest first
+ */
+export function findHabit<T>(values: readonly T[]): T | undefined {
+  if (values.length < MIN_NEIGHBORS) return undefined;
+  if (new Set(values.slice(0, MIN_NEIGHBORS)).size === 1) return values[0];
+  const common = findMostCommon(values);
+  return values.filter((value) => value === common).length > values.length / 2 ? common : undefined;
+}
+
+/** Whether the neighbors usually pass the test. @returns undefined if there are too few to tell */
 export const isUsual = (neighbors: readonly Outline[], test: (neighbor: Outline) => boolean): boolean | undefined =>
-  neighbors.length < MIN_NEIGHBORS ? undefined : neighbors.filter(test).length > neighbors.length / 2;
+  neighbors.length < MIN_NEIGHBORS ? undefined : findHabit(neighbors.map(test)) === true;
 
 const listTraits = ({ title, fields, sections }: Outline): ReadonlySet<string> =>
   new Set([
@@ -37,11 +53,17 @@ const listTraits = ({ title, fields, sections }: Outline): ReadonlySet<string> =
       .map(({ name, heading }) => `${heading.level} ${name}`),
   ]);
 
-/** Finds the newest of the records that have the most of what is usual, since the very newest may be an exception. */
-export function findTypical(neighbors: readonly Outline[]): Outline | undefined {
-  const candidates = neighbors.filter(({ sections }) => sections.length > 0);
-  const traits = candidates.map(listTraits);
-  const isShared = (trait: string): boolean => traits.filter((set) => set.has(trait)).length > traits.length / 2;
-  const scores = traits.map((set) => [...set].filter(isShared).length);
+/**
+ * Finds the newest of the records that have the most of what is usual, since the very newest may be an exception.
+ * @returns the template, unless it lacks something that is usual
+ */
+export function findModel(neighbors: readonly Outline[], template: Outline | undefined): Outline | undefined {
+  const records = neighbors.filter(({ sections }) => sections.length > 0);
+  if (template !== undefined && records.length < MIN_NEIGHBORS) return template;
+  const traits = records.map(listTraits);
+  const isShared = (trait: string): boolean =>
+    findHabit(traits.map((set) => set.has(trait))) ?? traits.every((set) => set.has(trait));
+  const candidates = template === undefined ? records : [template, ...records];
+  const scores = candidates.map((candidate) => [...listTraits(candidate)].filter(isShared).length);
   return candidates[scores.indexOf(Math.max(...scores))];
 }

@@ -13,12 +13,17 @@ import {
   setField,
 } from './outline';
 import { findMostCommon, isStatusName, locateStatuses } from './status-style';
+import { fillHistoryColumn, formatStatusLine } from './dated-lines';
+import { findSharedValue, isSharedMarkup } from './shared-values';
+import { classifyStatusText } from '../../text/status';
 import { formatDay } from './format-day';
-import { getNameKey, isUsual, MIN_NEIGHBORS, type RecordStyle } from './style';
+import { findHabit, getNameKey, isUsual, MIN_NEIGHBORS, type RecordStyle } from './style';
 
 export interface RecordHeader {
   readonly title: string;
   readonly digits: string | undefined;
+  /** Its name without the extension. */
+  readonly stem?: string;
   readonly status: string;
   /** `YYYY-MM-DD`. */
   readonly day: string;
@@ -29,7 +34,8 @@ export interface RecordHeader {
 
 const AUTHOR_NAME =
   /^(?:(?:author|decider|decision maker|owner|contact|proposer|auteur|decideur)(?: ?s)?|autor(?:en|es)?|entscheider)$/;
-const NUMBER_NAME = /^(?:(?:adr|rfc)(?: id| number)?|id|number|nav order|sidebar position|weight|order)$/;
+const NUMBER_NAME = /^(?:(?:adr|rfc)(?: id| number)?|id|number)$/;
+const POSITION_NAME = /^(?:nav order|sidebar position|weight|order)$/;
 /** These keys place a page in a website, and say nothing about the decision. */
 const SITE_KEY = /^(?:layout|(?:grand )?parent|(?:doc )?type|kind|toc|lang)$/;
 const NUMBER_PLACEHOLDER = /[{[<]{1,2} ?(?:number|num|id|n+|x+) ?[}\]>]{1,2}|\b(?:number|n{3,5}|x{2,5}|0{3,5})\b/i;
@@ -56,12 +62,17 @@ export function formatTitlePrefix(
   });
   const fill = (placeholder: string): string =>
     '0'.repeat(/num|id/i.test(placeholder) ? 1 : placeholder.replaceAll(/\W/g, '').length);
-  return findMostCommon(prefixes) ?? toPrefix((getTitle(model) ?? '').replace(NUMBER_PLACEHOLDER, fill), '0');
+  return (
+    findHabit(prefixes) ??
+    findMostCommon(prefixes) ??
+    toPrefix((getTitle(model) ?? '').replace(NUMBER_PLACEHOLDER, fill), '0')
+  );
 }
 
-function findValue({ fields }: Outline, name: string): string | undefined {
+function findValue({ text, fields }: Outline, name: string): string | undefined {
   const field = fields.find((candidate) => candidate.name === name);
-  return field && decodeValue(field);
+  const isOnNextLine = field?.form === 'front matter' && /^[|>][-+]?$/.test(field.value);
+  return isOnNextLine ? /^\s*(.*)/.exec(text.slice(field.line.end))?.[1] : field && decodeValue(field);
 }
 
 /** Lists what the neighbors and the model have in a field, or at the start of a section. */
@@ -101,8 +112,12 @@ export function fillValue(name: string, header: RecordHeader, style: RecordStyle
   if (SITE_KEY.test(key) && style.model.frontMatter?.some(({ text }) => text.startsWith(name)) === true)
     return /^[\p{L}\d]/u.test(example) ? example : undefined;
   if (key === 'revision') return '1';
-  if (!NUMBER_NAME.test(key) || header.digits === undefined) return undefined;
   const [, prefix = '', digits = ''] = /^([a-z-]*)(\d+)/i.exec(example) ?? [];
+  const isPosition = POSITION_NAME.test(key);
+  const positions = isPosition ? style.neighbors.flatMap((neighbor) => Number(findValue(neighbor, name)) || []) : [];
+  // A position may be ahead of the number, if the site has other pages above the records.
+  if (positions.some((position) => position >= Number(header.digits ?? 0))) return String(Math.max(...positions) + 1);
+  if (!(isPosition || NUMBER_NAME.test(key)) || header.digits === undefined) return undefined;
   return prefix + padLike(header.digits, digits);
 }
 
@@ -143,38 +158,62 @@ export function formatExtraFields(
   });
 }
 
+const RELATION_NAME = /super[sc]ed|replace|relate|amend|extend|builds on|depends|see also|appl(?:y|ies).to|^ref|^note/i;
+
+const hasField = ({ fields }: Outline, name: string): boolean =>
+  fields.some((field) => getNameKey(field.name) === getNameKey(name));
+
+const isUsualField = (name: string, { neighbors }: RecordStyle): boolean | undefined =>
+  isUsual(neighbors, (neighbor) => hasField(neighbor, name));
+
+/** Whether the team has stopped using a field that a record can do without. */
+function isAbandoned({ name }: Field, style: RecordStyle): boolean {
+  const isOnlyTitle = classifyFieldName(name) === 'title' && style.model.title === undefined;
+  const isUnused =
+    style.neighbors.length >= MIN_NEIGHBORS && !style.neighbors.some((neighbor) => hasField(neighbor, name));
+  return isUnused && !isOnlyTitle && !isStatusName(name);
+}
+
 /** Writes a field for which ctx has no value, if the team would miss it. */
-function renderUnknownField(
-  { name, form, line, start, end }: Field,
-  header: RecordHeader,
-  style: RecordStyle,
-): string[] {
+function renderUnknownField(field: Field, header: RecordHeader, style: RecordStyle): string[] {
+  const { name, form, line, start, end } = field;
   const { model, isTemplate, neighbors } = style;
   const key = getNameKey(name);
   const source = model.text.slice(line.start, line.end);
   const isRequired = isTemplate && !/optional|remove|super[sc]ed|replace|applies.to/i.test(source);
-  const hasField = ({ fields }: Outline): boolean => fields.some((field) => getNameKey(field.name) === key);
-  const isExpected = isUsual(neighbors, hasField) ?? isRequired;
+  const isExpected = isUsualField(name, style) ?? isRequired;
   if (!isExpected || listExtraFields(header, 'plain').some(([extra]) => getNameKey(extra) === key)) return [];
-  const list = form === 'front matter' ? formatList(name, [], [...neighbors, model]) : undefined;
-  if (list !== undefined) return [list];
   const withValue = (value: string): string[] => [
     `${line.text.slice(0, start - line.start).trimEnd()} ${value}${form === 'front matter' ? '' : line.text.slice(end - line.start)}`.trimEnd() +
       (source.endsWith('  ') ? '  ' : ''),
   ];
+  // A later change of the status wouldn't reach a copy of it.
+  const status =
+    /^\p{L}+$/u.test(header.status) && classifyStatusText(header.status) === 'holds' ? header.status : undefined;
+  const shared = findSharedValue(field, { stem: header.stem, digits: header.digits, status }, style);
+  if (shared !== undefined) return withValue(shared);
+  const list = form === 'front matter' ? formatList(name, [], [...neighbors, model]) : undefined;
+  if (list !== undefined) return [list];
   const usual = findMostCommon(listExamples(name, style)) ?? '';
   if (/^(?:null|~|false|none|n\/a|[–—])$/i.test(usual) || (usual === '-' && form !== 'front matter'))
     return withValue(usual);
   if (form === 'front matter' && /^(?:description|summary)$/.test(key)) return withValue(JSON.stringify(header.title));
-  return isRequired && neighbors.slice(0, MIN_NEIGHBORS).every(hasField)
+  // An empty key may break a website's build, and not every record has relations.
+  const mayBeBlank = (isRequired || form !== 'front matter') && !RELATION_NAME.test(name);
+  return mayBeBlank && neighbors.slice(0, MIN_NEIGHBORS).every((neighbor) => hasField(neighbor, name))
     ? withValue(form === 'row' ? ' '.repeat(end - start) : '')
     : [];
 }
 
 function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHeader, style: RecordStyle): string[] {
   const source = style.model.text.slice(line.start, line.end);
-  const values = fields.map(({ name }) => fillValue(name, header, style));
+  const isHistory = fields.some(({ name }) => /^(?:revision|version)$/i.test(name));
+  const values = fields.map(({ name, form }) => {
+    if (form === 'line' && isStatusName(name)) return formatStatusLine(header.status, header.day, form, style);
+    return fillValue(name, header, style) ?? (isHistory ? fillHistoryColumn(name) : undefined);
+  });
   const [first] = fields;
+  if (first !== undefined && first.form !== 'column' && isAbandoned(first, style)) return [];
   if (first !== undefined && first.form !== 'column' && values[0] === undefined)
     return renderUnknownField(first, header, style);
   if (first?.form === 'front matter' && AUTHOR_NAME.test(normalizeFieldName(first.name))) {
@@ -221,7 +260,7 @@ export function renderLines(lines: readonly Line[], header: RecordHeader, style:
       /^\s*$|^(?:-{3,}|\[\[_TOC_\]\]|\[TOC\])\s*$/.test(line.text) ||
       isTableRule(line.text) ||
       isTableRule(lines[index + 1]?.text);
-    return isLayout ? line.text.trimEnd() : [];
+    return isLayout || isSharedMarkup(line, style) ? line.text.trimEnd() : [];
   });
   return rendered
     .join('\n')
@@ -229,10 +268,12 @@ export function renderLines(lines: readonly Line[], header: RecordHeader, style:
     .trim();
 }
 
-export const formatHeading = (
-  text: string,
-  { level, isSetext }: { readonly level: number; readonly isSetext: boolean },
-): string =>
+export interface HeadingForm {
+  readonly level: number;
+  readonly isSetext: boolean;
+}
+
+export const formatHeading = (text: string, { level, isSetext }: HeadingForm): string =>
   isSetext && /^\p{L}/u.test(text)
     ? `${text}\n${(level === 1 ? '=' : '-').repeat(text.length)}`
     : `${'#'.repeat(level)} ${text}`;

@@ -1,14 +1,23 @@
-/** Writes a new record in the shape of its folder's template, or else of its most typical record. No I/O. */
+/** Writes a new record in the shape of its folder's template and latest records. No I/O. */
 import { detectLineEnding } from '../../markdown/insert';
 import { toLf } from '../../markdown/fields';
 import { capitalize } from '../../text/labels';
 import { classifyStatusText } from '../../text/status';
-import { classifyFieldName, normalizeFieldName } from '../formats/field-names';
+import { classifyFieldName, isKindOfConsequence, normalizeFieldName } from '../formats/field-names';
 import { escapeInline, holdsFields, type Outline, outlineRecord, replaceSpans, type Section } from './outline';
 import { isStatusName, locateStatuses, wordStatus } from './status-style';
-import { fillValue, formatHeading, listExtraFields, type RecordHeader, renderLines } from './template-header';
+import {
+  fillValue,
+  formatHeading,
+  type HeadingForm,
+  listExtraFields,
+  type RecordHeader,
+  renderLines,
+} from './template-header';
 import { findMainSections, findSection } from './section-roles';
-import { findTypical, getNameKey, isUsual, type Neighbor, RECENT_NEIGHBORS, type RecordStyle } from './style';
+import { formatHistory, formatStatusLine, isHistoryName } from './dated-lines';
+import { findSharedLicense } from './shared-values';
+import { findModel, getNameKey, isUsual, type Neighbor, RECENT_NEIGHBORS, type RecordStyle } from './style';
 import { completeDocument, ensureStatus, readOwnTitle } from './whole-document';
 
 export interface NewRecord extends Omit<RecordHeader, 'status'> {
@@ -27,8 +36,7 @@ const DEFAULT_TEMPLATE =
 const COMMON_SECTION =
   /^(?:status:|(?:considered options|decision drivers|alternatives(?: considered)?|metadata|summary|context and problem statement)$)/i;
 /** These only make sense with something in them. */
-const APPENDIX =
-  /^(?:related\b|(?:history|revision log|link|lien|reference|note|see also|more information|further reading|open question)$)/;
+const APPENDIX = /^(?:related\b|(?:link|lien|reference|note|see also|more information|further reading|open question)$)/;
 /** The place above the first section, for teams that state the decision without a heading. */
 const OPENING = '';
 const LEGAL_SECTION = /^(?:notice|licen[cs]e|copyright(?: waiver)?)$/i;
@@ -52,11 +60,11 @@ function isExpected({ name, heading }: Section, { model: { text }, isTemplate, n
   const isHabit = isUsual(neighbors, ({ sections }) =>
     sections.some((other) => getNameKey(other.name) === key && other.heading.level <= Math.max(2, heading.level)),
   );
-  if (APPENDIX.test(key)) return false;
+  if (APPENDIX.test(key) || isHistoryName(name)) return false;
   if (!isTemplate) return isHabit ?? isStandard(name);
   const commentAbove =
     /^<!--.*-->\n+$/.exec(text.slice(text.lastIndexOf('\n', heading.start - 3) + 1, heading.start))?.[0] ?? '';
-  return isHabit !== false && !/optional/i.test(commentAbove + text.slice(heading.start, heading.end));
+  return isHabit ?? !/optional/i.test(commentAbove + text.slice(heading.start, heading.end));
 }
 
 const isStandard = (name: string): boolean =>
@@ -127,8 +135,14 @@ function sortTexts(
 }
 
 /** @returns undefined for a section that holds the user's text instead of facts */
-function renderFacts(section: Section, record: RecordHeader, style: RecordStyle): string | undefined {
+function renderFacts(section: Section, record: NewRecord & RecordHeader, style: RecordStyle): string | undefined {
   const { name, lines } = section;
+  if (isHistoryName(name)) {
+    const isOwn =
+      record.isDocument === true ||
+      outlineRecord(`# Title\n\n${record.body}`).sections.some((own) => isHistoryName(own.name));
+    return isOwn ? undefined : formatHistory(record.day, style, (column) => fillValue(column, record, style));
+  }
   if (LEGAL_SECTION.test(name)) {
     const isShared = (line: string): boolean =>
       style.isTemplate || style.neighbors.filter(({ text }) => text.includes(line)).length > 1;
@@ -145,14 +159,14 @@ function renderFacts(section: Section, record: RecordHeader, style: RecordStyle)
   const extras = listExtraFields(record, 'markdown').flatMap(([label, values]) =>
     label === 'Supersedes' ? values.map((value) => `${label} ${value}`) : `${label}: ${values.join(', ')}`,
   );
-  const isBold = isUsual(style.neighbors, (neighbor) =>
-    locateStatuses(neighbor).some(({ value }) => value.startsWith('**')),
+  return [...(/: ./.test(name) ? [] : [formatStatusLine(record.status, record.day, 'section', style)]), ...extras].join(
+    '\n\n',
   );
-  return [...(/: ./.test(name) ? [] : [isBold ? `**${record.status}**` : record.status]), ...extras].join('\n\n');
 }
 
 /** For a user who has yet to write, a template's guidance becomes a comment, which is never published. */
-function renderGuidance({ lines }: Section): string {
+function renderGuidance({ name }: Section, { template }: RecordStyle): string {
+  const { lines = [] } = findSection(template?.sections ?? [], name) ?? {};
   const guidance = lines
     .map((line) => line.text.trimEnd())
     .join('\n')
@@ -162,7 +176,7 @@ function renderGuidance({ lines }: Section): string {
 }
 
 function renderSections(record: NewRecord & RecordHeader, style: RecordStyle): string[] {
-  const { model, isTemplate } = style;
+  const { model, isTemplate, template } = style;
   const sections = listReusableSections(style);
   const top = listTopSections({ ...model, sections });
   const facts = new Map(sections.map((section) => [section, renderFacts(section, record, style)]));
@@ -171,16 +185,30 @@ function renderSections(record: NewRecord & RecordHeader, style: RecordStyle): s
     sections.filter((section) => facts.get(section) === undefined),
     style,
   );
-  const showsGuidance = isTemplate && parts.size === 0;
+  const showsGuidance = template !== undefined && parts.size === 0;
   const isNeeded = (section: Section): boolean => {
     const isMain = top.includes(section) || section.heading.level <= 2;
     if (facts.get(section)) return isMain || isExpected(section, style);
-    return !record.isDocument && (parts.has(section) || (isMain && (showsGuidance || isExpected(section, style))));
+    return (
+      !record.isDocument &&
+      (parts.has(section) || (isMain && ((showsGuidance && isTemplate) || isExpected(section, style))))
+    );
   };
   const needed = new Set(sections.filter(isNeeded).flatMap((section) => listPath(section, model)));
-  const form = sections[0]?.heading ?? { level: 2, isSetext: false };
-  const renderNew = (name: string): string[] =>
-    parts.has(name) ? [formatHeading(name, form), ...(parts.get(name) ?? [])] : [];
+  const form: HeadingForm = sections[0]?.heading ?? { level: 2, isSetext: false };
+  const unplaced = new Set([...parts.keys()].filter((place) => typeof place === 'string'));
+  const renderNew = (name: string, heading = form): string[] =>
+    unplaced.delete(name) ? [formatHeading(name, heading), ...(parts.get(name) ?? [])] : [];
+  const renderRest = (): string[] =>
+    [...unplaced].filter((name) => name !== OPENING).flatMap((name) => renderNew(name));
+  // MADR has only positive and negative consequences, below the decision.
+  const { decision } = findMainSections(sections);
+  const consequences = [...model.sections, ...(template?.sections ?? [])].find(
+    ({ name, heading }) => isKindOfConsequence(name) && heading.level > (decision?.heading.level ?? 0),
+  );
+  const closing = top.findLast((section) => needed.has(section));
+  const isClosing = (section: Section): boolean =>
+    section === closing && (LEGAL_SECTION.test(section.name) || isHistoryName(section.name));
   // If the model has no section for the decision, it still precedes its consequences.
   const outcome = findSection(
     top.filter((section) => needed.has(section)),
@@ -197,15 +225,16 @@ function renderSections(record: NewRecord & RecordHeader, style: RecordStyle): s
         .replace(/^[1-9]\d?(?=[.) ])/, (own) =>
           top.includes(section) ? String(++number) : number ? String(number) : own,
         );
-      const texts = parts.get(section) ?? [facts.get(section) ?? (showsGuidance ? renderGuidance(section) : '')];
-      return [...(section === outcome ? renderNew('Decision') : []), formatHeading(name, section.heading), ...texts];
+      const texts = parts.get(section) ?? [facts.get(section) ?? (showsGuidance ? renderGuidance(section, style) : '')];
+      return [
+        ...(section === outcome ? renderNew('Decision') : []),
+        ...(isClosing(section) && needed.size > 1 ? renderRest() : []),
+        formatHeading(name, section.heading),
+        ...texts,
+        ...(section === decision && consequences ? renderNew('Consequences', consequences.heading) : []),
+      ];
     });
-  const newNames = [...parts.keys()].filter((place) => typeof place === 'string');
-  return [
-    ...(parts.get(OPENING) ?? []),
-    ...blocks,
-    ...newNames.filter((name) => name !== OPENING && (name !== 'Decision' || outcome === undefined)).flatMap(renderNew),
-  ];
+  return [...(parts.get(OPENING) ?? []), ...blocks, ...renderRest()];
 }
 
 function fillModel(record: NewRecord & RecordHeader, style: RecordStyle): string {
@@ -215,6 +244,7 @@ function fillModel(record: NewRecord & RecordHeader, style: RecordStyle): string
   const keys = renderLines(frontMatter?.filter(({ text }) => /^\w/.test(text)) ?? [], record, style);
   const blocks = [
     keys && `---\n${keys}\n---`,
+    findSharedLicense(style),
     // A file name can't hold every title.
     hasTitle ? '' : `# ${escapeInline(record.title)}`,
     renderLines(header, record, style),
@@ -238,11 +268,14 @@ function renderDocument(record: NewRecord & RecordHeader, style: RecordStyle): s
   return completeDocument(parts.flatMap((part) => part.trimEnd() || []).join('\n\n'), record, fields, style);
 }
 
-/** @param records the folder's Markdown records, newest first */
+const outlineWithLf = (text: string): Outline => outlineRecord(toLf(text).replace(/^\uFEFF/, ''));
+
+/** @param records the folder's records, newest first */
 export function renderRecord(input: NewRecord, template: string | undefined, records: readonly Neighbor[]): string {
   const neighbors = records.slice(0, RECENT_NEIGHBORS);
-  const source = template ?? findTypical(neighbors)?.text ?? DEFAULT_TEMPLATE;
-  const model = outlineRecord(toLf(source).replace(/^\uFEFF/, ''));
+  const templateOutline = template === undefined ? undefined : outlineWithLf(template);
+  const found = findModel(neighbors, templateOutline);
+  const model = outlineWithLf(found?.text ?? DEFAULT_TEMPLATE);
   const status = input.fields['status']?.replaceAll(/\s+/g, ' ') ?? 'Accepted';
   const kind = (['accepted', 'proposed', 'rejected', 'deprecated'] as const).find(
     (word) => word === status.toLowerCase(),
@@ -253,10 +286,11 @@ export function renderRecord(input: NewRecord, template: string | undefined, rec
     isUsual(neighbors, (neighbor) => locateStatuses(neighbor).length > 0) !== false;
   const style = {
     model: needsStatus ? ensureStatus(model, 'x') : model,
-    isTemplate: template !== undefined,
+    isTemplate: template !== undefined && found === templateOutline,
+    template: templateOutline,
     neighbors,
   };
   const record = { ...input, status: kind === undefined ? status : wordStatus(kind, records) };
   const text = input.isDocument ? renderDocument(record, style) : fillModel(record, style);
-  return `${text}\n`.replaceAll('\n', detectLineEnding(neighbors[0]?.text ?? source));
+  return `${text}\n`.replaceAll('\n', detectLineEnding(neighbors[0]?.text ?? template ?? ''));
 }

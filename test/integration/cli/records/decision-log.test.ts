@@ -39,6 +39,10 @@ describe('a decision log', () => {
       ],
       ['0003-new.md', ['0001-a.md', 'superseded/0002-b.md'], 'docs/adr/superseded'],
       ['0003-new.md', ['0001-a.md', '0002-no-extension'], '.'],
+      ['core/0003-new.md', ['core/0001-a.md', 'core/0002-b.md'], '.'],
+      ['core/0007-new.md', ['0001-a.md', ...[2, 3, 4, 5, 6].map((number) => `core/000${number}-b.md`)], '.'],
+      ['core/active/0003-new.md', ['core/active/0001-a.md', 'core/rejected/0002-b.md'], '.'],
+      [`${new Date().getFullYear()}/0003-new.md`, ['2023/0001-a.md', '2024/0002-b.md'], '.'],
     ];
     for (const [expected, names, cwd, ...args] of CASES) {
       it(`is ${expected} beside ${names.join(', ')}, from ${cwd}`, async () => {
@@ -47,6 +51,64 @@ describe('a decision log', () => {
         assert.equal(git(shop, 'ls-files', '--others').trim(), `docs/adr/${expected}`);
       });
     }
+
+    async function add(shop: Folder): Promise<readonly [file: string, text: string]> {
+      const { path: file } = await shop.json<{ path: string }>('add', 'decision', 'New', '-m', 'Why not.', '--adr');
+      return [file, fs.readFileSync(path.join(shop.cwd, file), 'utf8')];
+    }
+
+    it('asks for its topic if the latest records are in several', async () => {
+      const shop = createRepository(toRecords('api/0001-a.md', 'db/0002-b.md'));
+      await assert.rejects(add(shop), /several folders: docs\/adr\/api, docs\/adr\/db/);
+    });
+
+    it('gets a number that the others have only in their titles', async () => {
+      const shop = createRepository({
+        'adr/cron.md': formatAdr('ADR-01: Cron'),
+        'adr/mail.md': formatAdr('ADR-02: Mail'),
+      });
+      assert.match((await add(shop)).join('\n'), /^adr\/new\.md\n# ADR-03: New\n/);
+    });
+
+    it('is dated if the team has stopped numbering', async () => {
+      const dated = ['06', '07', '08'].map((day) => [
+        `docs/adr/2025-02-${day}-a.md`,
+        formatAdr(`Day ${day}`).replace('01-05', `02-${day}`),
+      ]);
+      const shop = createRepository({
+        ...toRecords('01-a.md', '02-b.md', '03-c.md', '04-d.md'),
+        ...Object.fromEntries(dated),
+      });
+      assert.match((await add(shop))[0], /^docs\/adr\/\d{4}-\d\d-\d\d-new\.md$/);
+    });
+
+    it('follows a record 0 that is the template', async () => {
+      const shop = createRepository({
+        'adr/adr_0000.md': `${formatAdr('ADR-0000: Choice', 'Draft | Final')}\n## Cost\n`,
+      });
+      assert.match((await add(shop)).join('\n'), /^adr\/adr_0001\.md\n# ADR-0001: New\n[^]*## Cost/);
+    });
+
+    it('has the sections of records in another format, and says that it is Markdown', async () => {
+      const shop = createRepository({
+        'adr/0001-a.adoc': '= ADR-1: Cron\n\n== Problem\n\nLate.\n\n== Decision\n\nCron.\n',
+      });
+      const { stdout, stderr } = await shop.run('add', 'decision', 'New', '-m', 'Why not.');
+      assert.match(stdout + stderr, /only Markdown/);
+      assert.match(fs.readFileSync(path.join(shop.cwd, 'adr/0002-new.md'), 'utf8'), /^# ADR-2: New\n[^]*## Problem/);
+    });
+
+    it('gets the number that the checks call free', async () => {
+      const shop = createRepository(toRecords('0001-a.md'));
+      git(shop, 'switch', '-qc', 'other');
+      writeFiles(shop, toRecords('0002-b.md'));
+      commit(shop);
+      git(shop, 'switch', '-q', 'main');
+      writeFiles(shop, toRecords('0001-c.md', '0001-d.md', '0003-no-extension'));
+      for (const args of [[], ['--diff', 'main']])
+        assert.match(await shop.print('review', ...args), /free number is 4\.[^]*free number is 5\./);
+      assert.equal((await add(shop))[0], 'docs/adr/0004-new.md');
+    });
 
     it("avoids the number of another worktree's uncommitted record", async () => {
       const shop = createRepository(toRecords('0001-a.md'));
@@ -158,5 +220,8 @@ describe('a decision log', () => {
     );
     assert.doesNotMatch(await shop.print('show', 'ADR-3'), /in force/);
     assert.deepEqual([fs.readFileSync(path.join(shop.cwd, 'docs/adr/0002-old.md'), 'utf8')], Object.values(proposal));
+    writeFiles(shop, { 'docs/adr/0002-old.md': formatAdr('Old', 'Postponed') });
+    assert.deepEqual(await review(shop), []);
+    assert.doesNotMatch(await shop.print('show', 'ADR-2'), /in force/);
   });
 });

@@ -1,0 +1,100 @@
+/** Finds the latest records of a series, and its next free numbers, for a new record and for the log's checks. */
+import path from 'node:path';
+import { type HubError, onHubError } from '../../base/errors';
+import { listBranchFiles } from '../../git/committed-files';
+import { findRepositoryRoot } from '../../git/repository';
+import { listOtherWorktrees } from '../../git/worktrees';
+import { listDirectory } from '../../machine/files/regular-file';
+import { formatLocalDate } from '../../markdown/draft';
+import { isImportable } from '../../records/formats/source-locations';
+import { isInFolder } from '../../records/paths';
+import { getSerial, getTopic, type NamedRecord, type Series } from '../../records/series';
+import { listFreeNumbers, parseName } from '../../records/writing/file-name';
+
+const { posix } = path;
+
+/** Splits a record's path into its collection's folder and its name, which includes a folder of its own. */
+export function splitRecordPath(file: string): readonly [folder: string, name: string] {
+  const parent = posix.dirname(file);
+  const isNumbered = (name: string): boolean => (parseName(name).digits ?? parseName(name).date) !== undefined;
+  const hasOwnFolder =
+    /\/(?:readme|index)\.\w+$/i.test(file) ||
+    (!isNumbered(posix.basename(file)) && isNumbered(`${posix.basename(parent)}.md`));
+  const folder = hasOwnFolder ? posix.dirname(parent) : parent;
+  return [folder, posix.relative(folder, file)];
+}
+
+export const getRecordName = (record: NamedRecord): string => splitRecordPath(record.path)[1];
+
+export function sortNewestFirst<R extends NamedRecord>(records: readonly R[]): R[] {
+  const { compare } = new Intl.Collator('en', { numeric: true });
+  const ranked = records.map((record) => {
+    const { prefix, digits, date, slug } = parseName(getRecordName(record));
+    const serial = getSerial(record);
+    // A number that starts again each year has the year in its prefix.
+    const year = /\d{4}/.exec(prefix)?.[0] ?? '0';
+    if (digits !== undefined) return { record, rank: `${year} ${digits}` };
+    return { record, rank: date === undefined ? `0 ${serial || 0} ${record.date ?? ''}` : `${date} ${slug}` };
+  });
+  return ranked
+    .sort((a, b) => compare(a.rank, b.rank))
+    .map(({ record }) => record)
+    .toReversed();
+}
+
+/** @returns the folder's own records, or else those of its subfolders, newest first */
+export function listNeighbors<R extends NamedRecord>(records: readonly R[], folder: string): R[] {
+  const nested = records.filter((record) => isInFolder(record.path, folder));
+  const direct = nested.filter((record) => splitRecordPath(record.path)[0] === folder);
+  return sortNewestFirst(direct.length > 0 ? direct : nested);
+}
+
+/** Deep enough for a topic, a status and a record's own folder. */
+const MAX_DEPTH = 4;
+
+const listFiles = (folder: string, depth = MAX_DEPTH): string[] =>
+  listDirectory(folder)
+    .filter((name) => !/^(?:\.git|node_modules)$/.test(name))
+    .flatMap((name) => {
+      const children = depth > 1 && !isImportable(name) ? listFiles(path.join(folder, name), depth - 1) : [];
+      return children.length === 0 ? name : children.map((child) => `${name}/${child}`);
+    });
+
+export interface Numbering {
+  readonly root: string;
+  readonly folder: string;
+  readonly series: Series<NamedRecord> | undefined;
+  readonly onNotice: ((message: string) => void) | undefined;
+}
+
+/** Lists the documents whose numbers a new record must avoid: its series' files in every worktree and on every branch. */
+export async function listTakenNames({ root, folder, series, onNotice }: Numbering): Promise<string[]> {
+  const scope = (series?.home ?? getTopic(`${folder}/0001-new.md`)) || '.';
+  const localFiles = [root, ...listOtherWorktrees(root)].flatMap((worktree) => listFiles(path.join(worktree, scope)));
+  const warn = ({ message }: HubError): string[] => {
+    onNotice?.(`Couldn't check which numbers other branches use. ${message}`);
+    return [];
+  };
+  const branchFiles =
+    findRepositoryRoot(root) === undefined ? [] : await listBranchFiles(root, scope).catch(onHubError(warn));
+  const otherNames = [...localFiles, ...branchFiles]
+    .filter((file) => isImportable(file) || !/\.\w{1,10}$/.test(file))
+    .filter((file) => series?.covers(posix.join(scope, file)) !== false)
+    .map((file) => splitRecordPath(file)[1]);
+  return [...otherNames, ...(series?.records.map(getRecordName) ?? [])];
+}
+
+/** Continues a series whose numbers are only in its titles. Returns none if it has no numbers. */
+export function listTitleNumbers(count: number, series: Series<NamedRecord> | undefined): number[] {
+  if (series === undefined || series.prefix === '') return [];
+  const highest = series.records.reduce((max, record) => Math.max(max, getSerial(record)), 0);
+  return Array.from({ length: count }, (_, index) => highest + index + 1);
+}
+
+/** Lists the numbers that the next records in a folder would get. */
+export async function findFreeNumbers(count: number, numbering: Numbering): Promise<number[]> {
+  const { folder, series } = numbering;
+  const names = listNeighbors(series?.records ?? [], folder).map(getRecordName);
+  const numbers = listFreeNumbers(count, formatLocalDate(new Date()), names, await listTakenNames(numbering));
+  return numbers.length > 0 ? numbers : listTitleNumbers(count, series);
+}

@@ -1,0 +1,89 @@
+/** Finds the values and lines that a new record takes from its neighbors, because they aren't facts about those. No I/O. */
+import { parseName } from './file-name';
+import type { Field, Line, Outline } from './outline';
+import { locateStatuses } from './status-style';
+import { findHabit, isUsual, type RecordStyle } from './style';
+
+/** What a value may repeat from its own record. */
+interface Identity {
+  readonly stem?: string | undefined;
+  readonly digits: string | undefined;
+  readonly status: string | undefined;
+}
+
+const FIRST_SLOT = 0xe000;
+const SLOT = /[\uE000-\uE004]/g;
+
+/** Longest first, because each may contain the next. */
+function listParts({ stem, digits, status }: Identity): readonly (string | undefined)[] {
+  return [stem, stem && parseName(`${stem}.md`).slug, digits, digits && String(Number(digits)), status];
+}
+
+/** Replaces the parts of a record's identity in a value with slots. */
+function toForm(value: string, identity: Identity): string {
+  let form = value;
+  for (const [index, part] of listParts(identity).entries()) {
+    const start = part ? form.indexOf(part) : -1;
+    if (!part || start === -1) continue;
+    const [before, after] = [form.slice(0, start), form.slice(start + part.length)];
+    if (!/\d$/.test(before) && !/^[\da-z]/i.test(after))
+      form = before + String.fromCodePoint(FIRST_SLOT + index) + after;
+  }
+  return form;
+}
+
+/** Who took part, and how far the work is, differ from record to record even if they haven't so far. */
+const FACT_NAME =
+  /review|approv|consult|inform|sign|stake|people|particip|attend|super[sc]ed|replac|relat|implement|ticket|issue|date|_at$/i;
+
+/**
+ * Returns the value of a field that only repeats its record's number, name or status, as in `slug: 12`, or that all of
+ * the latest records have in their front matter.
+ */
+export function findSharedValue({ name, form }: Field, own: Identity, { neighbors }: RecordStyle): string | undefined {
+  const read = ({ fields }: Outline): string | undefined => fields.find((field) => field.name === name)?.value;
+  const forms = neighbors.map((neighbor) => {
+    const value = read(neighbor);
+    return (
+      value &&
+      toForm(value, {
+        stem: neighbor.stem,
+        digits: neighbor.digits?.padStart(own.digits?.length ?? 0, '0'),
+        status: locateStatuses(neighbor)[0]?.value,
+      })
+    );
+  });
+  const usual = findHabit(forms);
+  if (!usual || FACT_NAME.test(name) || /^[|>]/.test(usual)) return undefined;
+  if (usual.search(SLOT) === -1) {
+    const isComplete = !/^[[{]/.test(usual) || /[\]}]$/.test(usual);
+    return form === 'front matter' && isComplete && neighbors.every((neighbor) => read(neighbor) === usual)
+      ? usual
+      : undefined;
+  }
+  const parts = listParts(own);
+  const getPart = (slot: string): string | undefined => parts[(slot.codePointAt(0) ?? 0) - FIRST_SLOT];
+  return usual.match(SLOT)?.every(getPart) === true ? usual.replaceAll(SLOT, (slot) => getPart(slot) ?? '') : undefined;
+}
+
+/** A component, an import, a shortcode or a link back to the index. */
+const SITE_MARKUP =
+  /^(?:<[A-Z].*(?:\/>|><\/\w+>)|import .* from .*|\{[{%].*[%}]\}|\[[^[\]]+\]\((?:\.{1,2}\/)*(?:readme|index)\.\w+\))$/i;
+
+export const isSharedMarkup = ({ text }: Line, { neighbors }: RecordStyle): boolean =>
+  SITE_MARKUP.test(text.trim()) &&
+  isUsual(neighbors, ({ header }) => header.some((line) => line.text.trim() === text.trim())) === true;
+
+function findLicenseComment({ text, header }: Outline): string | undefined {
+  const [comment = ''] = /<!--[^]*?-->/.exec(text.slice(header[0]?.start ?? 0, header.at(-1)?.end ?? 0)) ?? [];
+  return /SPDX-|copyright|licen[cs]ed? /i.test(comment) ? comment.replaceAll('\r', '') : undefined;
+}
+
+/** Returns the license comment that most neighbors have, whatever its year. One that names each author doesn't count. */
+export function findSharedLicense({ neighbors }: RecordStyle): string | undefined {
+  const readWithoutYear = (outline: Outline): string | undefined =>
+    findLicenseComment(outline)?.replaceAll(/\d{4}/g, '');
+  const usual = findHabit(neighbors.map(readWithoutYear));
+  const newest = neighbors.find((neighbor) => readWithoutYear(neighbor) === usual);
+  return newest && findLicenseComment(newest);
+}
