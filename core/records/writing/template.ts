@@ -73,10 +73,13 @@ const isStandard = (name: string): boolean =>
 /** Leaves out a template's placeholders, and the sections that are about the neighbor's own subject. */
 function listReusableSections({ model, isTemplate, neighbors }: RecordStyle): readonly Section[] {
   const names = neighbors.map(({ sections }) => new Set(sections.map(({ name }) => normalizeFieldName(name))));
+  const isInLatest = ({ name }: Section): boolean =>
+    names.length > 1 && names.slice(0, 2).every((set) => set.has(normalizeFieldName(name)));
   const isReusable = (section: Section): boolean =>
     isTemplate
       ? !/^[[{<]|^\W*(?:option|alternative) \w\b/i.test(section.name)
       : isStandard(section.name) ||
+        isInLatest(section) ||
         names.filter((set) => set.has(normalizeFieldName(section.name))).length > Math.max(1, names.length / 3) ||
         (!section.name.includes(' ') && ['context', 'decision'].some((role) => findSection([section], role)));
   // A lone heading above all others is a subtitle.
