@@ -22,17 +22,17 @@ export interface EntryText {
 /** Matches up to a blank line, a bold line, a heading, a code block, an ID comment or the end of an HTML block. */
 const PARAGRAPH = /^.*(?:\r?\n(?![ \t]*(?:\*\*|#{1,6} |```|~~~|<!-- ?ctx:|-->|<\/|\r?\n|$)).+)*/;
 
-function toFirstParagraph(text: string, field: Field, comments: readonly Span[]): Field {
+function toFirstParagraph(text: string, field: Field, commentStarts: ReadonlySet<number>): Field {
   const [lines = ''] = PARAGRAPH.exec(text.slice(field.valueStart)) ?? [];
-  const end = field.valueStart + lines.length;
   // Replacing the start of a comment would reveal the rest of it.
-  const openComment = comments.find((comment) => comment.start < end && comment.end > end);
-  const paragraph = openComment ? text.slice(field.valueStart, openComment.start).trimEnd() : lines;
+  const opening = lines.indexOf('<!--', lines.lastIndexOf('-->'));
+  const paragraph = commentStarts.has(field.valueStart + opening) ? lines.slice(0, opening).trimEnd() : lines;
   return { ...field, value: paragraph.trim(), span: { ...field.span, end: field.valueStart + paragraph.length } };
 }
 
 export function readEntryText(raw: string, { spans: skippedBlocks, comments }: LiteralText): EntryText {
   const visibleText = blankSpans(raw, comments);
+  const commentStarts = new Set(comments.map(({ start }) => start));
   const span = { start: 0, end: raw.length };
   const fields = findFields(raw, span, skippedBlocks);
   const { optionStatuses, optionsStart } = findOptionStatuses(visibleText, fields);
@@ -45,7 +45,7 @@ export function readEntryText(raw: string, { spans: skippedBlocks, comments }: L
   const getNestedFields = lazy(() => findFields(raw, span, skippedBlocks, true));
   const findAll = (key: string): Field[] => {
     const found = key === 'status' ? [statusField] : getNestedFields().filter((field) => field.key === key);
-    return found.flatMap((field) => (field === undefined ? [] : toFirstParagraph(raw, field, comments)));
+    return found.flatMap((field) => (field === undefined ? [] : toFirstParagraph(raw, field, commentStarts)));
   };
   const keyedFields = fields.map((field) => (field === statusField ? { ...field, key: 'status' } : field));
   return {

@@ -105,7 +105,11 @@ async function listFolders(loaded: LoadedProject): Promise<readonly string[]> {
       named.length > 0 ? named.map((folder) => folder.path) : templates.flatMap((topic) => findHome(topic)?.path ?? []);
     return [...new Set(prepared.map((folder) => folder || '.'))].filter((folder) => !RECORD_EXTENSION.test(folder));
   }
+  // A lone document in a folder such as `diagrams` only belongs to a record.
+  const isStray = (folder: string): boolean =>
+    findHome(folder) === undefined && files.filter((file) => isInFolder(file, folder)).length === 1;
   const open = found
+    .filter((folder) => !isStray(folder))
     .map((folder) => findOpenFolder(folder, files))
     .filter((folder) => OPEN_STATUS.test(getFolderStatus(getName(folder)) ?? 'accepted'));
   return open.length > 0 ? open : found;

@@ -33,7 +33,7 @@ export interface RecordHeader {
 }
 
 const AUTHOR_NAME =
-  /^(?:(?:author|decider|decision maker|owner|contact|proposer|auteur|decideur)(?: ?s)?|autor(?:en|es)?|entscheider)$/;
+  /^(?:(?:author|decider|decision maker|owner|contact|proposer|submitter|auteur|decideur)(?: ?s)?|autor(?:en|es)?|entscheider)$/;
 const NUMBER_NAME = /^(?:(?:adr|rfc)(?: id| number)?|id|number)$/;
 const POSITION_NAME = /^(?:nav order|sidebar position|weight|order)$/;
 /** These keys place a page in a website, and say nothing about the decision. */
@@ -90,7 +90,7 @@ function formatList(name: string, values: readonly string[], outlines: readonly 
   const forms = outlines.flatMap(({ text, fields }) => {
     const field = fields.find((candidate) => candidate.form === 'front matter' && candidate.name === name);
     if (field === undefined) return [];
-    const [, marker] = /^(?:\r?\n *#.*)*\r?(\n *-)\s/.exec(text.slice(field.line.end)) ?? [];
+    const [, marker] = /^(?:\r?\n *#.*)*\r?(\n *-(?: name:)?)\s/.exec(text.slice(field.line.end)) ?? [];
     if (marker !== undefined && items.length > 0) return `${name}:${items.map((item) => `${marker} ${item}`).join('')}`;
     if (marker !== undefined || field.value.startsWith('[')) return `${name}: [${items.join(', ')}]`;
     return field.value === '' ? [] : [undefined];
@@ -106,7 +106,7 @@ export function fillValue(name: string, header: RecordHeader, style: RecordStyle
   const [example = ''] = examples;
   if (kind === 'status') return header.status;
   if (kind === 'date' || kind === 'updated') return formatDay(header.day, examples);
-  if (kind === 'title' || key === 'sidebar label')
+  if (kind === 'title' || key === 'sidebar label' || key === 'name')
     return formatTitlePrefix((outline) => findValue(outline, name), header.digits, style) + header.title;
   if (AUTHOR_NAME.test(key)) return header.author;
   if (SITE_KEY.test(key) && style.model.frontMatter?.some(({ text }) => text.startsWith(name)) === true)

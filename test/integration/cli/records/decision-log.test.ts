@@ -62,6 +62,11 @@ describe('a decision log', () => {
       await assert.rejects(add(shop), /several folders: docs\/adr\/api, docs\/adr\/db/);
     });
 
+    it("doesn't go to a folder that only has a record's pictures", async () => {
+      const shop = createRepository({ ...toRecords('0001-a.md'), 'diagrams/ADR-0001/README.md': '# ADR-0001 Images' });
+      assert.equal((await add(shop))[0], 'docs/adr/0002-new.md');
+    });
+
     it('gets a number that the others have only in their titles', async () => {
       const shop = createRepository({
         'adr/cron.md': formatAdr('ADR-01: Cron'),

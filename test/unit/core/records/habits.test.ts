@@ -62,6 +62,7 @@ describe('what the latest records have in common', () => {
     ['Status: Accepted (2025-0@-05)', 'Status: Accepted (2026-03-01)'],
     ['## Status\n\nAccepted.', '## Status\n\nAccepted.'],
     ['## Status\n\nAccepted by the board', '## Status\n\nAccepted'],
+    ['- Name: Step @\n- Submitter: bob', '- Name: Use a queue\n- Submitter: ada'],
     ['- Tags: a@b\n- Related: ADR-@', '- Tags:'],
     ['<AdrTable data={frontMatter} />\n\nWe like it.', '<AdrTable data={frontMatter} />'],
   ] as const;
@@ -73,6 +74,7 @@ describe('what the latest records have in common', () => {
   const KEYS = [
     ['slug: @\ntitle: |\n  @. Step', 'slug: 8\ntitle: "8. Use a queue"'],
     ['title: Step\npermalink: /adr/000@-step-@/', 'title: Use a queue\npermalink: /adr/0008-use-a-queue/'],
+    ['title: Step\nauthors:\n  - name: bob', 'title: Use a queue\nauthors:\n  - name: ada'],
     ['title: Step\nslug: step-@', 'title: Use a queue\nslug: use-a-queue'],
     ['title: Step\nsidebar_position: 1@', 'title: Use a queue\nsidebar_position: 18'],
     ['title: Step\ncategory: ADR\nreviewers: bob\nticket: 4@1', 'title: Use a queue\ncategory: ADR'],
