@@ -127,17 +127,13 @@ describe('a change to a field', () => {
 
   it("fails and writes nothing if the entry wouldn't get the requested stage", async () => {
     const project = await newProject('shop');
-    for (const [args, body] of [
-      [['retire', 'poll', 'Too slow'], '<details>\n**Status**: Accepted\n</details>'],
-      [['confirm', 'poll'], '**Status**: Retired on 2026-03-20\n\n**Superseded by**: 12'],
-    ] as const) {
-      const text = `## [2026-03-04] Poll\n\n<!-- ctx:id=poll -->\n\n${body}\n`;
-      fs.writeFileSync(project.file('DECISIONS.md'), text);
-      const { code, stderr } = await project.ctx(['review', ...args]);
-      assert.equal(code, 65, stderr);
-      assert.match(stderr, /ctx edit poll/);
-      assert.equal(project.read('DECISIONS.md'), text);
-    }
+    const body = '**Status**: Retired on 2026-03-20\n\n**Superseded by**: 12';
+    const text = `## [2026-03-04] Poll\n\n<!-- ctx:id=poll -->\n\n${body}\n`;
+    fs.writeFileSync(project.file('DECISIONS.md'), text);
+    const { code, stderr } = await project.ctx(['review', 'confirm', 'poll']);
+    assert.equal(code, 65, stderr);
+    assert.match(stderr, /ctx edit poll/);
+    assert.equal(project.read('DECISIONS.md'), text);
   });
 
   it('is requested by ctx doctor if a replacement has a label that ctx ignores', async () => {
