@@ -1,6 +1,6 @@
 /** An entry's text, parsed. Readers and writers both find its fields here, so that they agree. No I/O. */
 import { lazy } from '../base/lazy';
-import { type Field, findFields, type Span } from './fields';
+import { type Field, findFields } from './fields';
 import { blankSpans, findLiteralText, type LiteralText } from './literal-text';
 import { type EntryStatus, classifyField, classifyEntry } from './status';
 import { findOptionStatuses } from './option-statuses';

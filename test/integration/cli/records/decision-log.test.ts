@@ -76,10 +76,9 @@ describe('a decision log', () => {
     });
 
     it('is dated if the team has stopped numbering', async () => {
-      const dated = ['06', '07', '08'].map((day) => [
-        `docs/adr/2025-02-${day}-a.md`,
-        formatAdr(`Day ${day}`).replace('01-05', `02-${day}`),
-      ]);
+      const dated = ['06', '07', '08'].map(
+        (day) => [`docs/adr/2025-02-${day}-a.md`, formatAdr(`Day ${day}`).replace('01-05', `02-${day}`)] as const,
+      );
       const shop = createRepository({
         ...toRecords('01-a.md', '02-b.md', '03-c.md', '04-d.md'),
         ...Object.fromEntries(dated),
