@@ -137,7 +137,7 @@ export function addTo(program: Command, context: CommandContext): void {
   const command = addSourceOptions(addCommand(program, 'search', SUMMARIES.search, HELP));
   addFilterOptions(
     addStageOptions(command),
-    'Maximum number of results (default: the best five or fewer; 20 with --json; unlimited with --all-words)',
+    'Maximum number of results (default: 20; without --json, only the best five or fewer; unlimited with --all-words)',
   )
     .argument('<words...>', 'Words or a question to search for')
     .option('--type <type>', `Only this type: ${ENTRY_KINDS.join(', ')}, guide`)
