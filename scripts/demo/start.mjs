@@ -1,6 +1,6 @@
-// `npm start`: a tour of the main features. One project shares a decision, which appears in another project's feed, and
-// then a rule, which `ctx check` applies there. A third is mirrored, so its ADR arrives when it is merged, and
-// one of its guides answers a question.
+// `npm start`: a tour of the main features. One project shares a decision, which another finds in its feed and by a search.
+// Then it shares a rule, which `ctx check` applies there. A third project is mirrored, so its ADR arrives when it is
+// merged, and one of its guides answers a question.
 // `npm start -- --keep` leaves everything running.
 import { execFileSync, spawn } from 'node:child_process';
 import fs from 'node:fs';
@@ -108,8 +108,14 @@ async function askAsAgent(query, dir) {
 
 const DECISION = ['Store timestamps in UTC', '-m', 'Two services disagreed by an hour about the time of an order.'];
 const RULE = [
-  ...['timestamptz', 'Use TIMESTAMPTZ, never TIMESTAMP'],
-  ...['--globs', '**/*.sql', '--forbid', String.raw`(?i)\bTIMESTAMP\b`, '--severity', 'error'],
+  'timestamptz',
+  'Use TIMESTAMPTZ, never TIMESTAMP',
+  '--globs',
+  '**/*.sql',
+  '--forbid',
+  String.raw`(?i)\bTIMESTAMP\b`,
+  '--severity',
+  'error',
 ];
 const ADR = `# Retry payments with an idempotency key
 
@@ -198,9 +204,13 @@ async function tour() {
   printStep('In "billing", it is in the feed. VS Code shows the same feed in its sidebar.');
   await runAndPrint(['feed'], billing);
 
-  printStep('In "billing", an AI agent searches team knowledge before it adds a date column.');
+  printStep('Later, someone in "billing" searches for it.');
+  await runAndPrint(['search', QUERY], billing);
+
+  printStep('An AI agent does the same before it adds a date column.');
   printIndented(`search_team_knowledge(${JSON.stringify(QUERY)})\n\n${await askAsAgent(QUERY, billing)}`);
 
+  console.log('\nThat is the main job: share, feed and search. Rules and mirrors build on it.');
   printStep('In "shop", turn the decision into a rule for all SQL files.');
   await runAndPrint(['add', 'rule', ...RULE, '--share'], shop);
 
