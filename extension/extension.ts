@@ -9,12 +9,11 @@ import { watchFiles } from '../core/machine/files/file-watch';
 import { AgentServers } from './commands/agent-servers';
 import type { App } from './commands/app';
 import { createCommandTable } from './commands/command-table';
-import { openEntryLink } from './commands/entry-links';
+import { openSentLink } from './commands/entry-links';
 import { offerFirstImport } from './commands/import-entries';
 import { watchImports } from './commands/stale-imports';
 import { completeWalkthroughStep } from './commands/walkthrough';
-import { provideEntryPages } from './feed/entry-page-editor';
-import { provideGuidePages } from './feed/guide-page-editor';
+import { providePages } from './feed/page-editor';
 import { OpenPages, reopenPreviewTabs } from './feed/open-pages';
 import { selectOpenEntry } from './feed/open-selection';
 import { provideVersionDocuments } from './feed/version-documents';
@@ -157,7 +156,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   watchLocalHub(app);
   const handleUri = (uri: vscode.Uri): void => {
     if (uri.path === '/join') void vscode.commands.executeCommand('ctxHub.connect', uri.query);
-    else openEntryLink(app, uri).catch((error: unknown) => showWarning(getErrorMessage(error)));
+    else openSentLink(app, uri).catch((error: unknown) => showWarning(getErrorMessage(error)));
   };
   const onTrustGranted = async (): Promise<void> => {
     await projects.refreshAll();
@@ -167,13 +166,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   subscriptions.push(
     ...[log, projects, view, feed, statusBar, languageService, agentServers.register()],
     ...[projectsView, fileEntries, provideRowBadges(), watchSetupStep(projects, hub)],
-    ...[
-      pages,
-      provideEntryPages(projects, context.extensionUri),
-      provideGuidePages(projects, context.extensionUri),
-      provideVersionDocuments(projects),
-      provideWritingView(),
-    ],
+    ...[pages, providePages(projects, context.extensionUri), provideVersionDocuments(projects), provideWritingView()],
     ...[recordsView, provideRecordLenses(projects), provideEntryWarnings(projects)],
     registerCommands(createCommandTable(app), log),
     selectOpenEntry(projects, pages, [recordsView, projectsView], log),

@@ -3,7 +3,7 @@ import { requireReadableProject, requireSearchScope } from '../../core/client/se
 import type { FoundEntry } from '../../core/machine/lookup/find-entry';
 import { findProject } from '../../core/client/project/project-directory';
 import { userHome } from '../../core/machine/files/platform';
-import { describeRenumberedLink, parseEntryLink } from '../../core/protocol/entry-link';
+import { describeRenumberedLink, type LinkedHub, parseEntryLink } from '../../core/protocol/entry-link';
 import { HubError } from '../../core/base/errors';
 import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
 import { createNoticePrinter, type JsonFlag, sanitizeLine } from '../common/output';
@@ -11,13 +11,16 @@ import type { CommandContext } from './command-context';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { type EntryView, getNewestSequence } from '../../core/view/entry-view';
 import { createOncePrinter, createProgressPrinter, openCatalog } from '../common/open-catalog';
-import { type GuideView, parseGuideReference } from '../../core/guides/guide';
+import type { PagePlace } from '../../core/guides/guide';
+import { parseGuideId, parseSectionReference } from '../../core/page/sections';
+import { type ParsedGuideLink, parseGuideLink } from '../../core/guides/guide-link';
+import type { ResolvedGuide } from './show-guide';
 import { requestQueryAccess } from '../common/query-consent';
 import { isPage } from '../../core/guides/page-names';
 
 type IoContext = Pick<CommandContext, 'io'>;
 
-interface ResolvedEntry extends FoundEntry {
+interface ResolvedEntry extends FoundEntry, Pick<PagePlace, 'heading'> {
   readonly catalog: Catalog;
 }
 
@@ -57,40 +60,65 @@ export async function resolveEntry(reference: string, { io }: IoContext): Promis
   return found === undefined ? rejectUnknownId(catalog, reference, { io }) : { ...found, catalog };
 }
 
-/** Like {@link resolveEntryOrLink}, but finds a guide if no entry has the name. */
+/** Continues in a project that is connected to a link's hub. */
+async function enterLinkedProject(link: Partial<LinkedHub>, { io }: IoContext): Promise<IoContext> {
+  const { findLinkedProject } = await import('../../core/client/catalog/entry-links');
+  const currentProject = findProject(io.cwd, userHome(io.env));
+  const { root } = await findLinkedProject(link, currentProject ? [currentProject] : [], io.env);
+  return { io: { ...io, cwd: root } };
+}
+
+/** A link means the hub's guide, whatever the checkout has. */
+async function resolveGuideLink(link: ParsedGuideLink, flags: JsonFlag, context: IoContext): Promise<ResolvedGuide> {
+  const { io } = await enterLinkedProject(link, context);
+  const paths = await requireReadableProject(io.cwd, io.env, createNoticePrinter(io));
+  const catalog = await openCatalog(paths, io, { reader: await syncBeforeRead(paths, io) });
+  const access = await requestQueryAccess(catalog.reader, 'guide-search', flags, io);
+  const { readHubGuide } = await import('../../core/client/catalog/hub-guides');
+  const guide = access && (await readHubGuide(access, `${link.project}/${link.path}`));
+  if (guide === undefined) throw new HubError('bad_data', "This guide doesn't exist, or you don't have access to it.");
+  return { catalog, guide: { ...guide, line: link.line, heading: link.heading } };
+}
+
+/** Like {@link resolveEntryOrLink}, but finds a guide if no entry has the name. Either may be followed by a heading. */
 export async function resolveEntryOrGuide(
   reference: string,
   flags: JsonFlag,
   { io }: IoContext,
-): Promise<ResolvedEntry | GuideView> {
+): Promise<ResolvedEntry | ResolvedGuide> {
   if (parseEntryLink(reference) !== undefined) return resolveEntryOrLink(reference, { io });
+  const link = parseGuideLink(reference);
+  if (link !== undefined) return resolveGuideLink(link, flags, { io });
   const onWarning = createOncePrinter(io);
   const { paths, noProjectError } = await requireSearchScope(io.cwd, io.env, onWarning);
   const options = { needsLineNumbers: true, onWarning, onProgress: createProgressPrinter(io) };
   const catalog = await openCatalog(paths, io, { ...options, reader: await syncBeforeRead(paths, io) });
-  const [found] = noProjectError === undefined ? await catalog.get([reference]) : [];
+  const findEntry = async (id: string) => (noProjectError === undefined ? (await catalog.get([id]))[0] : undefined);
+  const section = parseSectionReference(reference);
+  const inSection = section && (await findEntry(section.page));
+  if (inSection?.entry.path !== undefined) return { ...inSection, catalog, heading: section?.heading };
+  const found = await findEntry(reference);
   if (found !== undefined) return { ...found, catalog };
-  const guide = await catalog.getGuide(reference, () => requestQueryAccess(catalog.reader, 'guide-search', flags, io));
-  if (guide === undefined && isPage(parseGuideReference(reference).name))
+  const { name, ...place } = parseGuideId(reference);
+  const guide = await catalog.getGuide(name, () => requestQueryAccess(catalog.reader, 'guide-search', flags, io));
+  if (guide !== undefined) return { catalog, guide: { ...guide, ...place } };
+  if (isPage(name))
     onWarning(
       'No guide has this path. ctx reads no page that Git ignores, and the hub has only those that a mirror publishes.',
     );
-  if (guide === undefined && noProjectError !== undefined) throw noProjectError;
-  return guide ?? rejectUnknownId(catalog, reference, { io });
+  if (noProjectError !== undefined) throw noProjectError;
+  return rejectUnknownId(catalog, reference, { io });
 }
 
 /** Like {@link resolveEntry}, but also accepts a link, which asks for the newest version on any joined hub. */
 export async function resolveEntryOrLink(reference: string, { io }: IoContext): Promise<ResolvedEntry> {
   const link = parseEntryLink(reference);
   if (link === undefined) return resolveEntry(reference, { io });
-  const { findLinkedProject } = await import('../../core/client/catalog/entry-links');
-  const currentProject = findProject(io.cwd, userHome(io.env));
-  const { root } = await findLinkedProject(link, currentProject ? [currentProject] : [], io.env);
-  const resolved = await resolveEntry(String(link.sequence), { io: { ...io, cwd: root } });
+  const resolved = await resolveEntry(String(link.sequence), await enterLinkedProject(link, { io }));
   const { id, first_id: firstId } = resolved.version ?? resolved.entry;
   if (link.id !== undefined && link.id !== id && link.id !== firstId)
     throw new HubError('bad_data', describeRenumberedLink(link.sequence), { advice: `Try: ctx show ${link.id}` });
-  return { ...resolved, version: undefined };
+  return { ...resolved, version: undefined, heading: link.heading };
 }
 
 /** Returns the number that a link to an entry uses. @throws HubError `bad_data` if the entry isn't on the hub */

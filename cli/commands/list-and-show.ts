@@ -7,7 +7,7 @@ import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { resolveTitles } from '../../core/client/catalog/reference-titles';
 import { parseIdentifier, getRequestedVersion } from '../../core/machine/lookup/find-entry';
 import { getShareNote, renderNewerVersion } from '../../core/entry/share-notes';
-import { HubError, onHubError } from '../../core/base/errors';
+import { onHubError } from '../../core/base/errors';
 import { isEntryType } from '../../core/entry/entry';
 import { ENTRY_KINDS, type EntryKind } from '../../core/entry/entry-kind';
 import { formatWarning, getWarnings, renderSharedEntry } from '../../core/entry/entry-warnings';
@@ -32,9 +32,9 @@ import {
   addCommand,
   createNoticePrinter,
   printResult,
+  formatFieldLines,
   formatJsonOutput,
   type JsonFlag,
-  sanitizeLine,
   sanitizeBlock,
 } from '../common/output';
 import { type CommandContext, requireCurrentProject } from './command-context';
@@ -115,14 +115,6 @@ export async function runList(kind: EntryKind | undefined, options: ListOptions,
   io.stderr(`${isFiltered ? describeEmptyFilter(query) : emptyText}\n`);
 }
 
-/** Formats one `name: value` line for each defined field. */
-function formatFieldLines(fields: Readonly<Record<string, string | undefined>>): string {
-  const lines = Object.entries(fields).map(
-    ([name, value]) => value && `${`${name}:`.padEnd(10)}${sanitizeLine(value)}\n`,
-  );
-  return lines.join('');
-}
-
 function formatEntry(entry: EntryView, requestedEntry: EntryView, cwd: string): string {
   const {
     kind,
@@ -189,15 +181,14 @@ const showsNewestVersion = ({ source, share_state: state, newer_version: newerVe
 
 async function runShowLink(id: string, options: JsonFlag, { io }: IoContext): Promise<void> {
   const resolved = await resolveEntryOrGuide(id, options, { io });
-  if (!('entry' in resolved))
-    throw new HubError('bad_data', '--link works only for entries. To point to a guide, send its project and path.');
+  if (!('entry' in resolved)) return (await import('./show-guide')).showGuideLink(resolved, options, io);
   const { entry: newestEntry, catalog } = resolved;
   const sequence = requireEntryNumber(newestEntry);
   const { loadLinkedHub } = await import('../../core/client/catalog/entry-links');
   const hub = await loadLinkedHub(catalog.reader, io.env);
   const { number = sequence, first_id: firstId, newer_version: newerVersion, title } = newestEntry;
   const plainTitle = toPlainTitle(newerVersion?.title ?? title);
-  const stableText = formatEntryLink(hub, number, plainTitle, firstId);
+  const stableText = formatEntryLink(hub, number, plainTitle, firstId, resolved.heading);
   const releasedFields = {
     sequence,
     link: buildEntryLink(hub, sequence),
@@ -209,20 +200,24 @@ async function runShowLink(id: string, options: JsonFlag, { io }: IoContext): Pr
 async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promise<void> {
   const resolved = await resolveEntryOrGuide(id, options, { io });
   if (!('entry' in resolved)) return (await import('./show-guide')).showGuide(resolved, options, io);
-  const { catalog, ...found } = resolved;
+  const { catalog, heading, ...found } = resolved;
   const { entry: newestEntry, version } = found;
   const fields = { entry: toEntryJson(newestEntry), ...(version && { asked: toEntryJson(version) }) };
   const askedEntry = getRequestedVersion(id, found);
-  const titledEntries = await resolveTitles(catalog, [...new Set([newestEntry, askedEntry])]);
+  const wholeEntries = await resolveTitles(catalog, [...new Set([newestEntry, askedEntry])]);
+  const part =
+    heading === undefined ? undefined : (await import('./page-part')).selectRecordPart(wholeEntries, id, heading);
+  const titledEntries = part?.entries ?? wholeEntries;
   if (io.stdoutIsTty && options.json !== true) {
     const [entry = newestEntry, olderVersion] = titledEntries;
     const { showInTerminal } = await import('./show-in-terminal');
-    await showInTerminal(entry, olderVersion, catalog.options, io);
+    await showInTerminal(entry, olderVersion, catalog, io);
   } else {
     const texts = titledEntries.map((entry) => formatEntry(entry, askedEntry, io.cwd));
     printResult(options, io, 'entry', fields, addShareDetails(texts.join('\n'), newestEntry, id));
   }
   if (options.json === true) return;
+  if (part?.notice !== undefined) io.stderr(`${part.notice}\n`);
   const { kind, flag, origin = catalog.project, id: newestId } = newestEntry;
   const number = getNewestSequence(newestEntry);
   if (flag !== undefined && origin === catalog.project)
@@ -251,9 +246,9 @@ export function addTo(program: Command, context: CommandContext): void {
     addListOptions(listCommand).action((options: ListOptions) => runList(type, options, context));
   }
   const examples =
-    '\nExamples:\n  $ ctx show 12\n  $ ctx show shop/ADR-41\n  $ ctx show docs/jobs.md\n  $ ctx show web/no-console\n  $ ctx show 12 --link';
+    '\nExamples:\n  $ ctx show 12\n  $ ctx show shop/ADR-41\n  $ ctx show docs/jobs.md\n  $ ctx show shop/docs/jobs.md#retries\n  $ ctx show web/no-console\n  $ ctx show 12 --link';
   addCommand(program, 'show', SUMMARIES.show, examples)
-    .argument('<id>', `${IDENTIFIER_HELP}, or a guide's path`)
+    .argument('<id>', `${IDENTIFIER_HELP}, or a guide's path, with an optional :line or #heading`)
     .option('--link', 'Print a link to send to a teammate')
     .option('--json', 'Print the result as JSON')
     .action((id: string, options: JsonFlag & { readonly link?: boolean }) =>

@@ -1,13 +1,16 @@
-/** `ctx open`: opens the hub's web UI, or one entry in it, in a browser. */
+/** `ctx open`: opens the hub's web UI, or one entry or guide in it, in a browser. */
 import type { Command } from 'commander';
 import type { ProgramIo } from '../../core/base/program-io';
 import { requireReadableProject, resolveReaderProject } from '../../core/client/setup/reader-project';
 import { createWebUiLink, buildSignInLink } from '../../core/client/setup/web-ui-link';
 import { openInBrowser } from '../../core/machine/terminal/browser';
 import { toLatestVersionPath } from '../../core/protocol/entry-link';
+import { isPage } from '../../core/guides/page-names';
+import { parseGuideId } from '../../core/page/sections';
+import { parseGuideLink, toGuidePage, toPlaceQuery } from '../../core/guides/guide-link';
 import { addCommand } from '../common/output';
 import type { CommandContext } from './command-context';
-import { requireEntryNumber, resolveEntryOrLink } from './entry-lookup';
+import { requireEntryNumber, resolveEntryOrGuide, resolveEntryOrLink } from './entry-lookup';
 
 const HELP = `
 Signs you in with this project's read permissions, or outside a project, with
@@ -24,13 +27,18 @@ Examples:
 async function findPage(id: string | undefined, io: ProgramIo) {
   if (id === undefined)
     return { paths: await resolveReaderProject(await requireReadableProject(io.cwd, io.env), io.env), page: '' };
-  const { entry, catalog } = await resolveEntryOrLink(id, { io });
-  return { paths: catalog.reader, page: toLatestVersionPath(requireEntryNumber(entry)) };
+  const mayBeGuide = parseGuideLink(id) !== undefined || isPage(parseGuideId(id).name);
+  const found = await (mayBeGuide ? resolveEntryOrGuide(id, {}, { io }) : resolveEntryOrLink(id, { io }));
+  const page =
+    'entry' in found
+      ? toLatestVersionPath(requireEntryNumber(found.entry))
+      : toGuidePage(found.guide) + toPlaceQuery(found.guide);
+  return { paths: found.catalog.reader, page };
 }
 
 export function addTo(program: Command, { io }: CommandContext): void {
   addCommand(program, 'open', "Open the hub's web UI", HELP)
-    .argument('[id]', 'An entry to open: its number, ID or link')
+    .argument('[id]', 'The entry or guide to open, as for ctx show')
     .option('--no-browser', 'Only print the URL and a sign-in code')
     .action(async (id: string | undefined, { browser: shouldOpenBrowser }: { readonly browser: boolean }) => {
       const { paths, page } = await findPage(id, io);

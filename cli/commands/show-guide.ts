@@ -1,16 +1,69 @@
 /** `ctx show` for a guide. */
-import { formatFullGuide } from '../../core/agent/guide-results';
+import { formatFullGuide, type RequestedGuide } from '../../core/agent/guide-results';
 import type { ProgramIo } from '../../core/base/program-io';
-import type { GuideView } from '../../core/guides/guide';
-import { type JsonFlag, printResult, sanitizeBlock, sanitizeLine } from '../common/output';
+import type { Catalog } from '../../core/client/catalog/catalog';
+import {
+  createGuideLink,
+  findLaterVersion,
+  findSourceUrl,
+  loadCheckoutPages,
+  loadHubPages,
+} from '../../core/client/catalog/guide-pages';
+import { readQueryAccess } from '../../core/client/catalog/query-access';
+import { describeLaterVersion, NO_PAGES, toSearchableText } from '../../core/guides/guide';
+import { toDocumentLine, toFileLine } from '../../core/guides/line-map';
+import { createNoticePrinter, formatFieldLines, type JsonFlag, printResult, sanitizeBlock } from '../common/output';
+import { requestQueryAccess } from '../common/query-consent';
+import { selectPagePart } from './page-part';
 
-export async function showGuide(guide: GuideView, options: JsonFlag, io: ProgramIo): Promise<void> {
-  if (io.stdoutIsTty && options.json !== true)
-    return (await import('./show-in-terminal')).showGuideInTerminal(guide, io);
-  const { project, path, title, document, content, origin } = guide;
-  const text =
-    origin === undefined
-      ? `type:     guide\nfile:     ${sanitizeLine(path)}\n\n${sanitizeBlock(content)}\n`
-      : formatFullGuide(guide);
-  printResult(options, io, 'guide', { guide: { kind: 'guide', project, path, title, document } }, text);
+export interface ResolvedGuide {
+  readonly guide: RequestedGuide;
+  readonly catalog: Catalog;
+}
+
+const selectGuidePart = ({ id, title, document, lineMap, line, heading }: RequestedGuide) =>
+  selectPagePart(id, title, document, { heading, line: line && toDocumentLine(lineMap, line) });
+
+export async function showGuide({ guide, catalog }: ResolvedGuide, options: JsonFlag, io: ProgramIo): Promise<void> {
+  const { project, path, title, document, lineMap, changed, origin } = guide;
+  const access = await readQueryAccess(catalog.reader, io.env, 'guide-search');
+  const checkout = origin === undefined ? await loadCheckoutPages(catalog) : NO_PAGES;
+  const later = await findLaterVersion(guide, checkout, access);
+  const note = later && describeLaterVersion(later);
+  const sourceUrl = findSourceUrl(guide, checkout);
+  const part = selectGuidePart(guide);
+  const shown = { ...guide, document: part.text, ...toSearchableText({ ...guide, document: part.text }) };
+  if (io.stdoutIsTty && options.json !== true) {
+    const pages = origin === undefined ? checkout : await loadHubPages(access, origin);
+    const { showGuideInTerminal } = await import('./show-in-terminal');
+    await showGuideInTerminal(shown, { catalog, pages, sourceUrl, note }, io);
+  } else {
+    const fields = formatFieldLines({ changed, source: sourceUrl, note });
+    const text =
+      origin === undefined
+        ? `${formatFieldLines({ type: 'guide', file: path })}${fields}\n${sanitizeBlock(shown.content)}\n`
+        : formatFullGuide({ ...shown, line: undefined, heading: undefined }) + fields;
+    const section = part.section && {
+      title: part.section.title,
+      anchor: part.section.anchor,
+      line: toFileLine(lineMap, part.section.line),
+      text: part.text,
+    };
+    const details = { changed, source_url: sourceUrl, later_version: later?.changed, section };
+    printResult(options, io, 'guide', { guide: { kind: 'guide', project, path, title, document, ...details } }, text);
+  }
+  if (part.notice !== undefined) io.stderr(`${part.notice}\n`);
+}
+
+export async function showGuideLink({ guide, catalog }: ResolvedGuide, options: JsonFlag, io: ProgramIo) {
+  const { project, path, origin } = guide;
+  const warn = createNoticePrinter(io);
+  const part = selectGuidePart(guide);
+  if (guide.heading !== undefined && part.section === undefined && part.problem !== undefined) warn(part.problem);
+  const heading = guide.heading && part.section?.anchor;
+  const access = await requestQueryAccess(catalog.reader, 'guide-search', options, io);
+  const checkout = origin === undefined ? await loadCheckoutPages(catalog) : NO_PAGES;
+  const { link, text, notice } = await createGuideLink(catalog, { ...guide, heading }, checkout, access);
+  if (notice !== undefined) warn(notice);
+  printResult(options, io, 'guide_link', { project, path, link, text }, `${text}\n`);
 }

@@ -4,7 +4,18 @@
  */
 import path from 'node:path';
 import type { ProgramIo } from '../../core/base/program-io';
-import { loadPathTargets, type PathReader } from '../../core/client/catalog/local-paths';
+import { shellCommand } from '../../core/base/shell-quote';
+import type { Catalog } from '../../core/client/catalog/catalog';
+import { loadCheckoutPages, loadHubPages } from '../../core/client/catalog/guide-pages';
+import {
+  loadGuideTargets,
+  loadPathTargets,
+  type LocalPathTarget,
+  type LocalPathTargets,
+} from '../../core/client/catalog/local-paths';
+import { readQueryAccess } from '../../core/client/catalog/query-access';
+import { expandTemplateLinks } from '../../core/markdown/site-links';
+import { toPlaceId } from '../../core/guides/guide-link';
 import { getTitle } from '../../core/entry/entry';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { getDisplayedBody } from '../../core/entry/entry-tokens';
@@ -17,7 +28,7 @@ import { sanitizeLine } from '../common/output';
 import { indentLines, renderTerminalMarkdown, renderTerminalTitle } from '../common/terminal-markdown';
 import { getTerminalStyle, paint, type TerminalStyle, wrapParts } from '../common/terminal-style';
 import { type EntryView, getEntryNumber } from '../../core/view/entry-view';
-import type { GuideView } from '../../core/guides/guide';
+import { describeChange, type GuideView, type ProjectPages } from '../../core/guides/guide';
 
 /** Longer lines are hard to read. */
 const MAX_WIDTH = 100;
@@ -29,7 +40,7 @@ const joinDetails = (details: readonly (string | false | undefined)[]): string =
 function renderVersion(content: string, header: string, notes: readonly string[], style: TerminalStyle): string[] {
   const title = getTitle(content);
   const innerStyle = { ...style, width: style.width - INDENT.length };
-  const body = renderTerminalMarkdown(getDisplayedBody(content, title), innerStyle);
+  const body = renderTerminalMarkdown(expandTemplateLinks(getDisplayedBody(content, title)), innerStyle);
   return [
     ...wrapParts([[header, 'dim']], style),
     ...notes.flatMap((note) => indentLines(wrapParts([[sanitizeLine(note), 'yellow']], innerStyle), '! ', INDENT)),
@@ -55,51 +66,81 @@ function formatHeader(entry: EntryView, project: string): string {
   ]);
 }
 
-/** Says how to open each path in an entry that leads somewhere. */
-async function renderLinks(entry: EntryView, reader: PathReader, cwd: string, style: TerminalStyle) {
-  const { origin = reader.project, id, content, newer_version: newerVersion } = entry;
-  const texts = [content, newerVersion?.content ?? ''];
-  const targets = await loadPathTargets(
-    reader,
-    { origin, id, content: texts.join('\n\n') },
-    entry.source === 'local' ? entry.file : undefined,
-  );
+function getPageStyle(io: ProgramIo): TerminalStyle {
+  const style = getTerminalStyle(io);
+  return { ...style, width: Math.min(style.width, MAX_WIDTH) };
+}
+
+function loadEntryTargets(entry: EntryView, catalog: Catalog): Promise<LocalPathTargets> {
+  const { origin = catalog.project, id, content, newer_version: newerVersion } = entry;
+  const loadPages = async (): Promise<ProjectPages> =>
+    origin === catalog.project
+      ? loadCheckoutPages(catalog)
+      : loadHubPages(await readQueryAccess(catalog.reader, catalog.options.env, 'guide-search'), origin);
+  const text = { origin, id, content: newerVersion?.content ? `${content}\n\n${newerVersion.content}` : content };
+  return loadPathTargets(catalog.options, text, entry.source === 'local' ? entry.file : undefined, loadPages);
+}
+
+/** @param project that of the guides, unless they are in the checkout */
+function describeDestination(target: LocalPathTarget, project: string | undefined, cwd: string): string | undefined {
+  const { line, record, guide, file, url } = target;
+  if (record !== undefined) return `ctx show ${record.sequence}  # ${toPlainTitle(getTitle(record.content), 60)}`;
+  const localPath = file && path.relative(cwd, file);
+  if (guide === undefined) return localPath === undefined ? url : localPath + (line === undefined ? '' : `:${line}`);
+  const id = project === undefined ? (localPath ?? guide.path) : `${project}/${guide.path}`;
+  return `${shellCommand`ctx show ${toPlaceId(id, target)}`}  # ${toPlainTitle(guide.title, 60)}`;
+}
+
+/** Says how to open each path in a text that leads somewhere. */
+function renderLinks(targets: LocalPathTargets, project: string | undefined, io: ProgramIo): string[] {
+  const style = getPageStyle(io);
   const destinations = new Map(
-    [...targets.values()].flatMap(({ path: name, line, record, file, url }) => {
-      const location = file && path.relative(cwd, file) + (line === undefined ? '' : `:${line}`);
-      const command = record && `ctx show ${record.sequence}  # ${toPlainTitle(getTitle(record.content), 60)}`;
-      const destination = command ?? location ?? url;
-      return destination === undefined || destination === name ? [] : [[name, destination] as const];
+    [...targets].flatMap(([text, target]) => {
+      // A site's link may look nothing like its file.
+      const name =
+        (target.guide ?? target.record) && !text.includes(path.posix.basename(target.path)) ? text : target.path;
+      const destination = describeDestination(target, project, io.cwd);
+      return destination === undefined || destination === name ? [] : [[destination, name] as const];
     }),
   );
-  const lines = [...destinations].flatMap(([name, destination]) => [
+  const lines = [...destinations].flatMap(([destination, name]) => [
     INDENT + paint(sanitizeLine(name), 'dim', style),
     INDENT + INDENT + sanitizeLine(destination),
   ]);
   return lines.length === 0 ? [] : [paint('Links', 'bold', style), ...lines, ''];
 }
 
-function getPageStyle(io: ProgramIo): TerminalStyle {
-  const style = getTerminalStyle(io);
-  return { ...style, width: Math.min(style.width, MAX_WIDTH) };
+interface GuideDetails {
+  readonly catalog: Catalog;
+  readonly pages: ProjectPages;
+  readonly sourceUrl: string | undefined;
+  readonly note: string | undefined;
 }
 
-export async function showGuideInTerminal(guide: GuideView, io: ProgramIo): Promise<void> {
-  const header = joinDetails([`Guide from ${guide.project}`, guide.path]);
-  await printPaged(renderVersion(guide.content, header, [], getPageStyle(io)).join('\n'), io);
+export async function showGuideInTerminal(guide: GuideView, details: GuideDetails, io: ProgramIo): Promise<void> {
+  const { catalog, pages, sourceUrl, note } = details;
+  const style = getPageStyle(io);
+  const header = joinDetails([`Guide from ${guide.project}`, guide.path, ...describeChange(guide)]);
+  const footer = [...(sourceUrl ? [`Source: ${sourceUrl}`] : []), `Link: ${shellCommand`ctx show ${guide.id} --link`}`];
+  const lines = [
+    ...renderVersion(guide.content, header, note === undefined ? [] : [note], style),
+    ...renderLinks(await loadGuideTargets(catalog.options, guide, pages), guide.origin, io),
+    ...footer.map((line) => paint(sanitizeLine(line), 'dim', style)),
+  ];
+  await printPaged(`${lines.join('\n')}\n`, io);
 }
 
 /** The newest text comes last, next to the prompt, because a long entry scrolls the rest out of view. */
 export async function showInTerminal(
   entry: EntryView,
   olderVersion: EntryView | undefined,
-  reader: PathReader,
+  catalog: Catalog,
   io: ProgramIo,
 ): Promise<void> {
   const style = getPageStyle(io);
   const { source, id, file, line, newer_version: newerVersion } = entry;
   const render = (version: EntryView, notes: readonly string[]): string[] =>
-    renderVersion(version.content, formatHeader(version, reader.project), notes, style);
+    renderVersion(version.content, formatHeader(version, catalog.project), notes, style);
   const number = getEntryNumber(entry) ?? newerVersion?.sequence;
   const footer = joinDetails([
     source !== 'hub' ? `${path.relative(io.cwd, file)}:${line}` : undefined,
@@ -123,7 +164,11 @@ export async function showInTerminal(
     ...(entry.draft && entry.proposed
       ? renderVersion(entry.proposed.content, "Proposed text, which doesn't count yet", [], style)
       : []),
-    ...(await renderLinks(entry, reader, io.cwd, style)),
+    ...renderLinks(
+      await loadEntryTargets(entry, catalog),
+      entry.origin === catalog.project ? undefined : entry.origin,
+      io,
+    ),
     ...(entry.draft?.url === undefined ? [] : [paint(`Branch: ${sanitizeLine(entry.draft.url)}`, 'dim', style)]),
     paint(footer, 'dim', style),
   ];

@@ -33,3 +33,11 @@ export const createNoticePrinter =
 export function sanitizeTitle(title: string): string {
   return findSecret(title) === undefined ? sanitizeLine(title) : '(a title that contains a secret)';
 }
+
+/** Formats one `name: value` line for each defined field. */
+export function formatFieldLines(fields: Readonly<Record<string, string | undefined>>): string {
+  const lines = Object.entries(fields).map(
+    ([name, value]) => value && `${`${name}:`.padEnd(10)}${sanitizeLine(value)}\n`,
+  );
+  return lines.join('');
+}

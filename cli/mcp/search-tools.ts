@@ -1,5 +1,5 @@
 /** The MCP tools that search and read entries and guides. */
-import { parseGuideId, type RequestedGuide } from '../../core/agent/guide-results';
+import type { RequestedGuide } from '../../core/agent/guide-results';
 import type { READ_INPUT, SEARCH_INPUT } from '../../core/agent/tool-definitions';
 import {
   formatFullEntries,
@@ -15,7 +15,7 @@ import { type QueryAccess, readQueryAccess } from '../../core/client/catalog/que
 import { resolveTitles } from '../../core/client/catalog/reference-titles';
 import { AGENT_POLICY } from '../../core/client/operations/change';
 import { isRuleReference } from '../../core/entry/rule-id';
-import { parseSectionReference } from '../../core/page/sections';
+import { parseGuideId, parseSectionReference } from '../../core/page/sections';
 import { SHORT_ANSWER_RESULTS } from '../../core/search/answer';
 import { listEntryHits, type MixedHit } from '../../core/search/guide-hits';
 import { parseQuery } from '../../core/search/search';

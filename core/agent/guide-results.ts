@@ -1,28 +1,14 @@
 /** Formats guides for a model. Like an entry, a guide is quoted data, and so is its path. No I/O. */
 import { utf8Length } from '../entry/entry';
 import { escapeInvisible, escapeLine, toSafeName, toSingleLine, wrapInFence } from '../entry/untrusted-text';
-import { describeChange, type GuideView, parseGuideReference } from '../guides/guide';
+import { describeChange, type GuideView, type PagePlace } from '../guides/guide';
 import { toDocumentLine, toFileLine } from '../guides/line-map';
-import { parseSectionReference } from '../page/sections';
 import { findGuidePassage } from '../search/guide-passage';
 import { listPassageLines } from '../search/passage';
 import type { Hit } from '../search/rank';
 import { findPagePart, offerGuideSection } from './page-sections';
 
-/** Where in a guide an agent wants to read. */
-interface GuidePlace {
-  /** A line of its file. */
-  readonly line?: number | undefined;
-  readonly heading?: string | undefined;
-}
-
-export interface RequestedGuide extends GuideView, GuidePlace {}
-
-/** Splits an ID such as `docs/jobs.md:41` or `docs/jobs.md#retries`. */
-export function parseGuideId(id: string): GuidePlace & { readonly name: string } {
-  const { page = id, heading } = parseSectionReference(id) ?? {};
-  return { ...parseGuideReference(page), heading };
-}
+export interface RequestedGuide extends GuideView, PagePlace {}
 
 export function formatGuideSummary(hit: Hit<GuideView>, position: number): string {
   const { id, origin, title } = hit.entry;

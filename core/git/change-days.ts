@@ -1,48 +1,64 @@
 /** Finds in Git's history when files were last changed. */
 import { PLAIN_LOG } from './query';
+import { isAncestorOfHead } from './revisions';
 import { streamGit, tryGit } from './stream';
 
 /** Reading more would take several seconds. A file that none of them has changed gets no day. */
 const MAX_COMMITS = 20_000;
 const COMMIT_MARK = '\u0001';
 
-/** Yields the files that some commits have changed, newest first, each with the commit's day. */
+export interface LastChange {
+  /** `YYYY-MM-DD` */
+  readonly day: string;
+  readonly commit: string;
+}
+
+/** Yields the files that some commits have changed, newest first, each with its commit. */
 async function* listChanges(repository: string, prefix: string, commits: string) {
-  const format = ['-z', '--root', '--name-only', '--no-renames', '--no-show-signature', '--format=%x01%cs'];
+  const format = ['-z', '--root', '--name-only', '--no-renames', '--no-show-signature', '--format=%x01%cs %H'];
   const args = [...PLAIN_LOG, ...format, `--max-count=${MAX_COMMITS}`, `--relative=${prefix}`, commits, '--'];
   const decoder = new TextDecoder();
   let rest = '';
-  let day = '';
+  let [day, commit] = ['', ''];
   for await (const chunk of streamGit(repository, args)) {
     const fields = (rest + decoder.decode(chunk, { stream: true })).split('\0');
     rest = fields.pop() ?? '';
     for (const field of fields) {
-      if (field.startsWith(COMMIT_MARK)) day = field.slice(COMMIT_MARK.length);
-      else yield { file: field.replace(/^\n/, ''), day };
+      if (field.startsWith(COMMIT_MARK)) [day = '', commit = ''] = field.slice(COMMIT_MARK.length).split(' ');
+      else yield { file: field.replace(/^\n/, ''), day, commit };
     }
   }
 }
 
 /**
- * Returns the day of each file's last commit, as `YYYY-MM-DD`. A shallow clone gives none, because its first commit
+ * Returns each file's last commit. A shallow clone gives none, because its first commit
  * seems to add every file.
  * @param prefix the project's folder with a trailing slash, or ''. The files are relative to it.
  * @throws HubError if Git fails
  */
-export async function readChangeDays(
+export async function readLastChanges(
   repository: string,
   prefix: string,
   files: readonly string[],
-): Promise<ReadonlyMap<string, string>> {
-  const days = new Map<string, string>();
+): Promise<ReadonlyMap<string, LastChange>> {
+  const changes = new Map<string, LastChange>();
   const remaining = new Set(files);
   if (remaining.size === 0 || (await tryGit(repository, ['rev-parse', '--is-shallow-repository'])) !== 'false')
-    return days;
-  for await (const { file, day } of listChanges(repository, prefix, 'HEAD')) {
-    if (remaining.delete(file) && /^\d{4}-\d\d-\d\d$/.test(day)) days.set(file, day);
+    return changes;
+  for await (const { file, day, commit } of listChanges(repository, prefix, 'HEAD')) {
+    if (remaining.delete(file) && /^\d{4}-\d\d-\d\d$/.test(day)) changes.set(file, { day, commit });
     if (remaining.size === 0) break;
   }
-  return days;
+  return changes;
+}
+
+/** Whether a change that was made elsewhere has yet to reach the checkout. */
+export async function lacksChange(root: string, { day, commit }: LastChange): Promise<boolean> {
+  if (await isAncestorOfHead(root, commit)) return false;
+  // A shallow clone also lacks the commits that it builds on.
+  if ((await tryGit(root, ['rev-parse', '--is-shallow-repository'])) === 'false') return true;
+  const headDay = await tryGit(root, [...PLAIN_LOG, '-1', '--no-show-signature', '--format=%cs']);
+  return headDay !== undefined && day > headDay;
 }
 
 /**

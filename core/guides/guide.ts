@@ -14,7 +14,27 @@ export interface Guide {
   readonly lineMap: LineMap;
   /** The day of its last commit, as `YYYY-MM-DD`, if Git knows it. */
   readonly changed?: string | undefined;
+  /** The other addresses that its front matter gives it on its site. One without a leading slash is in its folder. */
+  readonly urls?: readonly string[] | undefined;
+  /** For a mirrored guide, the ID of its last commit. */
+  readonly commit?: string | undefined;
+  /** For a mirrored guide, its project's folder on the code host. See `FileVia`. */
+  readonly filesUrl?: string | undefined;
 }
+
+/** What a link or a tree needs to know about a guide. */
+export type GuideName = Pick<Guide, 'path' | 'title' | 'urls'>;
+
+/** The pages of one project that a reader can read, other than its shared records. */
+export interface ProjectPages extends Pick<Guide, 'filesUrl'> {
+  readonly guides: readonly GuideName[];
+  /** For a checkout, its folder. */
+  readonly root?: string;
+  /** For a checkout, its decision records, which may not be shared. */
+  readonly recordPaths?: readonly string[];
+}
+
+export const NO_PAGES: ProjectPages = { guides: [] };
 
 /** A guide as a search ranks it and a reader gets it. */
 export interface GuideView extends Guide {
@@ -52,6 +72,10 @@ export const toGuideView = (guide: Guide, project: string, file?: string): Guide
 export const describeChange = ({ changed }: Pick<Guide, 'changed'>): string[] =>
   changed === undefined ? [] : [`changed ${changed}`];
 
+/** @param guide the hub's version of a guide in the checkout */
+export const describeLaterVersion = ({ changed = '' }: Pick<Guide, 'changed'>): string =>
+  `The hub has a later version, from ${changed}. Pull to get it.`;
+
 export const isGuideView = (result: { readonly type: string }): result is GuideView => result.type === 'guide';
 
 /** A table of contents has every topic's words and no answer, so it can be shown, but is never a search result. */
@@ -65,15 +89,23 @@ export function isTableOfContents({ path, document }: Pick<Guide, 'path' | 'docu
   );
 }
 
+/** Where on a page a reader wants to start. */
+export interface PagePlace {
+  /** A line of its file. */
+  readonly line?: number | undefined;
+  /** An anchor, or a heading's words. */
+  readonly heading?: string | undefined;
+}
+
 export interface GuideReference {
   /** With `/` separators. It may start with a project's name. */
   readonly name: string;
   readonly line: number | undefined;
 }
 
-/** Accepts a place as a result prints it or a link has it: `docs/jobs.md:41` or `docs\jobs.md#retries`. */
+/** Accepts a place as a result prints it or a link has it: `docs/jobs.md:41` or `docs\jobs.md#L41`. */
 export function parseGuideReference(text: string): GuideReference {
   const place = text.trim().replaceAll('\\', '/');
-  const [suffix = '', line] = /(?::(\d{1,9})|#[^#/.]*)$/.exec(place) ?? [];
+  const [suffix = '', line] = /(?:(?::|#L)(\d{1,9})(?:[-:]L?\d{1,9})?|#[^#/.]*)$/.exec(place) ?? [];
   return { name: place.slice(0, place.length - suffix.length), line: line === undefined ? undefined : Number(line) };
 }

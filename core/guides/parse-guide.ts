@@ -65,6 +65,18 @@ function addFields(title: string, document: string, fields: PageParts['fields'])
   return parts.filter((part) => part !== '').join('\n\n');
 }
 
+/** Jekyll, Eleventy, Hugo, Docusaurus and Obsidian name a page with these. The first is its main address. */
+const URL_FIELDS = ['permalink', 'url', 'slug', 'id', 'redirect_from', 'aliases'];
+const MAX_URLS = 10;
+
+function listUrls(fields: PageParts['fields']): string[] | undefined {
+  const values = URL_FIELDS.flatMap((name) =>
+    (fields.get(name) ?? '').split(', ').map((url) => (name === 'permalink' ? url.replace(/^(?=[^/])/, '/') : url)),
+  );
+  const urls = values.filter((url) => /^[\p{L}\p{N}_ ./-]{1,200}$/u.test(url));
+  return urls.length === 0 ? undefined : urls.slice(0, MAX_URLS);
+}
+
 /**
  * @param isFormerReading whether to read it as 0.9.0 did, to recognize a text that an operator released then
  * @returns undefined if the file has no text of its own
@@ -88,5 +100,6 @@ export function parseGuide(path: string, bytes: Uint8Array, isFormerReading = fa
   if (/^<Redirect [^<>]*>;?$/.test(page.trim())) return undefined;
   const trimmed = page.slice(page.lastIndexOf('\n', page.search(/\S/)) + 1).trimEnd();
   const document = isFormerReading ? trimmed : addFields(title, trimmed, parts.fields);
-  return { path, title, document, lineMap: buildLineMap(document, source) };
+  const urls = listUrls(parts.fields);
+  return { path, title, document, lineMap: buildLineMap(document, source), ...(urls && { urls }) };
 }

@@ -3,6 +3,7 @@ import { blankFencedCode } from '../base/code-fence';
 import { PATH_WORD } from '../entry/path-words';
 import { getSourcePath } from '../text/parse';
 import { listAboutItems, LINE_SUFFIX } from './about-paths';
+import { decodeHref, expandTemplateLinks, toWikiHref, WIKI_LINK } from './site-links';
 import { parseRecordContent } from '../text/record-content';
 
 export interface LinkedPath {
@@ -16,6 +17,8 @@ export interface LinkedPath {
 
 /** Each path costs a lookup, and the entry's text is untrusted. */
 const MAX_LINKED_PATHS = 200;
+/** A handbook's index has hundreds of links. */
+const MAX_DOCUMENT_LINKS = 2_000;
 const MAX_SCANNED_LENGTH = 200_000;
 
 /** @returns `undefined` for a URL, a glob, or a path that leaves the project */
@@ -46,14 +49,6 @@ function resolveHref(href: string, folder: string): string | undefined {
   return depth < 0 ? undefined : [...names.slice(0, depth), href.slice(upwardSteps.length)].join('/');
 }
 
-function decodeHref(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text; // A percent sign that isn't an escape.
-  }
-}
-
 /**
  * Without the folder of the entry's file, a link is taken to lead to the project's root, from `.context/`, from
  * `.context/entries/<type>/` or from any folder below that.
@@ -82,39 +77,81 @@ function parseCodeSpan(text: string): LinkedPath | undefined {
   return linkedPath && /\/|.\.[a-z]/.test(linkedPath.path) ? { ...linkedPath, isUncertain: true } : undefined;
 }
 
+function listHrefs(prose: string): string[] {
+  return [
+    ...Array.from(prose.matchAll(HREF), ([, bracketed, href = bracketed ?? '']) => unescapeDestination(href)),
+    ...Array.from(prose.matchAll(HTML_LINK), (match) => match[3] ?? ''),
+  ];
+}
+
+class PathCollector {
+  readonly paths = new Map<string, LinkedPath>();
+
+  add(text: string, parse = toLinkedPath): void {
+    const linkedPath = this.paths.size < MAX_LINKED_PATHS && !this.paths.has(text) ? parse(text) : undefined;
+    if (linkedPath !== undefined) this.paths.set(text, linkedPath);
+  }
+
+  addMarkdown(text: string, folder: string | undefined): void {
+    const markdown = blankFencedCode(text);
+    const prose = markdown.replaceAll(CODE_SPAN, ' ');
+    for (const href of listHrefs(prose)) this.add(href, () => parseHref(href, folder));
+    // A part of a link's destination isn't a path of its own.
+    const words = prose.replaceAll(HREF, ' ').replaceAll(HTML_LINK, ' ');
+    for (const { 0: word, index } of words.matchAll(PATH_WORD)) {
+      const file = word.replace(LINE_SUFFIX, '');
+      if (FILE_IN_FOLDER.test(file) || (words[index - 1] === '(' && DOCUMENT.test(file))) this.add(word);
+    }
+    for (const [, code = ''] of markdown.matchAll(CODE_SPAN)) this.add(code, parseCodeSpan);
+  }
+}
+
+const getFolder = (file: string): string => file.slice(0, file.lastIndexOf('/') + 1);
+
 /**
  * @param linkFolder see {@link findLinkFolder}
  * @returns the paths by the text that stands for them: a word, the text of a code span, or a link's destination
  */
 export function findLinkedPaths(content: string, linkFolder?: string): ReadonlyMap<string, LinkedPath> {
-  const paths = new Map<string, LinkedPath>();
-  const add = (text: string, parse = toLinkedPath): void => {
-    const linkedPath = paths.size < MAX_LINKED_PATHS && !paths.has(text) ? parse(text) : undefined;
-    if (linkedPath !== undefined) paths.set(text, linkedPath);
-  };
+  const collector = new PathCollector();
   const source = getSourcePath(content) ?? '';
   const record = parseRecordContent(content);
-  const folder = record === undefined ? linkFolder : source.slice(0, source.lastIndexOf('/') + 1);
-  const parseLink = (href: string): LinkedPath | undefined => parseHref(href, folder);
-  if (/\.\w+$/.test(source)) add(source);
+  if (/\.\w+$/.test(source)) collector.add(source);
   const text = (record?.document ?? content).slice(0, MAX_SCANNED_LENGTH);
-  for (const [, file = '', line = ''] of text.matchAll(CODE_LOCATION)) add(file, () => toLinkedPath(`${file}:${line}`));
+  for (const [, file = '', line = ''] of text.matchAll(CODE_LOCATION))
+    collector.add(file, () => toLinkedPath(`${file}:${line}`));
   // People also separate paths with spaces alone.
   for (const item of listAboutItems(record === undefined ? text : content))
-    for (const part of /\.\w+ /.test(item) ? item.split(' ') : [item]) add(part);
-  const markdown = blankFencedCode(text);
-  const prose = markdown.replaceAll(CODE_SPAN, ' ');
-  for (const [, bracketedHref, href = bracketedHref ?? ''] of prose.matchAll(HREF))
-    add(unescapeDestination(href), parseLink);
-  for (const [, , , href = ''] of prose.matchAll(HTML_LINK)) add(href, parseLink);
-  // A part of a link's destination isn't a path of its own.
-  const words = prose.replaceAll(HREF, ' ').replaceAll(HTML_LINK, ' ');
-  for (const { 0: word, index } of words.matchAll(PATH_WORD)) {
-    const file = word.replace(LINE_SUFFIX, '');
-    if (FILE_IN_FOLDER.test(file) || (words[index - 1] === '(' && DOCUMENT.test(file))) add(word);
-  }
-  for (const [, code = ''] of markdown.matchAll(CODE_SPAN)) add(code, parseCodeSpan);
-  return paths;
+    for (const part of /\.\w+ /.test(item) ? item.split(' ') : [item]) collector.add(part);
+  collector.addMarkdown(text, record === undefined ? linkFolder : getFolder(source));
+  return collector.paths;
+}
+
+/** A guide, or a record's document. */
+export interface PageDocument {
+  readonly path: string;
+  readonly document: string;
+}
+
+/** Like {@link findLinkedPaths}, for a guide. */
+export function findGuidePaths({ path, document }: PageDocument): ReadonlyMap<string, LinkedPath> {
+  const collector = new PathCollector();
+  collector.addMarkdown(document.slice(0, MAX_SCANNED_LENGTH), getFolder(path));
+  // In a guide's text, this name means any README. A link to it is found as a link.
+  collector.paths.delete('README.md');
+  return collector.paths;
+}
+
+/** Lists a document's links within its project or site, each with the file that it names if taken literally. */
+export function findDocumentLinks({ path, document }: PageDocument): ReadonlyMap<string, LinkedPath | undefined> {
+  const prose = blankFencedCode(expandTemplateLinks(document.slice(0, MAX_SCANNED_LENGTH))).replaceAll(CODE_SPAN, ' ');
+  const hrefs = listHrefs(prose).filter((href) => !/^(?:#|[a-z][a-z\d+]*:(?!\d))/i.test(href));
+  const wikiHrefs = Array.from(prose.matchAll(new RegExp(WIKI_LINK, 'g')), ([, target = '']) => toWikiHref(target));
+  return new Map(
+    [...new Set([...hrefs, ...wikiHrefs])]
+      .slice(0, MAX_DOCUMENT_LINKS)
+      .map((href) => [href, /^\[\[|\{[{%]/.test(href) ? undefined : parseHref(href, getFolder(path))]),
+  );
 }
 
 /** A quick test that rules out most entries before {@link findLinkFolder}. */
@@ -128,7 +165,7 @@ export const mayHaveRelativeLink = (content: string): boolean =>
  */
 export function findLinkFolder(content: string, file: string, exists: (file: string) => boolean): string | undefined {
   if (!mayHaveRelativeLink(content)) return undefined;
-  const folder = file.slice(0, file.lastIndexOf('/') + 1);
+  const folder = getFolder(file);
   const guessedPaths = findLinkedPaths(content);
   const isNeeded = [...findLinkedPaths(content, folder)].some(
     ([text, { path }]) => path !== guessedPaths.get(text)?.path && exists(path),

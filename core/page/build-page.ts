@@ -7,6 +7,7 @@ import type { Token, Tokens } from 'marked';
 import { BoundedLexer } from '../entry/bounded-lexer';
 import { MAX_MARKDOWN_DEPTH } from '../entry/untrusted-markdown';
 import { decodeText } from '../entry/text-symbols';
+import { expandTemplateLinks } from '../markdown/site-links';
 import { capitalize } from '../text/labels';
 import { Footnotes } from './footnotes';
 import { type FrontMatterRow, listFrontMatterRows, listSiteSettings } from './front-matter-rows';
@@ -16,13 +17,14 @@ import {
   buildImage,
   buildLink,
   buildText,
+  buildWikiLink,
   type Destination,
   type LinkScope,
   type TextLinks,
 } from './links';
 import { Outline } from './outline';
 import { findBlockAt, type PageBlock } from './page-blocks';
-import { type FootnoteToken, lexPage, type VerbatimToken } from './page-tokens';
+import { type FootnoteToken, lexPage, type VerbatimToken, type WikiLinkToken } from './page-tokens';
 import { type CodeBlock, element, type PageNode, toAnchorId } from './tree';
 import { removeStart, splitFields } from './field-tokens';
 
@@ -104,12 +106,24 @@ const buildCollapsed = (summary: string, lines: readonly PageNode[], open = fals
 const markPassage = (block: PageBlock, node: PageNode, { passage }: Scope): PageNode =>
   block === passage ? element('div', { class: 'passage' }, node) : node;
 
-function buildHeading(depth: number, tokens: readonly Token[], scope: Scope): PageNode {
+/** Separates the anchor that a site generator gives a heading such as `Retries {#again}`. */
+function splitCustomAnchor(tokens: readonly Token[]): readonly [tokens: readonly Token[], anchor?: string] {
+  const last = tokens.at(-1);
+  const [suffix, anchor] = (last?.type === 'text' ? /\{ ?#([\w.-]{1,60}) ?\}$/.exec(last.raw) : null) ?? [];
+  if (last === undefined || suffix === undefined || anchor === undefined) return [tokens];
+  const text = last.raw.slice(0, -suffix.length).trimEnd();
+  return [[...tokens.slice(0, -1), { type: 'text', raw: text, text }], anchor];
+}
+
+function buildHeading(depth: number, allTokens: readonly Token[], scope: Scope): PageNode {
   const { form } = scope.source;
-  if (form === 'value') return element('h3', {}, buildTokens(tokens, scope));
+  if (form === 'value') return element('h3', {}, buildTokens(allTokens, scope));
+  const [tokens, anchor] = splitCustomAnchor(allTokens);
   const { level, id } = scope.outline.add(depth, getShownText(tokens).trim());
   // The page's title is the only first-level heading, and an entry's headings rank below the names of its fields.
-  return element(`h${form === 'document' ? Math.min(level + 2, 6) : 4}`, { id }, buildTokens(tokens, scope));
+  const tag = `h${form === 'document' ? Math.min(level + 2, 6) : 4}`;
+  const target = anchor === undefined || toAnchorId(anchor) === id ? [] : element('span', { id: toAnchorId(anchor) });
+  return element(tag, { id }, target, buildTokens(tokens, scope));
 }
 
 /** Puts a field's name on its own line above the value. */
@@ -213,6 +227,8 @@ function buildToken(token: AnyToken, scope: Scope): PageNode {
       return element('input', { type, disabled: true, checked: token['checked'] === true, 'aria-label': 'Done' });
     case 'link':
       return buildLabeledLink(token as Tokens.Link, tokens, scope);
+    case 'wikiLink':
+      return buildWikiLink(token as WikiLinkToken, scope);
     case 'image':
       return buildImage(token as Tokens.Image, scope);
     case 'heading':
@@ -281,7 +297,10 @@ function buildDefinitions({ unusedDefinitions, source: { form, context = '' } }:
 }
 
 export function buildPage(source: PageSource, links: TextLinks): Page {
-  const { form, text, context = '', frontMatter = '', passageLine } = source;
+  const { form, frontMatter = '', passageLine } = source;
+  const [text = '', context = ''] = [source.text, source.context ?? ''].map((markdown) =>
+    form === 'document' ? expandTemplateLinks(markdown) : markdown,
+  );
   const rows = listFrontMatterRows(frontMatter);
   const settings = new Set(listSiteSettings(rows));
   const properties = rows.filter((row) => !settings.has(row));

@@ -6,6 +6,7 @@ import { splitAtPaths } from '../entry/path-words';
 import { replaceSymbols } from '../entry/text-symbols';
 import { toSafeLink } from '../entry/untrusted-markdown';
 import { escapeLine } from '../entry/untrusted-text';
+import type { WikiLinkToken } from './page-tokens';
 import { element, type PageNode, toAnchorId } from './tree';
 
 export type PageImage = { readonly uri: string } | { readonly problem: string };
@@ -124,6 +125,12 @@ export function buildLink(label: PageNode, { href, title, text }: Destination, s
   const anchor = buildAnchor(shownLabel, { ...target, tooltip: withTitle(target.tooltip) }, showsHost);
   if (showsDestinations && isBare) return url === undefined ? anchor : [anchor, buildNote(`(${url.host})`)];
   return showsDestinations || (url !== undefined && hidesDestination(text, url)) ? [anchor, address] : anchor;
+}
+
+/** One that leads nowhere stays as it is written, because it may be no link at all. */
+export function buildWikiLink({ raw, href, text }: WikiLinkToken, scope: LinkScope): PageNode {
+  if (resolveLink(href, undefined, scope) === undefined) return buildText(raw, scope);
+  return buildLink(replaceSymbols(text), { href, title: raw, text }, scope);
 }
 
 /** Any image outside the checkout is a link, because loading it would tell its host who is reading. */

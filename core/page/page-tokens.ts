@@ -1,6 +1,7 @@
-/** Reads an entry's Markdown for its page, including GitHub's footnotes. This module has no side effects. */
+/** Reads an entry's Markdown for its page, including GitHub's footnotes and wiki links. This module has no side effects. */
 import { Marked, type Token, type TokenizerExtension } from 'marked';
 import { omitImageData } from '../entry/embedded-images';
+import { toWikiHref, WIKI_LINK } from '../markdown/site-links';
 import { lexEntry, MAX_RENDERED_LENGTH } from '../entry/entry-tokens';
 
 export interface FootnoteToken {
@@ -9,6 +10,13 @@ export interface FootnoteToken {
   /** In lowercase. */
   readonly label: string;
   readonly tokens?: Token[];
+}
+
+export interface WikiLinkToken {
+  readonly type: 'wikiLink';
+  readonly raw: string;
+  readonly href: string;
+  readonly text: string;
 }
 
 /** A whole text that can't be formatted. */
@@ -24,6 +32,7 @@ const FOOTNOTE = new RegExp(
   String.raw`^ {0,3}${LABEL}:[ \t]*(.*(?:\n(?! {0,3}\[\^|[#>\x60]|[-*+] )[ \t]*\S.*|\n{2,9}(?: {4}|\t).*)*)`,
 );
 const FOOTNOTE_USE = new RegExp(`^${LABEL}`);
+const WIKI_LINK_START = new RegExp(`^${WIKI_LINK}`);
 
 const extensions: TokenizerExtension[] = [
   {
@@ -42,6 +51,17 @@ const extensions: TokenizerExtension[] = [
     tokenizer(source) {
       const [raw, label = ''] = FOOTNOTE_USE.exec(source) ?? [];
       return raw === undefined ? undefined : { type: 'footnoteUse', raw, label: label.toLowerCase() };
+    },
+  },
+  {
+    name: 'wikiLink',
+    level: 'inline',
+    tokenizer(source) {
+      const [raw, target = '', label] = WIKI_LINK_START.exec(source) ?? [];
+      // `[[1]]` may be a reference in brackets.
+      if (raw === undefined || target.toLowerCase() in this.lexer.tokens.links) return undefined;
+      const text = label ?? target.replace(/^#/, '').replaceAll('#', ' › ');
+      return { type: 'wikiLink', raw, href: toWikiHref(target), text } satisfies WikiLinkToken;
     },
   },
 ];

@@ -1,6 +1,8 @@
 /** Finds the section of a guide or a record that a reference such as `docs/jobs.md#retries` means. No I/O. */
 import GithubSlugger, { slug } from 'github-slugger';
 import { createLineCounter, scanBlocks } from '../base/blocks';
+import { type PagePlace, parseGuideReference } from '../guides/guide';
+import { decodeHref } from '../markdown/site-links';
 import { toReadableLine } from '../search/readable-text';
 
 export interface Section {
@@ -54,24 +56,16 @@ export const toAnchor = (title: string): string => slug(title);
 /** Site generators differ in the punctuation that they keep. */
 const toLooseAnchor = (text: string): string => slug(text).replaceAll(/[-_]/g, '');
 
-function decode(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
-}
-
 /** Whether a heading is the one that an anchor or its own words mean. */
 export const meansHeading = (heading: string, title: string): boolean =>
-  toLooseAnchor(decode(heading)) === toLooseAnchor(title);
+  toLooseAnchor(decodeHref(heading)) === toLooseAnchor(title);
 
 /**
  * @param heading an anchor, or a heading's words
  * @param line a line of the document in the section, which tells apart sections with the same heading
  */
 export function findSection(sections: readonly Section[], heading: string, line = 0): Section | undefined {
-  const text = decode(heading);
+  const text = decodeHref(heading);
   return (
     sections.findLast((section) => section.line <= line && meansHeading(heading, section.title)) ??
     sections.find(({ anchor, customAnchor }) => anchor === text || customAnchor === text) ??
@@ -93,4 +87,10 @@ const NAME_AND_HEADING = /^(.*[\w)])#(?! ?\d+\)?$)(.+)$/;
 export function parseSectionReference(text: string): SectionReference | undefined {
   const [, page, heading] = FILE_AND_HEADING.exec(text.trim()) ?? NAME_AND_HEADING.exec(text.trim()) ?? [];
   return page === undefined || heading === undefined ? undefined : { page, heading };
+}
+
+/** Splits an ID such as `docs/jobs.md:41` or `docs/jobs.md#retries`. */
+export function parseGuideId(id: string): PagePlace & { readonly name: string } {
+  const { page = id, heading } = (/#L\d+(?:-L?\d+)?$/.test(id) ? undefined : parseSectionReference(id)) ?? {};
+  return { ...parseGuideReference(page), heading };
 }

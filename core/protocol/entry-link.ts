@@ -6,6 +6,13 @@ export const LATEST_PARAM = 'latest';
 /** The ID of the version that has the link's number. After a restore, another entry may have that number. */
 export const ID_PARAM = 'id';
 
+/** A link names its section in the query, which survives a sign-in, unlike a fragment. */
+export const SECTION_PARAM = 'section';
+
+/** A chat program would end a link at a parenthesis or a quote. */
+export const encodeLinkPart = (text: string): string =>
+  encodeURIComponent(text.toWellFormed()).replaceAll(/[()'!*]/g, (mark) => `%${mark.charCodeAt(0).toString(16)}`);
+
 export const toLatestVersionPath = (sequence: number): string => `/e/${sequence}?${LATEST_PARAM}`;
 
 export interface LinkedHub {
@@ -28,34 +35,44 @@ export function buildEntryLink({ hubId, webAddress }: LinkedHub, sequence: numbe
  * Builds the text to paste into a chat. An editor link gets no preview there, and not everyone uses the editor.
  * @param title one line of plain text
  */
-export function formatEntryLink(hub: LinkedHub, sequence: number, title: string, id?: string): string {
-  const link = buildEntryLink(hub, sequence, id);
+export function formatEntryLink(
+  hub: LinkedHub,
+  sequence: number,
+  title: string,
+  id?: string,
+  heading?: string,
+): string {
+  const page = buildEntryLink(hub, sequence, id);
+  const separator = page.includes('?') ? '&' : '?';
+  const link = heading === undefined ? page : `${page}${separator}${SECTION_PARAM}=${encodeLinkPart(heading)}`;
   return hub.webAddress === undefined ? `${title}\n${link}\nctx show ${sequence}` : link;
 }
 
 export interface ParsedEntryLink extends Partial<LinkedHub> {
   readonly sequence: number;
   readonly id?: string;
+  readonly heading?: string;
 }
 
 export const describeRenumberedLink = (sequence: number): string =>
   `This link is for another entry than #${sequence}. The hub has probably been restored, and has renumbered its entries.`;
 
 /** A chat program may encode the query, and a sentence may end right after it. */
-function parseLinkId(text: string): Pick<ParsedEntryLink, 'id'> {
+function parseLinkQuery(text: string): Pick<ParsedEntryLink, 'id' | 'heading'> {
   const [, id] =
     /\/\d{1,15}\?(?:latest(?:&amp;|&))?id=([\w.:-]{0,199}[\w-])/.exec(
       text.replaceAll(/%3A/gi, ':').replaceAll(/%3D/gi, '='),
     ) ?? [];
-  return id === undefined ? {} : { id };
+  const [, heading] = /[?&;]section=([\p{L}\p{N}%_-]{1,400})/u.exec(text) ?? [];
+  return { ...(id !== undefined && { id }), ...(heading !== undefined && { heading }) };
 }
 
 /** Finds a link in pasted text. @returns `undefined` if there is none */
 export function parseEntryLink(text: string): ParsedEntryLink | undefined {
   const [, hubId, number] = /:\/\/ctx-hub\.ctx-hub\/entry\/([\w-]{1,100})\/(\d{1,15})\b/.exec(text) ?? [];
-  if (hubId !== undefined) return { hubId, sequence: Number(number), ...parseLinkId(text) };
+  if (hubId !== undefined) return { hubId, sequence: Number(number), ...parseLinkQuery(text) };
   const [, address = '', webNumber] = /(https:\/\/[^\s/@]{1,300})\/e\/(\d{1,15})\b/.exec(text) ?? [];
   return URL.canParse(address)
-    ? { webAddress: new URL(address).origin, sequence: Number(webNumber), ...parseLinkId(text) }
+    ? { webAddress: new URL(address).origin, sequence: Number(webNumber), ...parseLinkQuery(text) }
     : undefined;
 }

@@ -4,6 +4,7 @@ import { isProjectName } from '../entry/entry';
 
 export const GUIDE_SEARCH_PATH = '/v1/guides/search';
 export const GUIDE_READ_PATH = '/v1/guides/read';
+export const GUIDE_LIST_PATH = '/v1/guides/list';
 export const MAX_GUIDE_QUERY_LENGTH = 1_000;
 export const MAX_GUIDE_RESULTS = 100;
 /** A hub leaves out the weakest candidates to stay within this size. */
@@ -35,6 +36,10 @@ export interface WireGuide extends GuideReadRequest {
   readonly line_map: readonly (readonly [number, number])[];
   /** The day of its last commit. */
   readonly changed?: string | undefined;
+  /** The ID of that commit. Only a read has this and the next. */
+  readonly commit?: string | undefined;
+  /** The project's folder on its code host. */
+  readonly files_url?: string | undefined;
 }
 
 /** What is known about the whole of a large guide, of which a search has kept only the parts that may match. */
@@ -74,10 +79,25 @@ export interface GuideReadResponse extends GuideCoverage {
   readonly held?: true | undefined;
 }
 
+interface ListedGuide extends Pick<WireGuide, 'path' | 'title'> {
+  /** Its other addresses on its site. */
+  readonly urls?: readonly string[] | undefined;
+}
+
+/** The response to `{project}`, which has the guides, or to `{}`, which has only the counts. */
+export interface GuideListResponse extends GuideCoverage, Pick<WireGuide, 'files_url'> {
+  /** How many guides each project has, if any. */
+  readonly counts: readonly { readonly project: string; readonly count: number }[];
+  readonly guides: readonly ListedGuide[];
+}
+
 const isProject = (value: unknown): value is string => isString(value) && isProjectName(value);
 const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && Number(value) >= 0;
 const isPair = (value: unknown): value is readonly [number, number] =>
   Array.isArray(value) && value.length === 2 && value.every(Number.isSafeInteger);
+
+const isFilesUrl = (value: unknown): value is string =>
+  isString(value) && /^https:\/\/[!-~]+\/$/.test(value) && URL.canParse(value);
 
 const isAbridgment = objectOf<Abridgment>({ length: isCount, repeated_headings: arrayOf(isString) });
 
@@ -88,6 +108,8 @@ const GUIDE_FIELDS = {
   document: isString,
   line_map: arrayOf(isPair),
   changed: optional((value): value is string => isString(value) && /^\d{4}-\d\d-\d\d$/.test(value)),
+  commit: optional((value): value is string => isString(value) && /^[\da-f]{40,64}$/.test(value)),
+  files_url: optional(isFilesUrl),
 };
 
 export const isGuideSearchResponse = objectOf<GuideSearchResponse>({
@@ -104,6 +126,13 @@ export const isGuideReadResponse = objectOf<GuideReadResponse>({
   unsearched: arrayOf(isProject),
   guide: (value): value is WireGuide | null => value === null || objectOf<WireGuide>(GUIDE_FIELDS)(value),
   held: optional((value): value is true => value === true),
+});
+
+export const isGuideListResponse = objectOf<GuideListResponse>({
+  unsearched: arrayOf(isProject),
+  counts: arrayOf(objectOf({ project: isProject, count: isCount })),
+  guides: arrayOf(objectOf<ListedGuide>({ path: isString, title: isString, urls: optional(arrayOf(isString)) })),
+  files_url: optional(isFilesUrl),
 });
 
 export const HELD_GUIDE_NOTICE = 'This guide is held back until an operator of the hub has checked it.';

@@ -1,4 +1,4 @@
-/** What a hub tells its clients about a mirrored project. The repository's address and Git's errors stay on its machine. */
+/** What a hub tells its clients about a mirrored project. Only operators see the repository's address and Git's errors. */
 import * as z from 'zod';
 import { projectSchema } from './schemas';
 import { HELD_STATES } from '../entry/held-files';

@@ -184,7 +184,7 @@ export interface GuideLink {
 export interface GuideRow extends Omit<GuideLink, 'title'>, Pick<EntryRow, 'title' | 'passage' | 'corrections'> {
   /** The place in the whole list of entries and guides, from 1. */
   readonly position: number;
-  /** The passage's line in the file. */
+  /** The passage's line in the file, or 0 without a search. */
   readonly line: number;
   /** The day of its last commit, as `YYYY-MM-DD`. */
   readonly changed?: string | undefined;
@@ -192,19 +192,31 @@ export interface GuideRow extends Omit<GuideLink, 'title'>, Pick<EntryRow, 'titl
 
 /**
  * The response to `GET /v1/guide?project=…&path=…`. The status is 404 if the guide doesn't exist or the reader can't
- * see it, and 503 with a message if this node doesn't have the project's guides.
+ * see it, then with `held: true` if it awaits an operator, and 503 with a message if this node doesn't have the project's guides.
  */
-export interface GuideDetail extends GuideLink, Pick<ProjectRow, 'mirror'> {
+export interface GuideDetail extends GuideLink, TextTargets, Pick<GuideRow, 'changed'>, Pick<ProjectRow, 'mirror'> {
   /** Untrusted Markdown without the title. Invisible characters are escaped. */
   readonly document: string;
   /** Where the document's lines are in the file. See `core/guides/line-map.ts`. */
   readonly line_map: readonly (readonly [number, number])[];
-  /** All of the project's guides, ordered by path. Relative links can lead to them. */
-  readonly guides: readonly GuideLink[];
+  /** Its file on the code host. */
+  readonly source_url?: string | undefined;
+  /** All of the project's guides, ordered by path. `guides=none` leaves them out. */
+  readonly guides?: readonly GuideLink[] | undefined;
+}
+
+/** Where the links in an entry or a guide lead, each by the text that stands for it. */
+export interface TextTargets {
+  /** To an entry, or to a page on the project's code host. */
+  readonly paths: readonly (readonly [text: string, target: EntryLink | string])[];
+  /** To one of the project's guides. These come before `paths`. */
+  readonly guide_links?: readonly (readonly [text: string, target: GuideLink])[] | undefined;
+  /** The project's records that the text cites, such as `ADR-23`. */
+  readonly citations: readonly (readonly [text: string, target: EntryLink])[];
 }
 
 /** A full entry. Invisible characters in untrusted text are escaped. */
-export interface EntryDetail extends EntryLink, LifecycleFields, Pick<EntryRow, 'reason'> {
+export interface EntryDetail extends EntryLink, LifecycleFields, TextTargets, Pick<EntryRow, 'reason'> {
   /** The text of a draft edit. All other fields have the text that counts. */
   readonly proposed_text?: string | undefined;
   readonly history: EntryHistory;
@@ -222,10 +234,6 @@ export interface EntryDetail extends EntryLink, LifecycleFields, Pick<EntryRow, 
   /** A decision's status field, such as `Accepted`. */
   readonly status?: string | undefined;
   readonly fields: readonly EntryField[];
-  /** Where the paths in the text lead: to another entry, or to a page on the project's code host. */
-  readonly paths: readonly (readonly [text: string, target: EntryLink | string])[];
-  /** The project's records that the text cites, by each citation as written, such as `ADR-23`. */
-  readonly citations: readonly (readonly [text: string, target: EntryLink])[];
   /** A record's front matter. Its first field starts with the same lines, as a code block. */
   readonly front_matter?: string | undefined;
   /** Present for a rule whose settings are valid. */
@@ -247,7 +255,7 @@ export interface WebQuery {
   /** Unlike `type`, this tells rules from conventions. */
   readonly kind?: EntryKind | undefined;
   readonly project?: string | undefined;
-  /** `guides=only` leaves out the entries. A type, a kind or a date leaves out the guides, and so does an empty `q`. */
+  /** `guides=only` leaves out the entries. A type, a kind or a date leaves out the guides. Without `q`, only this lists them. */
   readonly guides?: 'only' | undefined;
   /** An inclusive date range, as `YYYY-MM-DD`. */
   readonly from?: string | undefined;
@@ -271,8 +279,11 @@ export interface EntryList {
    * `guides=only`, `rows` is empty, `total` is 0, and `after` counts guides. Absent if the reader has no guides to search.
    */
   readonly guides?: readonly GuideRow[] | undefined;
-  /** About how many guides `guides=only` finds, up to {@link MAX_SEARCH_RESULTS}. The other counts leave guides out. */
+  /** About how many guides `guides=only` finds, in a search up to {@link MAX_SEARCH_RESULTS}. */
   readonly guide_total?: number | undefined;
+  /** Like `all` and `projects`, which leave guides out. */
+  readonly guide_all?: number | undefined;
+  readonly guide_projects?: EntryList['projects'] | undefined;
   /** Which projects' guides this node couldn't search. */
   readonly guide_notice?: string | undefined;
   /** The full entry for the first row, included to save a request. */

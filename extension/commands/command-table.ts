@@ -6,6 +6,7 @@ import { showLocalEntry } from '../feed/entry-uri';
 import { SHOW_ALL } from '../feed/feed-filter';
 import type { ImportRow } from '../feed/feed-model';
 import type { UnsharedRow } from '../feed/needs-you-items';
+import { type SelectedGuide, toGuideAddress } from '../feed/guide-uri';
 import { type FileAddress, openLinkedFile } from '../feed/page-links';
 import type { RuleAddress } from '../language/rule-links';
 import type { Project } from '../project/project';
@@ -19,7 +20,7 @@ import { deleteRule, editRule, turnOffRule, turnOnRule } from './change-rule';
 import { compareEntry, showHistory } from './compare-entry';
 import { connectToRemoteHub, connectToLocalHub, ensureConnected, followInvitation, signInAgain } from './connect';
 import { draftRulesWithAgent } from './draft-rules';
-import { copyLink } from './entry-links';
+import { copyGuideLink, copyLink, openGuide } from './entry-links';
 import * as feed from './feed-commands';
 import { filterFeed, setProjectHidden } from './filter-feed';
 import * as follow from './follow-rules';
@@ -95,7 +96,9 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.searchSelection': () => showSearch(app, true),
     'ctxHub.showFileEntries': () => app.fileEntries.show(),
     'ctxHub.toggleSemanticSearch': inConnectedProject(toggleSemanticSearch),
-    'ctxHub.toggleGuideSearch': inConnectedProject((_, project) => toggleGuideSearch(project)),
+    'ctxHub.toggleGuideSearch': inConnectedProject((_, project) =>
+      toggleGuideSearch(project).finally(() => app.projectsView.refreshGuides()),
+    ),
     'ctxHub.startSharing': inNamedProject(connectToLocalHub),
     'ctxHub.connectProject': inNamedProject((_, project) => ensureConnected(app, project)),
     // When the user opens an invite link, this command receives the invite code as its argument.
@@ -121,6 +124,8 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.groupByDay': () => vscode.commands.executeCommand('ctxHub.feed.focus'),
     'ctxHub.feed.openEntry': withEntry(feed.openEntry),
     'ctxHub.feed.openLink': withEntry(feed.openLinkedEntry),
+    'ctxHub.feed.openGuide': (guide, caller) =>
+      guide === undefined ? showInfo(NO_ROW_MESSAGE) : openGuide(guide as SelectedGuide, caller === 'row'),
     'ctxHub.feed.openFile': (address) => openLinkedFile(app.projects, address as FileAddress),
     'ctxHub.feed.openProject': (row) =>
       row === undefined ? showInfo(NO_ROW_MESSAGE) : app.projectsView.reveal(row as ImportRow),
@@ -128,7 +133,10 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.feed.showHistory': withEntry(showHistory),
     'ctxHub.feed.copyIntoProject': withEntry(feed.copyIntoProject),
     'ctxHub.feed.copyEntry': withEntry(feed.copyEntry),
-    'ctxHub.feed.copyLink': withEntry(copyLink),
+    'ctxHub.feed.copyLink': (...args) => {
+      const guide = toGuideAddress(args[0]);
+      return guide === undefined ? withEntry(copyLink)(...args) : copyGuideLink(app, guide);
+    },
     'ctxHub.feed.markOutdated': withEntry(feed.markOutdated),
     'ctxHub.feed.clearFlag': withEntry(feed.clearFlag),
     'ctxHub.feed.editEntry': withEntry(editEntry),

@@ -1,12 +1,25 @@
-/** Copies a link to an entry, and opens the links that teammates send. */
+/** Copies a link to an entry or a guide, and opens the links that teammates send. */
 import * as vscode from 'vscode';
 import { getErrorMessage, onHubError } from '../../core/base/errors';
 import { catchUp } from '../../core/client/cache/catch-up';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { findLinkedProject, loadLinkedHub } from '../../core/client/catalog/entry-links';
+import { createGuideLink } from '../../core/client/catalog/guide-pages';
+import { type ParsedGuideLink, parseGuideLink } from '../../core/guides/guide-link';
+import { MISSING_GUIDE_MESSAGE, readGuide } from '../feed/guide-renderer';
+import { type GuideAddress, type SelectedGuide, showGuide } from '../feed/guide-uri';
+import { setPlace } from '../feed/page-places';
+import { readAccess } from '../project/query-access';
+import { toggleConsent } from './query-consent';
+import { toMessageText } from '../common/safe-text';
 import { getTitle } from '../../core/entry/entry';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { describeRenumberedLink, formatEntryLink, parseEntryLink } from '../../core/protocol/entry-link';
+import {
+  describeRenumberedLink,
+  encodeLinkPart,
+  formatEntryLink,
+  parseEntryLink,
+} from '../../core/protocol/entry-link';
 import { showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
 import { readEntry, findReader } from '../feed/entry-reader';
@@ -29,7 +42,44 @@ export async function copyLink(app: App, { source, entry }: SelectedEntry): Prom
   showSuccess('Link copied');
 }
 
-export async function openEntryLink(app: App, uri: vscode.Uri): Promise<void> {
+export async function copyGuideLink(app: App, address: GuideAddress): Promise<void> {
+  if (!(await requireTrust())) return;
+  const found = await readGuide(app.projects, address);
+  if (found === undefined) return showInfo(MISSING_GUIDE_MESSAGE);
+  const { text, notice } = await createGuideLink(found.catalog, found.guide, found.pages, found.access);
+  await vscode.env.clipboard.writeText(text);
+  if (notice === undefined) showSuccess('Link copied');
+  else void showInfo(`Link copied. ${toMessageText(notice, 400)}`);
+}
+
+/** A row keeps the focus, and a page that has the link keeps its tab, so that Go Back can return to it. */
+export async function openGuide(guide: SelectedGuide, isFromRow: boolean): Promise<void> {
+  if (!isFromRow) await vscode.commands.executeCommand('workbench.action.keepEditor');
+  await showGuide(guide, isFromRow);
+}
+
+async function openGuideLink(app: App, link: ParsedGuideLink): Promise<void> {
+  if (!(await requireTrust())) return;
+  const paths = await findLinkedProject(
+    link,
+    app.projects.all.map((project) => project.paths),
+    env,
+  );
+  const access = await readAccess({ paths }, 'guide-search');
+  if (access?.state === 'unanswered' && !(await toggleConsent(access, '', ''))) return;
+  const { project, path, line, heading } = link;
+  const address = { source: paths.root, project, path, isLocal: false };
+  const { guide } = (await readGuide(app.projects, address)) ?? {};
+  if (guide === undefined) void showInfo(MISSING_GUIDE_MESSAGE);
+  else await showGuide({ ...address, title: guide.title, line, heading }, false);
+}
+
+export async function openSentLink(app: App, uri: vscode.Uri): Promise<void> {
+  // VS Code has decoded the path and the query.
+  const path = uri.path.split('/').map(encodeLinkPart).join('/');
+  const query = uri.query.replace(/(?<==).*/, encodeLinkPart);
+  const guideLink = parseGuideLink(`${uri.scheme}://${uri.authority}${path}?${query}`);
+  if (guideLink !== undefined) return openGuideLink(app, guideLink);
   const link = parseEntryLink(uri.toString(true));
   if (link === undefined) return showWarning('This link is incomplete. Ask for it again.');
   if (!(await requireTrust())) return;
@@ -55,6 +105,7 @@ export async function openEntryLink(app: App, uri: vscode.Uri): Promise<void> {
     void showInfo(`Entry #${link.sequence} doesn't exist, or your access or subscriptions don't include it.`);
   if (entry === undefined) return;
   const page = entryUri(paths.root, entry);
+  setPlace(page, { heading: link.heading });
   await showEntry(page);
   await app.pages.markRead(page);
 }

@@ -11,6 +11,7 @@ import { showConfirmation, showInfo, showSuccess, showWarning } from '../common/
 import { canClearFlag, listCopyTargets, type SelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { entryUri, findTab, MISSING_ENTRY_MESSAGE, parseEntryUri, showEntry } from '../feed/entry-uri';
+import { setPlace } from '../feed/page-places';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { RuleTarget } from '../rules/rule-rows';
 import { copyLocally } from '../share/local-entry';
@@ -52,9 +53,14 @@ export async function openEntry(app: App, { source, entry, needsUpdate }: Select
 }
 
 /** Follows a link on a page. That page keeps its tab, because Go Back can't return to one that was replaced. */
-export async function openLinkedEntry({ pages }: App, { source, entry }: SelectedEntry): Promise<void> {
+export async function openLinkedEntry(
+  { pages }: App,
+  { source, entry }: SelectedEntry,
+  heading: unknown,
+): Promise<void> {
   const uri = entryUri(source, entry);
   await vscode.commands.executeCommand('workbench.action.keepEditor');
+  setPlace(uri, { heading: typeof heading === 'string' && heading !== '' ? heading : undefined });
   await showEntry(uri);
   await pages.markRead(uri);
 }

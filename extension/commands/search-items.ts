@@ -14,8 +14,8 @@ import type { Hit } from '../../core/search/search';
 import { findMissingWords } from '../../core/search/weak-match';
 import { type EntryView, getShortName } from '../../core/view/entry-view';
 import { toQuickPickText, withoutIcons } from '../common/safe-text';
-import { entryUri, showEntry, showLocalEntry } from '../feed/entry-uri';
-import { guideUri, showGuide } from '../feed/guide-page-editor';
+import { entryUri, showEntry } from '../feed/entry-uri';
+import { guideUri, showGuide } from '../feed/guide-uri';
 import type { Project } from '../project/project';
 import { getHitKey, type ProjectHit } from './window-search';
 
@@ -23,7 +23,7 @@ export interface HitItem extends vscode.QuickPickItem {
   /** Identifies the result across searches. */
   readonly key?: string;
   readonly hit?: MixedHit<EntryView>;
-  /** The URI to open: a page, or a guide's file. Absent for an action. */
+  /** The URI to open: a page. Absent for an action. */
   readonly uri?: vscode.Uri;
   readonly show: (preserveFocus: boolean) => Promise<void>;
 }
@@ -73,14 +73,13 @@ const MAX_GUIDE_TITLE_LENGTH = 60;
 
 function toGuideItem(project: Project, hit: Hit<GuideView>, position: number): HitItem {
   const { entry: guide } = hit;
-  const { file } = guide;
   const { brief, line } = findGuidePassage(hit, position);
-  const uri = file === undefined ? guideUri(project.id, guide, line) : vscode.Uri.file(file);
+  const { path, title, file } = guide;
+  const selected = { source: project.id, project: guide.project, path, title, isLocal: file !== undefined, line };
   return {
-    uri,
+    uri: guideUri(selected),
     hit,
-    show: (preserveFocus) =>
-      file === undefined ? showGuide(uri, preserveFocus) : showLocalEntry({ file, line }, preserveFocus),
+    show: (preserveFocus) => showGuide(selected, preserveFocus),
     label: withoutIcons(toSingleLine(guide.title, MAX_GUIDE_TITLE_LENGTH)),
     description: withoutIcons(escapeLine(`guide · ${guide.project} · ${guide.path}:${line}`)),
     detail: withoutIcons([guide.changed ?? [], brief].flat().join(' · ')),

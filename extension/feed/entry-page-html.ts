@@ -1,9 +1,10 @@
-/** Renders an entry's page as HTML. Does not import `vscode`. */
+/** Renders the page of an entry or a guide as HTML. Does not import `vscode`. */
 import { wrapInFence, toPlainTitle } from '../../core/entry/untrusted-text';
 import { getCodeLanguage, type EntryLinks } from './entry-markdown';
 import { createMarked } from './page-html';
 import { escapeHtml, printHtml } from '../../core/page/print-html';
 import type { PageParts } from './page-markdown';
+import type { PagePlace } from '../../core/guides/guide';
 import { buildPage } from '../../core/page/build-page';
 import { buildAnchor, type TextLinks } from '../../core/page/links';
 import { buildOutlineItem } from '../../core/page/outline';
@@ -11,6 +12,18 @@ import type { CodeBlock, PageNode } from '../../core/page/tree';
 import { splitAtReferences } from '../../core/lifecycle/references';
 
 export interface PageLinks extends EntryLinks, TextLinks {}
+
+export interface PageContent {
+  readonly parts: PageParts;
+  readonly links: PageLinks;
+}
+
+export interface PageLoader {
+  /** @returns the page, or the reason why there is none */
+  load(place: PagePlace | undefined): Promise<PageContent | string>;
+  /** Makes the next load look again for what is slow to find. */
+  invalidate(): void;
+}
 
 /** Renders a fenced code block as HTML, if it can. */
 export type Highlighter = (fence: string) => PromiseLike<string | undefined>;

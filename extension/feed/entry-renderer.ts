@@ -1,31 +1,42 @@
 /** Describes an entry for its page or its hover, with links to the entries and files that it mentions. */
+import type * as vscode from 'vscode';
+import { type CitingFiles, findCitingFiles } from '../../core/client/catalog/citing-files';
+import { loadCheckoutPages, loadHubPages } from '../../core/client/catalog/guide-pages';
+import { READ_WAIT_MS } from '../../core/client/catalog/hub-guides';
+import { NO_PAGES, type ProjectPages } from '../../core/guides/guide';
 import { loadPathTargets } from '../../core/client/catalog/local-paths';
 import { loadReferencedEntries } from '../../core/client/catalog/reference-titles';
-import { CitedRecords } from '../../core/code-links/cited-records';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
-import { isExternalNumber } from '../../core/code-links/mentions';
-import { onHubError } from '../../core/base/errors';
-import type { EntryView } from '../../core/view/entry-view';
+import { getErrorMessage, onHubError } from '../../core/base/errors';
 import { findRetirementReason } from '../../core/view/retirement-reason';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
 import { getEntryKind } from '../../core/entry/entry-kind';
 import { getStage } from '../../core/entry/stage';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { findReferences, findSuccessorReference } from '../../core/lifecycle/references';
 import { toMessageText } from '../common/safe-text';
 import { describeShare } from '../language/share-states';
 import { listStageActions } from './entry-actions';
-import type { CitingSearch } from './citing-search';
 import type { EntryLinks } from './entry-markdown';
 import { findOpenChange, hasUnsentText } from './entry-page';
-import type { ReadingProject, ReadEntry } from './entry-reader';
-import type { LinkTarget } from '../../core/page/links';
-import type { PageLinks } from './entry-page-html';
-import { createImageReader } from './page-images';
-import { buildActionHref, buildFileHref, ACTION_TITLES, toFileHref } from './page-links';
-import { layOutEntry, type PageExtras, type PageParts, toHoverMarkdown } from './page-markdown';
-import type { ProjectRecord } from '../project/read-records';
+import { type ReadEntry, readEntry, type ReadingProject } from './entry-reader';
+import type { PageContent, PageLinks, PageLoader } from './entry-page-html';
+import { buildActionHref, ACTION_TITLES, toFileHref } from './page-links';
+import { layOutEntry, type PageExtras, toHoverMarkdown } from './page-markdown';
+import type { WorkspaceProjects } from '../project/projects';
+import { readAccess } from '../project/query-access';
+import { MISSING_ENTRY_MESSAGE, parseEntryUri } from './entry-uri';
+import { SlowLookup } from './slow-lookup';
+import { createMentionFinder, toPathLinks } from './text-links';
 import { getSourcePath } from '../../core/text/parse';
+
+const CITING_WAIT_MS = 300;
+/** Without the guides, a link to one would open its file or the code host. */
+const PAGES_WAIT_MS = 1_000;
+
+interface SlowParts {
+  readonly citing: SlowLookup<CitingFiles>;
+  readonly pages: SlowLookup<ProjectPages>;
+}
 
 /** Looks up the entries that an entry refers to, among those that the project can read. */
 async function loadReferences(
@@ -36,52 +47,6 @@ async function loadReferences(
   return (reference) => {
     const referencedEntry = findReferenced(reference);
     return referencedEntry && { ...referencedEntry, origin: reference.origin ?? owner };
-  };
-}
-
-/** A path leads to a record's page, or else to the local file, or else to the code host. */
-async function loadPathLinks(
-  { id: source, paths, origin: project }: ReadingProject,
-  entry: Pick<StoredEntry, 'origin' | 'id' | 'content'>,
-  entryFile: string | undefined,
-  ownRecords: readonly ProjectRecord[] = [],
-): Promise<ReadonlyMap<string, LinkTarget>> {
-  const pathLinks = new Map<string, LinkTarget>();
-  const readImage = createImageReader();
-  for (const [text, target] of await loadPathTargets({ paths, project, env: process.env }, entry, entryFile)) {
-    const { path, url, file } = target;
-    const [own, other] = ownRecords.filter((candidate) => candidate.path === path);
-    const isOtherRecord = own !== undefined && other === undefined && path !== getSourcePath(entry.content);
-    const record = isOtherRecord ? { ...own.entry, origin: entry.origin } : target.record;
-    const fileHref = buildFileHref(source, entry.origin, target);
-    if (record !== undefined) {
-      const title = getTitle(record.content);
-      const href = buildActionHref('open', { source, entry: { ...record, title } });
-      pathLinks.set(text, { href, tooltip: `Open the decision from ${path}`, title: toPlainTitle(title) });
-    } else if (file !== undefined && fileHref !== undefined) {
-      const tooltip = `Open ${path} in ${entry.origin}`;
-      pathLinks.set(text, { href: fileHref, tooltip, readImage: () => readImage(file) });
-    } else if (url !== undefined) pathLinks.set(text, { href: url, tooltip: url, host: new URL(url).host });
-  }
-  return pathLinks;
-}
-
-/** @param mentioned the entries that the text mentions, to which its numbers and file names lead */
-function createMentionFinder(
-  mentioned: readonly EntryView[],
-  origin: string,
-  getHref: NonNullable<PageLinks['getHref']>,
-  file = '',
-): PageLinks['findCited'] {
-  if (mentioned.length === 0) return undefined;
-  const records = new CitedRecords(mentioned);
-  const folder = file.slice(0, file.lastIndexOf('/') + 1);
-  return (citation, line) => {
-    const [record, other] = isExternalNumber(citation, line, origin)
-      ? []
-      : records.find(citation, folder, { lines: [line] });
-    if (record === undefined || other !== undefined) return undefined;
-    return { href: getHref({ ...record, origin }), tooltip: toPlainTitle(record.title) };
   };
 }
 
@@ -171,37 +136,49 @@ export async function describeHover(
 async function loadRelations(
   { reader, owner, shared, local, record }: ReadEntry,
   content: string,
-  search: CitingSearch,
+  search: SlowParts['citing'],
 ) {
   const project = owner ?? reader;
   const catalog = project.openCatalog();
   const findLocal = async () => (await catalog.get([local?.id ?? ''], { requiresFullId: true }))[0]?.entry;
   const view = record?.entry ?? shared?.entry ?? (await findLocal().catch(onHubError(() => undefined)));
   if (view === undefined) return undefined;
+  const toProblem = (error: unknown): CitingFiles => ({ files: [], problem: getErrorMessage(error) });
+  const findCiting = async (): Promise<CitingFiles> =>
+    (await search.get(() => findCitingFiles(catalog, view).catch(toProblem))) ?? { files: [] };
   const [related, citing] = await Promise.all([
     // The project reports files that can't be read.
     catalog.findRelated({ ...view, content }).catch(onHubError(() => undefined)),
-    owner === undefined || (view.path ?? view.label) === undefined ? undefined : search.find(catalog, view),
+    owner === undefined || (view.path ?? view.label) === undefined ? undefined : findCiting(),
   ]);
   const { forgotten } = await catalog.markForgotten(view).catch(onHubError(() => view));
   return related && { ...related, citing, forgotten, source: project.id, path: view.path };
 }
 
-export async function describePage(
-  entry: ReadEntry,
-  search: CitingSearch,
-): Promise<{ readonly parts: PageParts; readonly links: PageLinks } | undefined> {
+async function loadPages({ reader, owner }: ReadEntry, origin: string): Promise<ProjectPages> {
+  if (owner !== undefined) return loadCheckoutPages(owner.openCatalog());
+  return loadHubPages(await readAccess(reader, 'guide-search'), origin, READ_WAIT_MS);
+}
+
+async function describePage(entry: ReadEntry, slow: SlowParts): Promise<PageContent | undefined> {
   const shown = describeEntry(entry);
   if (shown === undefined) return undefined;
   const { reader, owner, shared, local } = entry;
   const { origin, type, id, content } = shown;
-  const related = await loadRelations(entry, content, search);
+  const related = await loadRelations(entry, content, slow.citing);
+  const page = { source: reader.id, origin, path: related?.path ?? getSourcePath(content), owner };
+  const targets = await loadPathTargets(
+    { paths: reader.paths, project: reader.origin, env: process.env },
+    shown,
+    owner?.id === reader.id ? local?.file : undefined,
+    async () => (await slow.pages.get(() => loadPages(entry, origin).catch(() => NO_PAGES))) ?? NO_PAGES,
+  );
   const getHref: PageLinks['getHref'] = (linked) => buildActionHref('open', { source: reader.id, entry: linked });
   const links: PageLinks = {
     resolve: await loadReferences(reader, shown),
     getHref,
-    paths: await loadPathLinks(reader, shown, owner?.id === reader.id ? local?.file : undefined, owner?.records.all),
-    findCited: createMentionFinder(related?.mentioned ?? [], origin, getHref, related?.path),
+    paths: toPathLinks(targets, page),
+    findCited: createMentionFinder(related?.mentioned ?? [], page),
   };
   const { number, first_id } = shared?.entry ?? {};
   const selected = {
@@ -223,4 +200,22 @@ export async function describePage(
     },
   };
   return { parts: layOutEntry({ ...shown, forgotten: related?.forgotten }, links, extras), links };
+}
+
+export function createEntryLoader(projects: WorkspaceProjects, uri: vscode.Uri, redraw: () => void): PageLoader {
+  const slow: SlowParts = {
+    citing: new SlowLookup(CITING_WAIT_MS, redraw),
+    pages: new SlowLookup(PAGES_WAIT_MS, redraw),
+  };
+  return {
+    async load() {
+      const address = parseEntryUri(uri);
+      const entry = address && (await readEntry(projects, address));
+      return (entry && (await describePage(entry, slow))) ?? MISSING_ENTRY_MESSAGE;
+    },
+    invalidate() {
+      slow.citing.invalidate();
+      slow.pages.invalidate();
+    },
+  };
 }

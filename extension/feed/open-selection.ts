@@ -1,4 +1,4 @@
-/** Keeps the open entry selected in the views that list it, as the Explorer does for a file. */
+/** Keeps the open entry or guide selected in the views that list it, as the Explorer does for a file. */
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import type { EntryView } from '../../core/view/entry-view';
@@ -8,6 +8,7 @@ import type { WorkspaceProjects } from '../project/projects';
 import type { SourceId } from './entry-actions';
 import { readEntry } from './entry-reader';
 import { ENTRY_SCHEME, parseEntryUri } from './entry-uri';
+import { type GuideAddress, parseGuideUri } from './guide-uri';
 import type { OpenPages } from './open-pages';
 
 export interface OpenEntry {
@@ -19,6 +20,7 @@ interface SelectingView {
   readonly tree: Pick<vscode.TreeView<unknown>, 'visible' | 'onDidChangeVisibility'>;
   /** @returns false if the view doesn't list the entry */
   select(open: OpenEntry): Promise<boolean>;
+  selectGuide?(guide: GuideAddress): Promise<void>;
 }
 
 /** Finds the entry whose page, or the record whose file, is in the active tab. */
@@ -44,6 +46,9 @@ export function selectOpenEntry(
   log: vscode.LogOutputChannel,
 ): vscode.Disposable {
   const select = async (): Promise<void> => {
+    const input = vscode.window.tabGroups.activeTabGroup.activeTab?.input;
+    const guide = input instanceof vscode.TabInputCustom ? parseGuideUri(input.uri) : undefined;
+    for (const view of views) if (guide !== undefined && view.tree.visible) await view.selectGuide?.(guide);
     const open = views.some(({ tree }) => tree.visible) ? await findOpenEntry(projects) : undefined;
     if (open === undefined) return;
     // Selecting a row in a hidden view would open the view.

@@ -81,7 +81,7 @@ button:disabled { opacity: 0.5; cursor: default; }
 `;
 
 /** A script's code, or the address of the one that draws diagrams, with any code to run after it. */
-type PageScript = string | { readonly url: string; readonly code?: string };
+type PageScript = string | { readonly url: string; readonly code?: string | undefined };
 
 /** Wraps HTML in a document that can't load anything, or run any script but the given one. */
 export function toHtmlDocument(body: string, script?: PageScript): string {

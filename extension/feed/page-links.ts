@@ -1,4 +1,4 @@
-/** The links on an entry's page that open another entry or a local file, or run a command. An entry's text can't have one. */
+/** The links on a page that open an entry, a guide or a local file, or run a command. The page's text can't have one. */
 import fs from 'node:fs';
 import * as vscode from 'vscode';
 import { findInCheckouts, listCheckouts, type LocalPathTarget } from '../../core/client/catalog/local-paths';
@@ -7,6 +7,7 @@ import { showInfo } from '../common/vscode-helpers';
 import type { WorkspaceProjects } from '../project/projects';
 import { type SelectedEntry, type SourceId, toSelectedEntry } from './entry-actions';
 import { findReader } from './entry-reader';
+import type { SelectedGuide } from './guide-uri';
 
 export const ACTION_COMMANDS = {
   open: 'ctxHub.feed.openLink',
@@ -31,17 +32,20 @@ export const ACTION_TITLES = {
 } as const;
 
 const OPEN_FILE_COMMAND = 'ctxHub.feed.openFile';
+const OPEN_GUIDE_COMMAND = 'ctxHub.feed.openGuide';
 
 /** The only commands that a page can run. Each of them asks before it shares anything. */
-export const PAGE_COMMANDS = [OPEN_FILE_COMMAND, ...Object.values(ACTION_COMMANDS)].filter(
+export const PAGE_COMMANDS = [OPEN_FILE_COMMAND, OPEN_GUIDE_COMMAND, ...Object.values(ACTION_COMMANDS)].filter(
   (name) => name !== ACTION_COMMANDS.share,
 );
 
 type PageAction = keyof typeof ACTION_COMMANDS;
 
-/** @param versionId for `history`, the version whose change to show */
-export const buildActionHref = (action: PageAction, selected: SelectedEntry, versionId = ''): string =>
-  toCommandUri(ACTION_COMMANDS[action], toSelectedEntry(selected), versionId);
+/** @param option for `history`, the version whose change to show, and for `open`, a heading */
+export const buildActionHref = (action: PageAction, selected: SelectedEntry, option = ''): string =>
+  toCommandUri(ACTION_COMMANDS[action], toSelectedEntry(selected), option);
+
+export const buildGuideHref = (guide: SelectedGuide): string => toCommandUri(OPEN_GUIDE_COMMAND, guide);
 
 /** Names a file by its project, so that the path is confined again when the link is followed. */
 export interface FileAddress {

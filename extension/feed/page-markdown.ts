@@ -1,4 +1,4 @@
-/** Lays out an entry's page and its hover, so that each says everything once. This module has no side effects. */
+/** Lays out the page of an entry or a guide, and an entry's hover, so that each says everything once. This module has no side effects. */
 import { pluralize } from '../../core/base/units';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
@@ -9,6 +9,8 @@ import { getShareNote, type ShareFields } from '../../core/entry/share-notes';
 import { getStage, getStateLabel, type RelatedEntry } from '../../core/entry/stage';
 import { formatDraftName, getStageNotes, listCredits } from '../../core/entry/stage-notes';
 import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
+import { describeLaterVersion, type GuideView } from '../../core/guides/guide';
+import { toDocumentLine } from '../../core/guides/line-map';
 import { findSuccessorReference } from '../../core/lifecycle/references';
 import { describeVersionChange, type VersionChange, type VersionHistory } from '../../core/lifecycle/version-history';
 import { extractSentences } from '../../core/search/excerpts';
@@ -39,7 +41,7 @@ interface EntryBody {
   readonly frontMatter: string;
   readonly text: string;
   /** The line of the text that a search has found, from 1. */
-  readonly passageLine?: number;
+  readonly passageLine?: number | undefined;
 }
 
 /** What a reader wants to know first about a record, as plain text. */
@@ -254,6 +256,35 @@ export function layOutEntry(entry: ShownEntry, links = NO_LINKS, extras: PageExt
     sections: [...listRelatedSections(extras.relations, links), { title: 'History', list: history }].filter(
       ({ list }) => list !== '',
     ),
+  };
+}
+
+interface GuideExtras {
+  /** The line of its file to mark. */
+  readonly line?: number | undefined;
+  readonly sourceUrl?: string | undefined;
+  readonly editHref?: string | undefined;
+  /** The hub's version, if the checkout is behind. */
+  readonly later?: { readonly guide: GuideView; readonly href: string } | undefined;
+}
+
+export function layOutGuide(guide: GuideView, { line, sourceUrl, editHref, later }: GuideExtras): PageParts {
+  const { title, project, path, changed, document, lineMap } = guide;
+  const details = ['Guide', project, path, ...(changed === undefined ? [] : [`changed ${formatDay(changed)}`])];
+  const actions = [
+    editHref && toLink('Edit', editHref, 'Edit'),
+    sourceUrl && toLink(escapeMarkdown(`Source on ${new URL(sourceUrl).host}`), sourceUrl, sourceUrl),
+  ];
+  const passageLine = line && toDocumentLine(lineMap, line);
+  return {
+    title: escapeMarkdown(escapeLine(title)),
+    byline: escapeMarkdown(escapeLine(details.join(' · '))),
+    banner: later
+      ? `${describeLaterVersion(later.guide)} ${toLink('Read that version', later.href, 'Read that version')}`
+      : '',
+    actions: actions.filter(Boolean).join(' '),
+    body: { isRecord: true, fields: [], frontMatter: '', text: escapeInvisible(document), passageLine },
+    sections: [],
   };
 }
 

@@ -1,4 +1,4 @@
-/** Shows what currently applies in each project. It loads only the nodes that the user has expanded. */
+/** Shows what currently applies in each project, and its guides. It loads only the nodes that the user has expanded. */
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
@@ -6,6 +6,7 @@ import { pluralize } from '../../core/base/units';
 import { reviewProject } from '../../core/client/review/review';
 import type { EntryName } from '../../core/entry/entry';
 import { getKindInfo, isEntryKind } from '../../core/entry/entry-kind';
+import { isPage } from '../../core/guides/page-names';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import type { ReviewFinding } from '../../core/review/findings';
 import { coalesce } from '../common/coalesce';
@@ -18,6 +19,15 @@ import { createEntryItem, createLoadMoreItem, createOpenCommand, toRowLabel } fr
 import type { FeedController } from './feed-controller';
 import type { EntryRow, FeedModel } from './feed-model';
 import type { FeedView } from './feed-view';
+import {
+  createGuideItem,
+  type FolderRow,
+  type GuideNoteRow,
+  type GuideRow,
+  GuideRows,
+  listFolderRows,
+} from './guide-rows';
+import type { GuideAddress } from './guide-uri';
 import type { OpenEntry } from './open-selection';
 import { TreeChanges } from './tree-changes';
 import type { Catalog } from '../../core/client/catalog/catalog';
@@ -39,6 +49,7 @@ interface ProjectNode {
   readonly source: SourceId;
   readonly origin: string;
   readonly count: number;
+  readonly guideCount: number;
   readonly isOwn: boolean;
   readonly isArchived: boolean;
 }
@@ -67,12 +78,15 @@ interface RecordsLink {
 type ParentNode =
   | ProjectNode
   | CategoryNode
+  | FolderRow
   | { readonly kind: 'reviewGroup'; readonly id: string; readonly nodes: readonly ReviewNode[] };
 type ProjectsNode =
   | ParentNode
   | EntryRow
   | ReviewNode
   | RecordsLink
+  | GuideRow
+  | GuideNoteRow
   | { readonly kind: 'more'; readonly group: string };
 
 const isParent = (node: ProjectsNode): node is ParentNode => 'id' in node;
@@ -153,6 +167,7 @@ export class ProjectsView implements vscode.Disposable {
   private readonly loader = coalesce(() => this.reload());
   private readonly reloadThrottle = throttle(RELOAD_THROTTLE_MS, this.loader.request);
   private readonly model: FeedModel;
+  private readonly guides: GuideRows;
   private readonly subscriptions: vscode.Disposable;
 
   constructor(
@@ -162,16 +177,18 @@ export class ProjectsView implements vscode.Disposable {
     private readonly log: vscode.LogOutputChannel,
   ) {
     this.model = feedView.model;
+    this.guides = new GuideRows(projects, this.loader.request);
     const knownShares = new WeakSet<Project['shares']>();
     this.subscriptions = vscode.Disposable.from(
       ...[this.tree, this.changeEmitter],
       feed.onDidLoad(this.reloadThrottle.changed),
+      vscode.workspace.onDidSaveTextDocument(({ uri }) => isPage(uri.path) && this.refreshGuides()),
       projects.onDidChange((project) => {
         if (project === undefined || knownShares.has(project.shares)) return;
         knownShares.add(project.shares);
         this.reloadThrottle.changed();
       }),
-      this.tree.onDidChangeVisibility(this.reloadThrottle.changed),
+      this.tree.onDidChangeVisibility(() => this.refreshGuides()),
       this.tree.onDidCollapseElement(({ element }) => isParent(element) && this.unload(element)),
       this.tree.onDidChangeSelection(({ selection }) => feedView.select(selection)),
     );
@@ -185,12 +202,14 @@ export class ProjectsView implements vscode.Disposable {
   getTreeItem(node: ProjectsNode): vscode.TreeItem {
     switch (node.kind) {
       case 'project': {
-        const { id, origin, count, isOwn, isArchived } = node;
+        const { id, origin, count, guideCount, isOwn, isArchived } = node;
         const name = escapeLine(origin);
         const notes = [isOwn ? 'this project' : [], isArchived ? 'archived' : []].flat();
-        return Object.assign(createParentItem(id, [name, ...notes].join(', '), count), {
+        const entries = guideCount === 0 ? count : pluralize(count, 'entry', 'entries');
+        const guides = guideCount === 0 ? [] : [pluralize(guideCount, 'guide')];
+        return Object.assign(createParentItem(id, [name, ...notes, ...guides].join(', '), count), {
           label: name,
-          description: [...notes, count].join(' · '),
+          description: [...notes, ...(count === 0 ? [] : [entries]), ...guides].join(' · '),
           iconPath: new vscode.ThemeIcon(isArchived ? 'archive' : 'repo'),
           contextValue: this.model.filter.hidden.includes(origin) ? 'hiddenProject' : 'project',
         });
@@ -208,6 +227,10 @@ export class ProjectsView implements vscode.Disposable {
         return createReviewItem(node);
       case 'records':
         return createRecordsItem(node);
+      case 'guide':
+      case 'guideFolder':
+      case 'guideNote':
+        return createGuideItem(node);
       case 'more':
         return createLoadMoreItem(node.group);
     }
@@ -241,6 +264,31 @@ export class ProjectsView implements vscode.Disposable {
     return true;
   }
 
+  async selectGuide({ source, project: origin, path, isLocal }: GuideAddress): Promise<void> {
+    const isOpenGuide = (node: ProjectsNode): boolean =>
+      node.kind === 'guide' && node.path === path && node.guide.isLocal === isLocal && node.guide.project === origin;
+    if (this.tree.selection.some(isOpenGuide)) return;
+    await this.guides.waitFor(source);
+    const project = this.listProjects().find(({ id }) => id === this.getProjectId(source, origin));
+    if (project === undefined) return;
+    await this.guides.waitFor(project.source, origin);
+    await this.reload();
+    let node: ProjectsNode | undefined = project;
+    while (node !== undefined && isParent(node)) {
+      const parent: ParentNode = node;
+      node = (await this.loadOnce(parent)).find(
+        (child) => isOpenGuide(child) || (child.kind === 'guideFolder' && path.startsWith(child.folder.path)),
+      );
+      if (node !== undefined) this.parents.set(node, parent);
+    }
+    if (node !== undefined && this.tree.visible) await this.tree.reveal(node);
+  }
+
+  refreshGuides(): void {
+    this.guides.invalidate();
+    this.reloadThrottle.changed();
+  }
+
   /** @returns false if the group isn't one of this view's */
   loadMore(group: string): boolean {
     if (!this.loadedChildren.has(group)) return false;
@@ -265,12 +313,15 @@ export class ProjectsView implements vscode.Disposable {
     const nodes = new Map<string, ProjectNode>();
     for (const { id: source } of this.projects.all) {
       const { counts, archivedProjects } = this.model.getPage(source);
-      for (const [origin, count] of counts) {
+      const guideCounts = this.guides.getCounts(source);
+      for (const origin of new Set([...counts.keys(), ...guideCounts.keys()])) {
+        const [count = 0, guideCount = 0] = [counts.get(origin), guideCounts.get(origin)];
         const id = this.getProjectId(source, origin);
         const isOwn = this.projects.findOwner(source, origin) !== undefined;
         const isArchived = archivedProjects.includes(origin);
-        if (count > (nodes.get(id)?.count ?? 0))
-          nodes.set(id, { kind: 'project', id, source, origin, count, isOwn, isArchived });
+        const known = nodes.get(id);
+        if (count + guideCount > (known === undefined ? 0 : known.count + known.guideCount))
+          nodes.set(id, { kind: 'project', id, source, origin, count, guideCount, isOwn, isArchived });
       }
     }
     return [...nodes.values()].sort(
@@ -282,7 +333,7 @@ export class ProjectsView implements vscode.Disposable {
   }
 
   private listChildren(node?: ProjectsNode): ProjectsNode[] {
-    if (node === undefined) return this.listProjects();
+    if (node === undefined) return [...this.listProjects(), ...this.guides.listNotes()];
     return isParent(node) ? [...(this.loadedChildren.get(node.id) ?? [])] : [];
   }
 
@@ -298,6 +349,7 @@ export class ProjectsView implements vscode.Disposable {
     const addMore = (nodes: readonly ProjectsNode[], total: number): readonly ProjectsNode[] =>
       total > limit ? [...nodes, { kind: 'more', group: node.id }] : nodes;
     if (node.kind === 'reviewGroup') return addMore(node.nodes.slice(0, limit), node.nodes.length);
+    if (node.kind === 'guideFolder') return listFolderRows(node);
     const { source } = node;
     const catalog = this.projects.byId(source)?.openCatalog();
     if (catalog === undefined) return [];
@@ -318,7 +370,10 @@ export class ProjectsView implements vscode.Disposable {
     const reviewGroups =
       stale.length === 0 ? [] : [{ kind: 'reviewGroup', id: `${node.id} review`, nodes: stale } as const];
     const categories = await this.loadCategories(catalog, node);
-    return [...(owner === undefined ? categories : omitRecords(categories, owner.records)), ...reviewGroups];
+    const hasGuides = node.isOwn || node.guideCount > 0;
+    const { first = [], last = [] } = hasGuides ? this.guides.listProjectRows(node.id, source, node.origin) : {};
+    const entryRows = owner === undefined ? categories : omitRecords(categories, owner.records);
+    return [...first, ...entryRows, ...reviewGroups, ...last];
   }
 
   private async loadCategories(catalog: Catalog, { id, source, origin }: ProjectNode): Promise<CategoryNode[]> {
@@ -358,6 +413,7 @@ export class ProjectsView implements vscode.Disposable {
 
   /** Reloads what is on the screen, and redraws what has changed. */
   private async reload(): Promise<void> {
+    await this.guides.updateContext();
     if (!this.tree.visible) return;
     const parents: ParentNode[] = this.listProjects();
     try {

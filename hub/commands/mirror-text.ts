@@ -84,10 +84,12 @@ function formatGuideOmissions({ leftOut = [], awaitingCount = 0 }: GuideReport, 
 
 function formatGuidePreview({ guides, settings }: MirrorPreview): string[] {
   if (guides === undefined) return [];
+  const links = guides.filesUrl === undefined ? [] : [`Readers of its guides get links to ${guides.filesUrl}`];
   if (settings.guides !== true)
-    return guides.count === 0 ? [] : [`Not published without --guides: ${describeGuides(guides)}`];
+    return guides.count === 0 ? [] : [`Not published without --guides: ${describeGuides(guides)}`, ...links];
   return [
     `Publishes ${describeGuides(guides)}`,
+    ...links,
     ...formatGuideOmissions(guides, settings.project),
     ...formatGuideFindings(guides),
   ];

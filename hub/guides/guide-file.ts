@@ -4,14 +4,14 @@
  */
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
-import type { Guide } from '../../core/guides/guide';
+import type { Guide, GuideName } from '../../core/guides/guide';
 import type { TermTable } from '../../core/search/term-table';
 
 /** Increase this when the layout or the search terms change. Other formats then fail the checksum, and are rebuilt. */
 const FORMAT = 1;
 const CHECKSUM_BYTES = 32;
 
-export interface GuideInfo extends Pick<Guide, 'path' | 'title'> {
+export interface GuideInfo extends GuideName, Pick<Guide, 'changed'> {
   readonly hash: string;
   /** The length of the searchable text, in characters. */
   readonly length: number;
@@ -35,8 +35,8 @@ export interface TextRange {
 const computeChecksum = (parts: readonly Uint8Array[]): Buffer =>
   parts.reduce((hash, part) => hash.update(part), createHash('sha256').update(`guides ${FORMAT}\n`)).digest();
 
-export const encodeGuide = ({ path, title, document, lineMap, changed }: Guide): Buffer =>
-  Buffer.from(JSON.stringify({ path, title, document, lineMap, changed }));
+export const encodeGuide = ({ path, title, document, lineMap, changed, commit, filesUrl }: Guide): Buffer =>
+  Buffer.from(JSON.stringify({ path, title, document, lineMap, changed, commit, filesUrl }));
 
 /** Doesn't wait for the disk, because the checksum reveals a torn file. */
 export function writeGuideFile(file: string, { guides, terms: { cells, ...table } }: GuideFile): void {

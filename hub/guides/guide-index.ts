@@ -4,8 +4,9 @@ import path from 'node:path';
 import { setImmediate as yieldToQueries } from 'node:timers/promises';
 import { getErrorMessage, HubError } from '../../core/base/errors';
 import { getAt } from '../../core/base/get-at';
-import { type Guide, type GuideView, toGuideView } from '../../core/guides/guide';
+import { type Guide, type GuideView, type ProjectPages, toGuideView } from '../../core/guides/guide';
 import { sha256Hex } from '../../core/machine/files/sha256';
+import { compareStrings } from '../../core/markdown/fields';
 import { type GuideCoverage, type GuideSearchRequest, PATH_HASH_LENGTH } from '../../core/protocol/guide-search';
 import { abridgeCandidates } from '../../core/search/abridge';
 import { type GuideCandidates, type GuideCorpus, selectGuideCandidates } from '../../core/search/guide-candidates';
@@ -37,6 +38,8 @@ export interface IndexedProject {
 export interface FoundGuides extends GuideCandidates, GuideCoverage {
   readonly terms: readonly string[];
 }
+
+export type RecentGuide = Pick<GuideView, 'project' | 'path' | 'title' | 'changed'>;
 
 interface LoadedProject {
   /** Changes when the file does. */
@@ -76,7 +79,8 @@ export class GuideIndex {
         await yieldToQueries();
         const view = toGuideView(guide, project);
         builder.addRow(countEntryTerms(view));
-        const info = { path: guide.path, title: guide.title, hash: guide.hash, length: view.content.length };
+        const { title, urls, hash } = guide;
+        const info = { path: guide.path, title, urls, changed: guide.changed, hash, length: view.content.length };
         guides.push({ info, json: encodeGuide(guide) });
       }
       fs.mkdirSync(this.folder, { recursive: true, mode: 0o700 });
@@ -96,12 +100,34 @@ export class GuideIndex {
   }
 
   /** @returns undefined if the project has no usable index */
-  list(project: string): readonly GuideInfo[] | undefined {
-    return this.load(project)?.guides;
+  list(project: string): ProjectPages | undefined {
+    const loaded = this.load(project);
+    if (loaded === undefined) return undefined;
+    const [range] = loaded.ranges;
+    const guides = loaded.guides.map((guide) => ({ path: guide.path, title: guide.title, urls: guide.urls }));
+    // A mirror indexes all guides again when this changes.
+    return { guides, filesUrl: range && this.readView(project, range).filesUrl };
+  }
+
+  /** Lists the guides that were changed last. */
+  listRecent(projects: readonly string[], limit: number): RecentGuide[] {
+    const guides = projects.flatMap((project) =>
+      (this.load(project)?.guides ?? []).map(({ path: file, title, changed }) => ({
+        project,
+        path: file,
+        title,
+        changed,
+      })),
+    );
+    const compare = (a: RecentGuide, b: RecentGuide): number =>
+      compareStrings(b.changed ?? '', a.changed ?? '') ||
+      compareStrings(a.project, b.project) ||
+      compareStrings(a.path, b.path);
+    return guides.sort(compare).slice(0, limit);
   }
 
   count(projects: readonly string[]): ReadonlyMap<string, number> {
-    return new Map(projects.map((project) => [project, this.list(project)?.length ?? 0]));
+    return new Map(projects.map((project) => [project, this.load(project)?.guides.length ?? 0]));
   }
 
   /** @returns null if the guide doesn't exist, and undefined if the project has no usable index */

@@ -1,11 +1,10 @@
 /** The guides that one reader may see. Every route reads through this, so other guides affect no response. */
 import { HubError, onHubError } from '../../core/base/errors';
-import type { GuideView } from '../../core/guides/guide';
+import { type GuideView, NO_PAGES, type ProjectPages } from '../../core/guides/guide';
 import type { GuideCoverage, GuideReadRequest, GuideSearchRequest } from '../../core/protocol/guide-search';
 import type { ReadFilter } from '../../core/protocol/read-access';
 import type { ClientDirectory } from '../state/client-directory';
-import type { GuideInfo } from './guide-file';
-import type { FoundGuides } from './guide-index';
+import type { FoundGuides, RecentGuide } from './guide-index';
 import type { GuideStore } from './guide-store';
 
 const NO_GUIDES = { terms: [], termCounts: new Map(), entries: 0, length: 0, documentFrequencies: [] };
@@ -55,9 +54,17 @@ export class ReadableGuides {
     return { guide: result ?? undefined, unsearched, isHeld: result === null && this.store.isWaiting(project, path) };
   }
 
-  async list(project: string): Promise<GuideCoverage & { readonly guides: readonly GuideInfo[] }> {
-    const { result = [], unsearched } = await this.ask(project, () => this.store.worker.call('list', project));
-    return { guides: result, unsearched };
+  async list(project: string): Promise<GuideCoverage & ProjectPages> {
+    const { result = NO_PAGES, unsearched } = await this.ask(project, () => this.store.worker.call('list', project));
+    return { ...result, unsearched };
+  }
+
+  /** @param project without it, the guides of all projects on this node are listed */
+  async listRecent(project: string | undefined, limit: number): Promise<readonly RecentGuide[]> {
+    await this.store.awaitWithdrawals();
+    const here = this.listProjects().filter((name) => name === (project ?? name) && this.store.isPublished(name));
+    const guides = here.length === 0 ? [] : await this.store.worker.call('listRecent', here, limit);
+    return this.areStillReadable(here) ? guides : [];
   }
 
   /** Counts the guides of each project on this node. */

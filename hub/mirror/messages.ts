@@ -76,6 +76,8 @@ export interface GuideReport {
   readonly leftOut?: readonly OmissionCount[];
   /** How many more pages a repeated `--guides` would add. */
   readonly awaitingCount?: number;
+  /** Where their links to the code host lead. */
+  readonly filesUrl?: string | undefined;
   /** How many of them are new or changed. */
   readonly indexedCount: number;
   readonly held: readonly HeldGuide[];

@@ -3,6 +3,7 @@ import * as z from 'zod';
 import type { GuideView } from '../../core/guides/guide';
 import { MAX_GUIDES } from '../../core/guides/limits';
 import {
+  type GuideListResponse,
   type GuideReadResponse,
   type GuideSearchResponse,
   MAX_GUIDE_QUERY_LENGTH,
@@ -28,6 +29,7 @@ const SEARCH_REQUEST = z.object({
     .optional(),
 });
 const READ_REQUEST = z.object({ project: z.string(), path: z.string() });
+const LIST_REQUEST = z.object({ project: z.string().optional() });
 
 const toWireGuide = ({ project, path, title, document, lineMap, changed }: GuideView): WireGuide => ({
   project,
@@ -60,5 +62,20 @@ export async function answerGuideRead(readable: ReadableGuides, body: unknown): 
   const { guide, unsearched, isHeld } = await readable.read(
     parseWithSchema(READ_REQUEST, body, 'invalid', 'Invalid request'),
   );
-  return { guide: guide === undefined ? null : toWireGuide(guide), unsearched, held: isHeld || undefined };
+  const wireGuide = guide && { ...toWireGuide(guide), commit: guide.commit, files_url: guide.filesUrl };
+  return { guide: wireGuide ?? null, unsearched, held: isHeld || undefined };
+}
+
+export async function answerGuideList(readable: ReadableGuides, body: unknown): Promise<GuideListResponse> {
+  const { project } = parseWithSchema(LIST_REQUEST, body, 'invalid', 'Invalid request');
+  if (project !== undefined) {
+    const { guides, filesUrl, unsearched } = await readable.list(project);
+    return { counts: [], guides, files_url: filesUrl, unsearched };
+  }
+  const counts = await readable.count();
+  return {
+    counts: [...counts].flatMap(([name, count]) => (count === 0 ? [] : { project: name, count })),
+    guides: [],
+    unsearched: readable.listProjects().filter((name) => !counts.has(name)),
+  };
 }

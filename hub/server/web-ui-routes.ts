@@ -27,6 +27,7 @@ import {
   rejectRequest,
   type RejectionStatus,
   type Reply,
+  sendJson,
   sendReply,
 } from './http-responses';
 import { RateLimiter } from './rate-limiter';
@@ -39,10 +40,15 @@ import { getRequestCost, hasPermission, requirePermission } from './permissions'
 import type { SessionContext } from './session';
 import { HubError } from '../../core/base/errors';
 import { formatPendingApproval } from '../../core/protocol/read-access';
-import { GUIDE_READ_PATH, GUIDE_SEARCH_PATH } from '../../core/protocol/guide-search';
+import {
+  GUIDE_LIST_PATH,
+  GUIDE_READ_PATH,
+  HELD_GUIDE_NOTICE,
+  GUIDE_SEARCH_PATH,
+} from '../../core/protocol/guide-search';
 import type { ReadableGuides } from '../guides/readable-guides';
 import { findGuideDetail, listProjectGuides } from '../web-data/query-guides';
-import { answerGuideRead, answerGuideSearch, MAX_GUIDE_REQUEST_BYTES } from './guide-requests';
+import { answerGuideList, answerGuideRead, answerGuideSearch, MAX_GUIDE_REQUEST_BYTES } from './guide-requests';
 import { describeMirror } from '../state/mirrors';
 import { normalizeProjectName, parseProjectFilter } from '../../core/machine/lookup/typed-names';
 import { SIGN_IN_OPTIONS_PATH, SSO_CALLBACK_PATH, SSO_START_PATH } from '../../core/protocol/browser-sign-in';
@@ -115,6 +121,7 @@ export class WebUiRoutes {
     else if (path === SIMILAR_PATH) send(this.handleSimilar(request, response));
     else if (path === GUIDE_SEARCH_PATH) send(this.handleGuides(answerGuideSearch, request, response));
     else if (path === GUIDE_READ_PATH) send(this.handleGuides(answerGuideRead, request, response));
+    else if (path === GUIDE_LIST_PATH) send(this.handleGuides(answerGuideList, request, response));
     else if (path === SIGN_IN_OPTIONS_PATH) send(Promise.resolve(this.signInRoutes.describeOptions(request, response)));
     else if (path === SSO_START_PATH) send(this.signInRoutes.startSso(query, request, response));
     else if (path === SSO_CALLBACK_PATH) send(this.signInRoutes.finishSso(query, request, response));
@@ -160,8 +167,10 @@ export class WebUiRoutes {
     if (!hasPermission(identity, 'page_entries') || auth.access(identity)?.pending === true) return 403;
     // Look up read access when the query runs, because it can change while the query is queued.
     const runQuery = (): Promise<Reply> =>
-      this.runQuery(path, query, { ...auth.getReadFilter(identity), isOperator }, identity);
-    return this.userQueue.run(identity.person ?? identity.id, runQuery);
+      this.runQuery(path, query, { ...auth.getReadFilter(identity), isOperator }, identity, response);
+    // The first query about rules scans the log, and the first screen must not wait for that.
+    const queue = path === '/v1/rules' && query.has('exist') ? ' rules' : '';
+    return this.userQueue.run((identity.person ?? identity.id) + queue, runQuery);
   }
 
   /** Checks a POST request from a program that reads with a token. @returns its identity, or the status to reject it with */
@@ -263,20 +272,23 @@ export class WebUiRoutes {
     query: URLSearchParams,
     reader: WebReader,
     identity: SessionIdentity,
+    response: ServerResponse,
   ): Promise<Reply> {
     const guides = this.getGuides(identity);
-    if (path === '/v1/guide') return this.describeGuide(query, guides);
+    if (path === '/v1/guide') return this.describeGuide(query, reader, guides, response);
     if (path === '/v1/projects') return this.listProjects(reader, guides);
     if (path === '/v1/rules') {
       const [source, rule] = ['source', 'rule'].map((name) => query.get(name) ?? undefined);
-      return this.adoptionIndex.report({ source, rule, project: parseProjectFilter(query.get('project')) }, reader);
+      const project = parseProjectFilter(query.get('project'));
+      const report = await this.adoptionIndex.report({ source, rule, project }, reader);
+      return query.has('exist') ? { exist: report.sources.length > 0 } : report;
     }
     if (path === '/v1/overview') return this.searchIndex.overview(reader);
     const [, , collection, name, part] = path.split('/');
     if (name !== undefined && collection === 'projects')
       return this.describeProject(normalizeProjectName(name), reader, guides);
     if (part === 'mentions') return (await this.searchIndex.mentions(Number(name), reader)) ?? 404;
-    if (name !== undefined) return (await this.searchIndex.entry(Number(name), reader)) ?? 404;
+    if (name !== undefined) return (await this.searchIndex.entry(Number(name), reader, guides)) ?? 404;
     const entryQuery = parseQuery(query);
     return entryQuery === undefined
       ? 400
@@ -312,10 +324,20 @@ export class WebUiRoutes {
     return { ...list, ...guideList, mirror: isEmpty ? undefined : this.findMirror(project) };
   }
 
-  private async describeGuide(query: URLSearchParams, guides: ReadableGuides): Promise<Reply> {
+  private async describeGuide(
+    query: URLSearchParams,
+    reader: WebReader,
+    guides: ReadableGuides,
+    response: ServerResponse,
+  ): Promise<Reply> {
     const project = normalizeProjectName(query.get('project') ?? '');
-    const guide = await findGuideDetail({ project, path: query.get('path') ?? '' }, guides);
-    return guide === undefined ? 404 : { ...guide, mirror: this.findMirror(project) };
+    const request = { project, path: query.get('path') ?? '', hasList: query.get('guides') !== 'none' };
+    const guide = await findGuideDetail(request, guides, (view, pages) =>
+      this.searchIndex.guideLinks(view, pages, reader),
+    );
+    if (guide !== 'held') return guide === undefined ? 404 : { ...guide, mirror: this.findMirror(project) };
+    sendJson(response, 404, { error: { code: 'invalid', message: HELD_GUIDE_NOTICE }, held: true });
+    return undefined;
   }
 
   private findMirror(project: string): ProjectRow['mirror'] {

@@ -30,6 +30,7 @@ import {
   type Overview,
   type ProjectRow,
   type EntryDetail,
+  type TextTargets,
 } from '../../core/protocol/web-api';
 import { listCorrections } from '../../core/entry/search-corrections';
 import { type Hit, highlightTerms, parseQuery, type Query } from '../../core/search/search';
@@ -38,7 +39,7 @@ import { addSimilarCandidates } from '../../core/machine/cache-db/similar-candid
 import { describeUnknownProject } from '../../core/search/unknown-project';
 import { skipWithheldVersions, type WithheldVersion } from '../../core/entry/version-chains';
 import { classifyIncoming } from '../../core/sync/validate-incoming';
-import { toLinkedParts, toPageHistory, toPathLinks, toWarningRows } from './entry-reports';
+import { toLinkedParts, toPageHistory, toWarningRows } from './entry-reports';
 import { extractSummary, parseEntryFields } from '../../core/search/excerpts';
 import {
   sumByKind,
@@ -65,10 +66,10 @@ import {
 } from './index-queries';
 import { listChainRows, ProjectIndex } from './project-index';
 import { readSharedRule } from './rule-details';
-import { buildTextDetails } from './text-details';
+import { buildGuideTargets, buildTextDetails, listLinks } from './text-details';
 import { countGuides, toGuideRows } from './guide-rows';
 import type { RequestedGuide } from '../../core/agent/guide-results';
-import { describeUnsearched, type GuideCoverage } from '../../core/protocol/guide-search';
+import { describeUnsearched, type GuideCoverage, HELD_GUIDE_NOTICE } from '../../core/protocol/guide-search';
 import type { GuideCandidates } from '../../core/search/guide-candidates';
 import { listEntryHits } from '../../core/search/guide-hits';
 import { getStage } from '../../core/entry/stage';
@@ -99,6 +100,9 @@ import type { EntrySource } from '../../core/machine/lookup/entry-source';
 import { getRequestedVersion, lookUpEntries } from '../../core/machine/lookup/find-entry';
 import { describeExpiredDrafts } from '../../core/search/expired-drafts';
 import { TimelinePlaceFinder } from './timeline-places';
+import type { ProjectPages } from '../../core/guides/guide';
+import { describeEntryText } from '../../core/machine/cache-db/path-targets';
+import type { PageDocument } from '../../core/markdown/linked-paths';
 import type { HeldFiles } from '../../core/entry/held-files';
 
 const MAX_OTHER_ENTRIES = 3;
@@ -119,6 +123,7 @@ const toEntryCount = (entry: StoredEntry): EntryCount => ({
 /** What an ID such as `shop/docs/jobs.md:41` stands for, unless an entry has that name. */
 export interface GuideLookup extends GuideCoverage {
   readonly guide: RequestedGuide | undefined;
+  readonly isHeld: boolean;
 }
 
 export interface AgentResult {
@@ -337,7 +342,7 @@ export class EntryIndex {
         ...(guides !== undefined &&
           guides.entries > 0 && {
             guides: isGuidesOnly || after === 0 ? toGuideRows(results, after, OVERVIEW_ROWS) : [],
-            guide_total: isGuidesOnly ? results.length : countGuides(guides, results),
+            ...countGuides(isGuidesOnly ? undefined : guides, results),
           }),
         weak_notice: describeWeakMatch(notices?.missingWords),
         expired_notice: describeExpiredDrafts(notices?.expiredDrafts ?? 0),
@@ -349,6 +354,15 @@ export class EntryIndex {
   /** Returns an entry's details. @param entry the entry as stored in the log; the reader must be allowed to read it */
   entry(entry: StoredEntry, isHidden: boolean, reader: IndexReader): Promise<EntryDetail> {
     return this.read((sql) => this.buildEntryDetail(createReaderView(sql, reader), entry, isHidden));
+  }
+
+  /** Resolves an entry's links again, now that its project's guides are known. */
+  entryLinks(entry: StoredEntry, pages: ProjectPages, reader: IndexReader): Promise<Omit<TextTargets, 'citations'>> {
+    return this.read((sql) => listLinks(createReaderView(sql, reader), describeEntryText(entry), pages));
+  }
+
+  guideLinks(project: string, guide: PageDocument, pages: ProjectPages, reader: IndexReader): Promise<TextTargets> {
+    return this.read((sql) => buildGuideTargets(createReaderView(sql, reader), project, guide, pages));
   }
 
   mentions(entry: StoredEntry, reader: IndexReader): Promise<IndexRows> {
@@ -424,9 +438,17 @@ export class EntryIndex {
       );
       const otherLookups = lookups.filter((_, index) => matchesById[index]?.length === 0);
       const results = [...entries, ...otherLookups.flatMap(({ guide }) => guide ?? [])];
-      const notice = describeUnsearched([...new Set(otherLookups.flatMap(({ unsearched }) => unsearched))]);
+      const heldIds = ids.filter((_, index) => matchesById[index]?.length === 0 && lookups[index]?.isHeld === true);
+      const notices = [
+        ...heldIds.map((id) => `${toSingleLine(id, 200)}: ${HELD_GUIDE_NOTICE}`),
+        describeUnsearched([...new Set(otherLookups.flatMap(({ unsearched }) => unsearched))]),
+      ];
+      const notice = notices.filter(Boolean).join(' ');
+      if (heldIds.length === ids.length) throw new HubError('bad_data', notice);
       if (results.length === 0) throw new HubError('bad_data', [NO_SUCH_ENTRY, notice].filter(Boolean).join(' '));
-      const missingIds = ids.filter((_, index) => matchesById[index]?.length === 0 && !lookups[index]?.guide);
+      const missingIds = ids.filter(
+        (id, index) => matchesById[index]?.length === 0 && !lookups[index]?.guide && !heldIds.includes(id),
+      );
       return {
         text: [formatFullEntries(results, missingIds, TELL_USER_HINT), notice].filter(Boolean).join('\n\n'),
         sequences: entries.map(({ sequence }) => sequence),
@@ -509,7 +531,6 @@ export class EntryIndex {
           ? { ...field, parts: toLinkedParts(sql, originalField, origin, reader) }
           : field;
       }),
-      paths: toPathLinks(sql, entry, reader),
       ...buildTextDetails(view, entry),
       warnings: toWarningRows(sql, entry, reader),
       last: selectSyncProgress(sql)?.cursor?.sequence ?? sequence,

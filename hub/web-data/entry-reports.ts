@@ -1,9 +1,7 @@
 /** Converts an entry's warnings, references and history for the web UI, limited to what one reader may see. */
-import type { StoredEntry } from '../../core/entry/entry';
 import { type EntryReports, getWarnings } from '../../core/entry/entry-warnings';
-import { resolvePathTargets } from '../../core/machine/cache-db/path-targets';
 import type { Sqlite } from '../../core/machine/database/sqlite';
-import { canRead, type ReadFilter } from '../../core/protocol/read-access';
+import type { ReadFilter } from '../../core/protocol/read-access';
 import type { EntryDetail, EntryField, WarningRow } from '../../core/protocol/web-api';
 import { splitAtReferences } from '../../core/lifecycle/references';
 import { selectReferencedEntry, toEntryLink } from './index-queries';
@@ -36,12 +34,6 @@ export const toLinkedParts = (
       reader,
     );
     return referencedEntry && toEntryLink(referencedEntry);
-  });
-
-export const toPathLinks = (sql: Sqlite, entry: StoredEntry, reader: ReadFilter): EntryDetail['paths'] =>
-  [...resolvePathTargets(sql, entry)].flatMap(([text, { record, url }]) => {
-    const target = record !== undefined && canRead(reader, record) ? toEntryLink(record) : url;
-    return target === undefined ? [] : [[text, target] as const];
   });
 
 const MAX_HISTORY_VERSIONS = 50;

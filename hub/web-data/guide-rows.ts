@@ -1,7 +1,8 @@
 /** Presents guides in the web UI's search results. No I/O. */
+import { groupBy } from '../../core/base/group-by';
 import { listCorrections } from '../../core/entry/search-corrections';
 import { toTitleLine } from '../../core/entry/untrusted-text';
-import { type GuideRow, MAX_SEARCH_RESULTS } from '../../core/protocol/web-api';
+import { type EntryList, type GuideRow, MAX_SEARCH_RESULTS } from '../../core/protocol/web-api';
 import type { GuideCandidates } from '../../core/search/guide-candidates';
 import { isGuideHit, type MixedHit } from '../../core/search/guide-hits';
 import { findGuidePassage } from '../../core/search/guide-passage';
@@ -12,9 +13,15 @@ import type { Searchable } from '../../core/search/rank';
 const MAX_GUIDE_ROWS = 12;
 
 /** Estimates what a search for only guides finds, because ranking them again would double the cost of a typo. */
-export function countGuides({ termCounts }: GuideCandidates, hits: readonly MixedHit<Searchable>[]): number {
-  const matches = [...termCounts].flatMap(([guide, counts]) => (counts.some((count) => count > 0) ? guide : []));
-  return Math.min(new Set([...matches, ...hits.filter(isGuideHit).map(({ entry }) => entry)]).size, MAX_SEARCH_RESULTS);
+export function countGuides(
+  candidates: GuideCandidates | undefined,
+  hits: readonly MixedHit<Searchable>[] = [],
+): Required<Pick<EntryList, 'guide_total' | 'guide_projects'>> {
+  const matches = [...(candidates?.termCounts ?? [])].filter(([, counts]) => counts.some((count) => count > 0));
+  const guides = new Set([...hits.filter(isGuideHit).map(({ entry }) => entry), ...matches.map(([guide]) => guide)]);
+  const counted = [...guides].slice(0, MAX_SEARCH_RESULTS);
+  const byProject = groupBy(counted, ({ project }) => project);
+  return { guide_total: counted.length, guide_projects: Array.from(byProject, ([name, { length }]) => [name, length]) };
 }
 
 /** Returns the rows of the first guides that are among `count` hits, from the index `start` on. */

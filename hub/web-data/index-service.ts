@@ -19,6 +19,7 @@ import {
   type Overview,
   type ProjectRow,
   type EntryDetail,
+  type TextTargets,
 } from '../../core/protocol/web-api';
 import { isValidEntry } from '../../core/sync/validate-incoming';
 import type { AlertCause } from '../monitoring/alerts';
@@ -27,7 +28,7 @@ import { findWithheldParents } from '../engine/withheld-parents';
 import { concatLines, type LogLine, type LogReader } from '../store/log-reader';
 import type { AgentResult, EntryIndex, IndexReader } from './entry-index';
 import type { AgentSearch } from '../../core/machine/lookup/agent-search';
-import { lookUpGuide, findGuides } from './query-guides';
+import { describeListGuides, lookUpGuide, findGuides } from './query-guides';
 import { describeGaps } from '../../core/protocol/guide-search';
 import type { ReadableGuides } from '../guides/readable-guides';
 import { findMeaning } from './query-meaning';
@@ -35,6 +36,9 @@ import type { SimilarFinder } from '../../core/protocol/semantic-search';
 import { IndexWorker } from '../worker/worker-client';
 import { toEntryQuery, withAnyKind, withAnyProject } from './web-query';
 import { allowsGuides } from '../../core/view/entry-query';
+import type { GuideView, ProjectPages } from '../../core/guides/guide';
+import { describeGuideText } from '../../core/machine/cache-db/path-targets';
+import { listLinks } from './text-details';
 import type { HeldFiles } from '../../core/entry/held-files';
 
 /** The number of log bytes indexed per step. An incoming query waits for at most one step. */
@@ -118,7 +122,9 @@ export class IndexService {
       const guides = await findGuides(query.q, { ...withAnyKind(filters), limit: MAX_SEARCH_RESULTS }, readable);
       const list = await this.worker.call('list', query, this.toIndexReader(reader), meaning, guides);
       const showsGuides = guides !== undefined && allowsGuides(filters);
-      return { ...list, guide_notice: showsGuides ? describeGaps(guides) : undefined };
+      const first = list.first && (await this.addGuideLinks(list.first, reader, readable));
+      const guideFields = await describeListGuides(query, list, readable);
+      return { ...list, ...guideFields, first, guide_notice: showsGuides ? describeGaps(guides) : undefined };
     });
     const { hiddenSequences } = this.deps;
     const isIncomplete = this.isIncomplete();
@@ -131,12 +137,24 @@ export class IndexService {
   }
 
   /** Returns an entry's details, or `undefined` if it doesn't exist or the reader can't read it. */
-  async entry(sequence: number, reader: WebReader): Promise<EntryDetail | undefined> {
+  async entry(sequence: number, reader: WebReader, readable: ReadableGuides): Promise<EntryDetail | undefined> {
     const entry = await this.readEntry(sequence, reader);
     if (entry === undefined) return undefined;
     const isHidden = this.deps.hiddenSequences.has(sequence);
-    return this.omitHiddenChain(
-      await this.runQuery(() => this.worker.call('entry', entry, isHidden, this.toIndexReader(reader))),
+    const findDetail = async (): Promise<EntryDetail> =>
+      this.addGuideLinks(
+        await this.worker.call('entry', entry, isHidden, this.toIndexReader(reader)),
+        reader,
+        readable,
+      );
+    return this.omitHiddenChain(await this.runQuery(findDetail));
+  }
+
+  /** A guide is still shown while this index is unusable, but without its links to records. */
+  guideLinks({ project, path, document }: GuideView, pages: ProjectPages, reader: ReadFilter): Promise<TextTargets> {
+    const guide = { path, document };
+    return this.runQuery(() => this.worker.call('guideLinks', project, guide, pages, this.toIndexReader(reader))).catch(
+      onHubError(() => ({ ...listLinks(undefined, describeGuideText(project, guide), pages), citations: [] })),
     );
   }
 
@@ -205,6 +223,14 @@ export class IndexService {
       archivedProjects: this.deps.listArchivedProjects(),
       heldFiles: this.deps.findHeldFiles(reader),
     };
+  }
+
+  private async addGuideLinks(detail: EntryDetail, reader: ReadFilter, readable: ReadableGuides): Promise<EntryDetail> {
+    if (!readable.listProjects().includes(detail.origin)) return detail;
+    const entry = await this.readEntry(detail.sequence, { ...reader, isOperator: false });
+    if (entry === undefined) return detail;
+    const pages = await readable.list(detail.origin);
+    return { ...detail, ...(await this.worker.call('entryLinks', entry, pages, this.toIndexReader(reader))) };
   }
 
   private async readEntry(sequence: number, reader: WebReader): Promise<StoredEntry | undefined> {

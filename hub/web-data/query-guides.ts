@@ -1,11 +1,24 @@
 /** Gets the guides for a request from the web UI or `/mcp`. */
 import { HubError } from '../../core/base/errors';
 import { escapeInvisible, toTitleLine } from '../../core/entry/untrusted-text';
-import { parseGuideId } from '../../core/agent/guide-results';
+import { parseGuideId } from '../../core/page/sections';
+import type { GuideView, ProjectPages } from '../../core/guides/guide';
+import { toCodeHostUrl } from '../../core/markdown/linked-paths';
+import { countGuides } from './guide-rows';
+import { OVERVIEW_ROWS } from './index-queries';
+import { toEntryQuery, withAnyKind, withAnyProject } from './web-query';
 import { countWantedCandidates } from '../../core/search/answer';
 import { compareStrings } from '../../core/markdown/fields';
 import { describeUnsearched, type GuideReadRequest } from '../../core/protocol/guide-search';
-import type { GuideDetail, ProjectHome } from '../../core/protocol/web-api';
+import {
+  type EntryList,
+  type GuideDetail,
+  type GuideLink,
+  MAX_SEARCH_RESULTS,
+  type ProjectHome,
+  type TextTargets,
+  type WebQuery,
+} from '../../core/protocol/web-api';
 import type { FoundGuides } from '../guides/guide-index';
 import type { ReadableGuides } from '../guides/readable-guides';
 import type { GuideLookup } from './entry-index';
@@ -30,29 +43,90 @@ export async function findGuides(
 export async function lookUpGuide(id: string, readable: ReadableGuides): Promise<GuideLookup> {
   const { name, ...place } = parseGuideId(id);
   const [project = '', ...segments] = name.split('/');
-  const { guide, unsearched } = await readable.read({ project: project.toLowerCase(), path: segments.join('/') });
-  return { guide: guide && { ...guide, ...place }, unsearched };
+  const { guide, ...coverage } = await readable.read({ project: project.toLowerCase(), path: segments.join('/') });
+  return { guide: guide && { ...guide, ...place }, ...coverage };
 }
+
+type GuideFields = Pick<EntryList, 'guides' | 'guide_total' | 'guide_all' | 'guide_projects'>;
+
+async function listRecentGuides({ project, after }: WebQuery, readable: ReadableGuides): Promise<EntryList['guides']> {
+  const guides = await readable.listRecent(project, after + OVERVIEW_ROWS);
+  return guides.slice(after).map(({ title, ...guide }, index) => ({
+    ...guide,
+    position: after + index + 1,
+    line: 0,
+    title: [toTitleLine(title)],
+    passage: [''],
+  }));
+}
+
+/** Adds what a search doesn't yield: all counts, those for other projects than the selected one, and a plain list. */
+export async function describeListGuides(
+  query: WebQuery,
+  list: GuideFields,
+  readable: ReadableGuides,
+): Promise<GuideFields> {
+  const counts = [...(await readable.count())].filter(([, count]) => count > 0);
+  if (counts.length === 0) return {};
+  const sum = (rows: typeof counts): number => rows.reduce((total, [, count]) => total + count, 0);
+  const all = { guide_all: sum(counts) };
+  const filters = withAnyKind(toEntryQuery(query));
+  if (!allowsGuides(filters)) return all;
+  const { q, project } = query;
+  if (q.trim() === '') {
+    const guides = query.guides === 'only' ? await listRecentGuides(query, readable) : undefined;
+    const total = sum(counts.filter(([name]) => name === (project ?? name)));
+    return { ...all, guides, guide_total: total, guide_projects: counts };
+  }
+  if (project === undefined) return all;
+  const found = await findGuides(q, { ...withAnyProject(filters), limit: MAX_SEARCH_RESULTS }, readable);
+  const others = countGuides(found).guide_projects?.filter(([name]) => name !== project) ?? [];
+  return { ...all, guide_projects: [...(list.guide_projects ?? []), ...others] };
+}
+
+const toGuideLinks = (project: string, { guides }: ProjectPages): GuideLink[] =>
+  guides
+    .map(({ path, title }) => ({ project, path, title: toTitleLine(title) }))
+    .sort((a, b) => compareStrings(a.path, b.path));
 
 export async function listProjectGuides(
   project: string,
   readable: ReadableGuides,
 ): Promise<Pick<ProjectHome, 'guides' | 'guide_notice'>> {
-  const { guides, unsearched } = await readable.list(project);
-  if (guides.length === 0) return { guide_notice: describeUnsearched(unsearched) };
-  const links = guides.map(({ path, title }) => ({ project, path, title: toTitleLine(title) }));
-  return { guides: links.sort((a, b) => compareStrings(a.path, b.path)) };
+  const list = await readable.list(project);
+  return list.guides.length === 0
+    ? { guide_notice: describeUnsearched(list.unsearched) }
+    : { guides: toGuideLinks(project, list) };
 }
 
-/** @throws HubError `going_away` if this node doesn't have the project's guides */
+/**
+ * @returns `held` if the guide awaits an operator
+ * @throws HubError `going_away` if this node doesn't have the project's guides
+ */
 export async function findGuideDetail(
-  request: GuideReadRequest,
+  { project, path, hasList }: GuideReadRequest & { readonly hasList: boolean },
   readable: ReadableGuides,
-): Promise<GuideDetail | undefined> {
-  const { guides = [], guide_notice } = await listProjectGuides(request.project, readable);
-  if (guide_notice !== undefined) throw new HubError('going_away', guide_notice);
-  const { guide } = await readable.read(request);
-  if (guide === undefined) return undefined;
-  const { title, document, lineMap } = guide;
-  return { ...request, title: toTitleLine(title), document: escapeInvisible(document), line_map: lineMap, guides };
+  findTargets: (guide: GuideView, pages: ProjectPages) => Promise<TextTargets>,
+): Promise<GuideDetail | 'held' | undefined> {
+  const { guide, unsearched, isHeld } = await readable.read({ project, path });
+  const notice = describeUnsearched(unsearched);
+  if (notice !== undefined) throw new HubError('going_away', notice);
+  if (guide === undefined) return isHeld ? 'held' : undefined;
+  const { title, lineMap, changed, filesUrl } = guide;
+  const document = escapeInvisible(guide.document);
+  const pages = await readable.list(project);
+  const targets = await findTargets({ ...guide, document }, pages);
+  // The index of entries may have taken a while, and an operator may have redacted the guide since.
+  if ((await readable.read({ project, path })).guide === undefined) return undefined;
+  return {
+    project,
+    path,
+    title: toTitleLine(title),
+    document,
+    line_map: lineMap,
+    changed,
+    source_url: filesUrl && toCodeHostUrl(filesUrl, { path }),
+    ...targets,
+    guides: hasList ? toGuideLinks(project, pages) : undefined,
+  };
 }

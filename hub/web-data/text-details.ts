@@ -1,4 +1,4 @@
-/** Finds what the web UI needs to render an entry's text: a record's front matter, and the records that it cites. */
+/** Finds what the web UI needs to render an entry or a guide: where its links lead, and a record's front matter. */
 import { blankFencedCode } from '../../core/base/code-fence';
 import { type Citation, findCitations, isExternalNumber } from '../../core/code-links/citations';
 import { CitedRecords } from '../../core/code-links/cited-records';
@@ -7,11 +7,19 @@ import type { StoredEntry } from '../../core/entry/entry';
 import { parseRecordContent, splitDocument } from '../../core/text/record-content';
 import { getSourcePath } from '../../core/text/parse';
 import { SOURCE_MARKER, RECORD_MARKER } from '../../core/text/markers';
-import { escapeInvisible } from '../../core/entry/untrusted-text';
+import { escapeInvisible, toTitleLine } from '../../core/entry/untrusted-text';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import type { Sqlite } from '../../core/machine/database/sqlite';
-import type { ReadFilter } from '../../core/protocol/read-access';
-import type { EntryDetail } from '../../core/protocol/web-api';
+import type { ProjectPages } from '../../core/guides/guide';
+import {
+  describeEntryText,
+  describeGuideText,
+  type LinkingText,
+  resolvePathTargets,
+} from '../../core/machine/cache-db/path-targets';
+import type { PageDocument } from '../../core/markdown/linked-paths';
+import { canRead, type ReadFilter } from '../../core/protocol/read-access';
+import type { EntryDetail, TextTargets } from '../../core/protocol/web-api';
 import type { ReceivedView } from '../../core/view/entry-view';
 import { CURRENT_CONDITION, READER_CTE, selectEntriesWhere, toEntryLink, toLimitParams } from './index-queries';
 
@@ -68,8 +76,16 @@ function selectCandidates(
     .filter(({ dormant }) => dormant !== true);
 }
 
+/** An entry, or a guide, which has neither an ID nor a label. */
+interface CitingPage {
+  readonly origin: string;
+  readonly path: string;
+  readonly id?: string;
+  readonly label?: string | undefined;
+}
+
 /** Leaves out the entry itself, and a citation that fits several records equally well. */
-function listCitations(view: Reader, { id, origin, content }: StoredEntry, text: string): EntryDetail['citations'] {
+function listCitations(view: Reader, { id, origin, path, label }: CitingPage, text: string): EntryDetail['citations'] {
   const lines = splitIntoParts(blankFencedCode(text.slice(0, MAX_SCANNED_LENGTH)));
   const distinct = new Map(
     findCitations(lines)
@@ -78,8 +94,6 @@ function listCitations(view: Reader, { id, origin, content }: StoredEntry, text:
   );
   const citations = [...distinct.values()].slice(0, MAX_CITATIONS);
   const records = new CitedRecords(selectCandidates(view, origin, citations));
-  const path = getSourcePath(content) ?? '';
-  const label = parseRecordContent(content)?.label;
   // With the file's name, the other records of a decision log would count as the citing one.
   const folder = path.slice(0, path.lastIndexOf('/') + 1);
   return citations.flatMap((citation) => {
@@ -90,10 +104,41 @@ function listCitations(view: Reader, { id, origin, content }: StoredEntry, text:
   });
 }
 
-export function buildTextDetails(view: Reader, entry: StoredEntry): Pick<EntryDetail, 'citations' | 'front_matter'> {
-  const document = parseRecordContent(entry.content)?.document;
+/** Records that the reader can't read take no part, so that they can't change where a link leads. */
+export function listLinks(
+  view: Reader | undefined,
+  text: LinkingText,
+  pages?: ProjectPages,
+): Omit<TextTargets, 'citations'> {
+  const { origin: project } = text;
+  const sql = view !== undefined && canRead(view.reader, { origin: project, type: 'decision' }) ? view.sql : undefined;
+  const targets = [...resolvePathTargets(sql, text, pages)];
+  const guideLinks = targets.flatMap(([name, { guide }]) =>
+    guide === undefined ? [] : [[name, { project, path: guide.path, title: toTitleLine(guide.title) }] as const],
+  );
+  const paths = targets.flatMap(([name, { record, url }]) => {
+    const target = record === undefined ? url : toEntryLink(record);
+    return target === undefined ? [] : [[name, target] as const];
+  });
+  return { paths, ...(guideLinks.length > 0 && { guide_links: guideLinks }) };
+}
+
+export function buildTextDetails(view: Reader, entry: StoredEntry): TextTargets & Pick<EntryDetail, 'front_matter'> {
+  const { id, origin, content } = entry;
+  const { document, label } = parseRecordContent(content) ?? {};
   return {
-    citations: listCitations(view, entry, document ?? entry.content),
+    ...listLinks(view, describeEntryText(entry)),
+    citations: listCitations(view, { id, origin, label, path: getSourcePath(content) ?? '' }, document ?? content),
     front_matter: splitDocument(escapeInvisible(document ?? '')).frontMatter || undefined,
   };
 }
+
+export const buildGuideTargets = (
+  view: Reader,
+  origin: string,
+  guide: PageDocument,
+  pages: ProjectPages,
+): TextTargets => ({
+  ...listLinks(view, describeGuideText(origin, guide), pages),
+  citations: listCitations(view, { origin, path: guide.path }, guide.document),
+});

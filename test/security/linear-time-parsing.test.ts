@@ -32,6 +32,7 @@ import { findBestLine } from '../../core/search/snippet';
 import { formatFullGuide } from '../../core/agent/guide-results';
 import { formatSearchAnswer } from '../../core/agent/tool-results';
 import { toGuideView } from '../../core/guides/guide';
+import { describeGuideText, resolvePathTargets } from '../../core/machine/cache-db/path-targets';
 import { answerSearch, NO_ENTRIES } from '../../core/search/answer';
 import { findExcerpts, toBriefLines } from '../../core/search/entry-passage';
 
@@ -74,6 +75,10 @@ function searchGuide(text: string): void {
 
 const FUNCTIONS: Readonly<Record<string, (text: string) => unknown>> = {
   'searching a guide, and reading its section': searchGuide,
+  "resolving a guide's links": (document) =>
+    resolvePathTargets(undefined, describeGuideText('shop', { path: 'docs/a.md', document }), {
+      guides: [{ path: 'docs/a.md', title: 'A' }],
+    }),
   'reading a decision record': (text) =>
     readRecordFile(
       { path: 'adr/01-a.md', name: '01-a.md', mayBeLog: false },

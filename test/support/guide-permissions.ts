@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { requestLocalHub, sendHttpRequest } from '../../core/machine/local-hub/control-client';
-import { GUIDE_READ_PATH, GUIDE_SEARCH_PATH } from '../../core/protocol/guide-search';
+import { GUIDE_LIST_PATH, GUIDE_READ_PATH, GUIDE_SEARCH_PATH } from '../../core/protocol/guide-search';
 import { splitTrust } from '../../core/protocol/token';
 import { connectAgent } from './agent-client';
 import type { Layout } from './deployments';
@@ -57,6 +57,9 @@ export async function createGuideReader(hub: HubProcess, token: string): Promise
     search: await post(GUIDE_SEARCH_PATH, { query, limit: 5 }),
     'search in the project': await post(GUIDE_SEARCH_PATH, { query, limit: 5, projects: [GUIDE.project] }),
     read: await post(GUIDE_READ_PATH, GUIDE),
+    list: await post(GUIDE_LIST_PATH, { project: GUIDE.project }),
+    counts: await post(GUIDE_LIST_PATH, {}),
+    'page: all guides': await get('/v1/entries?guides=only'),
     'page: search': await get(`/v1/entries?q=${query}`),
     'page: only guides': await get(`/v1/entries?q=${query}&guides=only`),
     'page: guide': await get(`/v1/guide?${new URLSearchParams(GUIDE).toString()}`),
@@ -70,7 +73,7 @@ export async function createGuideReader(hub: HubProcess, token: string): Promise
 }
 
 export async function assertEveryRoute(read: Reader, pattern: RegExp): Promise<void> {
-  const { hello, 'page: projects': _, ...responses } = await read();
+  const { hello, 'page: projects': _, counts: _counts, ...responses } = await read();
   assert.equal(hello, 'true');
   for (const [route, text] of Object.entries(responses)) assert.match(text, pattern, `${route}: ${text}`);
 }

@@ -27,6 +27,7 @@ export const WORST_TEXTS: Readonly<Record<string, SizedText>> = {
   'fences that list items end': run('- ```\n'),
   'link definitions that use each other': run('[a]: b\n[^a]: [a] [^a]\n\n', '# a\n\n## [2026-01-01] a\n\n[^a]\n\n'),
   'brackets near a link definition': run('[a\\]', '[a]: b\n\n'),
+  'wiki links and path tags that never end': run('[[a|b ]({{ site.url }}{% link a '),
   'commented-out entries and separators': run('<!-- ## a -->\n\n---\n\n', '# a\n\n## [2026-01-01] a\n\n'),
   'comments without an end': run('<!-- '),
   'regions of other tools between headings': run('<!-- A:START -->\n\n<!-- A:END -->\n\n# x\n'),

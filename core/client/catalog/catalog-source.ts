@@ -78,14 +78,16 @@ export class CatalogSource {
     const records = await this.checkRecords();
     const checkout = records ? paths : cwd === undefined ? undefined : findRepository(cwd, userHome(env));
     if (checkout === undefined) return undefined;
-    const index = await loadGuideIndex(checkout, env, records ?? (await checkRecords(checkout, env)), onProgress);
+    const recordSet = records ?? (await checkRecords(checkout, env));
+    const index = await loadGuideIndex(checkout, env, recordSet, onProgress);
     index.warnings.forEach(this.warn);
     const days = await findGuideDays(
       checkout,
       env,
       index.guides.map((guide) => guide.path),
     );
-    return new CheckoutGuides(project || getDefaultProjectName(checkout.root), checkout.root, index, days);
+    const name = project || getDefaultProjectName(checkout.root);
+    return new CheckoutGuides(name, checkout.root, index, days, recordSet.recordFiles.taken);
   });
 
   private readonly loadFiles = lazy(async () => {

@@ -6,7 +6,7 @@
  *
  * A catalog reads the project's files once, so open a new one for each command or request. It never syncs.
  */
-import { onHubError, type HubError } from '../../base/errors';
+import { HubError, onHubError } from '../../base/errors';
 import type { StoredEntry } from '../../entry/entry';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry-types';
 import { isWrittenBy, type ArrivedEntry } from '../../entry/read-mark';
@@ -51,6 +51,7 @@ import { isPage } from '../../guides/page-names';
 import { isGuideHit, listEntryHits } from '../../search/guide-hits';
 import type { SearchAnswer } from '../../search/answer';
 import { type AnswerOptions, answerQuery } from './answer-query';
+import type { CheckoutGuides } from './checkout-guides';
 import { readHubGuide } from './hub-guides';
 import type { QueryAccess } from './query-access';
 import type { Lifecycle } from '../../lifecycle/lifecycle';
@@ -148,12 +149,20 @@ export class Catalog {
     if (!isPage(name)) return undefined;
     const guide = (await this.source.loadGuides())?.find(name, this.options.cwd);
     const access = guide === undefined && name.includes('/') ? await getAccess() : undefined;
-    return access === undefined ? guide : readHubGuide(access, name);
+    const explain = onHubError(({ code, message }): never => {
+      throw new HubError(code, `No entry or local guide has this name. ${message}`);
+    });
+    return access === undefined ? guide : readHubGuide(access, name).catch(explain);
   }
 
   /** Chooses the IDs that an agent's search results get. */
   findShortIds(entries: readonly EntryView[]): Promise<ReadonlyMap<EntryView, string>> {
     return findShortIds(toEntrySource(this.source), entries);
+  }
+
+  /** @returns undefined outside a repository */
+  loadGuides(): Promise<CheckoutGuides | undefined> {
+    return this.source.loadGuides();
   }
 
   /** Counts this checkout's guides. */

@@ -4,7 +4,7 @@ import { HubError } from '../../base/errors';
 import { getAt } from '../../base/get-at';
 import { pluralize } from '../../base/units';
 import { escapeLine } from '../../entry/untrusted-text';
-import { type GuideView, toGuideView } from '../../guides/guide';
+import { type GuideName, type GuideView, toGuideView } from '../../guides/guide';
 import { describeManyOmissions } from '../../guides/page-summary';
 import { explainReason } from '../../guides/reasons';
 import { toRelativePath } from '../../machine/files/relative-path';
@@ -18,13 +18,19 @@ const foldPath = (file: string): string => file.normalize().toLowerCase();
 export class CheckoutGuides {
   constructor(
     readonly project: string,
-    private readonly root: string,
+    readonly root: string,
     private readonly index: GuideIndex,
     private readonly changeDays: ReadonlyMap<string, string>,
+    /** The checkout's decision records, to which a guide may link. */
+    readonly recordPaths: readonly string[],
   ) {}
 
   get paths(): string[] {
     return this.index.guides.map((guide) => guide.path);
+  }
+
+  get names(): GuideName[] {
+    return this.index.guides.map((guide) => ({ path: guide.path, title: guide.title, urls: guide.urls }));
   }
 
   selectCandidates(query: Query, limit: number | undefined): GuideCandidates {

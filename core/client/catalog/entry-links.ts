@@ -2,7 +2,7 @@
 import { HubError, onHubError } from '../../base/errors';
 import { toSafeLink } from '../../entry/untrusted-markdown';
 import type { Env } from '../../machine/files/platform';
-import type { LinkedHub, ParsedEntryLink } from '../../protocol/entry-link';
+import type { LinkedHub } from '../../protocol/entry-link';
 import { isLoopbackHost, parseHubAddress } from '../../protocol/hub-address';
 import { CERTIFICATE_AUTHORITY } from '../../protocol/token';
 import type { ProjectPaths } from '../project/project-directory';
@@ -32,7 +32,7 @@ export async function loadLinkedHub(paths: ProjectPaths, env: Env): Promise<Link
 
 export const isLinkedHub = (
   { hub_id, hub_addr, peers = [] }: Connection,
-  { hubId, webAddress }: ParsedEntryLink,
+  { hubId, webAddress }: Partial<LinkedHub>,
 ): boolean => hub_id === hubId || [hub_addr, ...peers].some((address) => toOrigin(address) === webAddress);
 
 /**
@@ -41,7 +41,7 @@ export const isLinkedHub = (
  * @throws HubError `config` if there is none
  */
 export async function findLinkedProject(
-  link: ParsedEntryLink,
+  link: Partial<LinkedHub>,
   preferredProjects: readonly ProjectPaths[],
   env: Env,
 ): Promise<ProjectPaths> {

@@ -1,15 +1,17 @@
 /** The guides that a hub's mirrors publish. Clients keep no copy of them, so each search and each read asks the hub. */
 import { HubError } from '../../base/errors';
 import { isProjectName } from '../../entry/entry';
-import { type GuideView, toGuideView } from '../../guides/guide';
+import { type GuideView, type ProjectPages, toGuideView } from '../../guides/guide';
 import { sha256Hex } from '../../machine/files/sha256';
 import {
+  GUIDE_LIST_PATH,
   GUIDE_READ_PATH,
   GUIDE_SEARCH_PATH,
   type GuideCoverage,
   type GuideSearchRequest,
   type GuideSearchResponse,
   HELD_GUIDE_NOTICE,
+  isGuideListResponse,
   isGuideReadResponse,
   isGuideSearchResponse,
   MAX_GUIDE_QUERY_LENGTH,
@@ -26,13 +28,15 @@ import type { CheckoutGuides } from './checkout-guides';
 import type { GuideRequest, GuideResponses } from './guide-requests';
 import type { QueryAccess } from './query-access';
 
-/** How long a search waits for the hub, once its own work is done. */
-const SEARCH_WAIT_MS = 1_000;
+/** How long to wait for the hub when there is something else to show. */
+export const SIDE_WAIT_MS = 1_000;
 /** A read has nothing else to show. */
-const READ_WAIT_MS = 10_000;
+export const READ_WAIT_MS = 10_000;
 
-const toView = ({ project, path, title, document, line_map: lineMap, changed }: WireGuide): GuideView =>
-  toGuideView({ path, title, document, lineMap, changed }, project);
+function toView(guide: WireGuide): GuideView {
+  const { project, path, title, document, line_map: lineMap, changed, commit, files_url: filesUrl } = guide;
+  return toGuideView({ path, title, document, lineMap, changed, commit, filesUrl }, project);
+}
 
 /** Terms are matched by name, because another version of ctx may split a query differently. */
 function toCandidates(response: GuideSearchResponse, { terms }: Query): GuideCandidates {
@@ -118,7 +122,7 @@ export class HubGuideSearch {
     this.wait ??= startRequest(
       access,
       { path: GUIDE_SEARCH_PATH, buildBody, isResponse: isGuideSearchResponse },
-      SEARCH_WAIT_MS,
+      SIDE_WAIT_MS,
     );
   }
 
@@ -145,17 +149,42 @@ export class HubGuideSearch {
  * @param name a project's name, a slash and a path
  * @throws HubError if the hub may have the guide, but couldn't be asked
  */
-export async function readHubGuide(access: QueryAccess, name: string): Promise<GuideView | undefined> {
+export async function readHubGuide(
+  access: QueryAccess,
+  name: string,
+  waitMs = READ_WAIT_MS,
+): Promise<GuideView | undefined> {
   const [, typedProject = '', path = ''] = /^([^/]+)\/(.+)$/.exec(name) ?? [];
   const project = typedProject.toLowerCase();
   if (access.state === 'not_offered' || !isProjectName(project)) return undefined;
-  const fail = (reason: string): HubError =>
-    new HubError('bad_data', `No entry or local guide has this name. ${reason}`);
+  const fail = (reason: string): HubError => new HubError('bad_data', reason);
   if (access.state !== 'on') throw fail(describeMissingConsent(access));
   const request = { path: GUIDE_READ_PATH, buildBody: () => ({ project, path }), isResponse: isGuideReadResponse };
-  const { responses, notice } = await startRequest(access, request, READ_WAIT_MS)();
+  const { responses, notice } = await startRequest(access, request, waitMs)();
   const [guide] = responses.flatMap((response) => response.guide ?? []);
   if (guide === undefined && responses.some(({ held }) => held === true)) throw fail(HELD_GUIDE_NOTICE);
   if (guide === undefined && notice !== undefined) throw fail(notice);
   return guide && toView(guide);
+}
+
+const LIST_FAILURE = "The hub can't be reached, or runs a version of ctx that doesn't list guides.";
+
+export interface HubGuideList extends ProjectPages {
+  /** By project. */
+  readonly counts: ReadonlyMap<string, number>;
+  /** Set if the list may be incomplete. */
+  readonly notice: string | undefined;
+}
+
+/** Never rejects. @param project without it, only the counts are listed */
+export async function listHubGuides(
+  access: QueryAccess,
+  project?: string,
+  waitMs = READ_WAIT_MS,
+): Promise<HubGuideList> {
+  const request = { path: GUIDE_LIST_PATH, buildBody: () => ({ project }), isResponse: isGuideListResponse };
+  const { responses, notice } = await startRequest(access, request, waitMs)();
+  const { guides = [], files_url: filesUrl } = responses.find((response) => response.guides.length > 0) ?? {};
+  const counts = responses.flatMap((response) => response.counts).map((row) => [row.project, row.count] as const);
+  return { guides, filesUrl, counts: new Map(counts), notice: responses.length === 0 ? LIST_FAILURE : notice };
 }

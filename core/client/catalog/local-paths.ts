@@ -1,10 +1,19 @@
-/** Resolves the paths in an entry for a reader, who may have the entry's project on this machine. */
+/** Resolves the paths in an entry or a guide for a reader, who may have its project on this machine. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import type { StoredEntry } from '../../entry/entry';
 import { selectVersion } from '../../machine/cache-db/feed-queries';
-import { type PathTarget, resolvePathTargets } from '../../machine/cache-db/path-targets';
+import { type GuideView, NO_PAGES, type ProjectPages } from '../../guides/guide';
+import type { Sqlite } from '../../machine/database/sqlite';
+import {
+  describeEntryText,
+  describeGuideText,
+  type LinkingText,
+  mayLinkToPage,
+  type PathTarget,
+  resolvePathTargets,
+} from '../../machine/cache-db/path-targets';
 import { selectNewestId } from '../../machine/cache-db/queries';
 import type { Env } from '../../machine/files/platform';
 import { mayHaveRelativeLink } from '../../markdown/linked-paths';
@@ -53,35 +62,58 @@ export function findInCheckouts(roots: readonly string[], relativePath: string):
   return undefined;
 }
 
+/** By the text that stands for each. */
+export type LocalPathTargets = ReadonlyMap<string, LocalPathTarget>;
+
+/** @param describe is called with the cache, if the reader has one */
+async function resolveForReader(
+  pathReader: PathReader,
+  describe: (sql?: Sqlite) => LinkingText,
+  pages: ProjectPages,
+): Promise<LocalPathTargets> {
+  const { paths, reader = paths, env } = pathReader;
+  const text = describe();
+  const readTargets = async () => {
+    const cache = await findProjectCache(reader, env, () => undefined);
+    const hasDecisions = cache?.connection.types?.includes('decision') !== false;
+    return cache?.entries.read((sql) => resolvePathTargets(hasDecisions ? sql : undefined, describe(sql), pages));
+  };
+  // Reading the entry has already reported an unusable cache.
+  const targets =
+    (await readTargets().catch(onHubError(() => undefined))) ?? resolvePathTargets(undefined, text, pages);
+  const roots = pages.root === undefined ? await listCheckouts(pathReader, text.origin) : [pages.root];
+  return new Map(
+    [...targets].map(([name, target]) => [name, { ...target, file: findInCheckouts(roots, target.path) }]),
+  );
+}
+
 /**
  * @param entryFile the entry's file, if the reader's checkout has it
- * @returns the targets by the text that stands for them
+ * @param loadPages is called only if the entry may link to a guide
  */
 export async function loadPathTargets(
   pathReader: PathReader,
   entry: Pick<StoredEntry, 'origin' | 'id' | 'content'>,
   entryFile?: string,
-): Promise<ReadonlyMap<string, LocalPathTarget>> {
-  const { paths, reader = paths, env } = pathReader;
-  const linkFolder = entryFile && findLocalLinkFolder(paths, entry.content, entryFile);
-  const targetsWithoutRecords = resolvePathTargets(undefined, entry, linkFolder);
+  loadPages?: () => Promise<ProjectPages>,
+): Promise<LocalPathTargets> {
+  const linkFolder = entryFile && findLocalLinkFolder(pathReader.paths, entry.content, entryFile);
+  const text = describeEntryText(entry, linkFolder);
+  const needsPages = mayLinkToPage(text);
   // The version may have a folder for a link that leads nowhere without it.
-  if (targetsWithoutRecords.size === 0 && !mayHaveRelativeLink(entry.content)) return targetsWithoutRecords;
-  const readTargets = async () => {
-    const cache = await findProjectCache(reader, env, () => undefined);
-    return cache?.entries.read((sql) => {
-      const { meta = {} } = selectVersion(sql, { ...entry, id: selectNewestId(sql, entry) })?.entry ?? {};
-      const hasDecisions = cache.connection.types?.includes('decision') !== false;
-      return resolvePathTargets(hasDecisions ? sql : undefined, { ...entry, meta }, linkFolder);
-    });
+  if (text.paths.size === 0 && !needsPages && !mayHaveRelativeLink(entry.content)) return new Map();
+  const describe = (sql?: Sqlite): LinkingText => {
+    const meta = sql && selectVersion(sql, { ...entry, id: selectNewestId(sql, entry) })?.entry.meta;
+    return meta === undefined ? text : describeEntryText({ ...entry, meta }, linkFolder);
   };
-  // Reading the entry has already reported an unusable cache.
-  const targets = await readTargets().catch(onHubError(() => undefined));
-  const roots = await listCheckouts(pathReader, entry.origin);
-  return new Map(
-    [...(targets ?? targetsWithoutRecords)].map(([text, target]) => [
-      text,
-      { ...target, file: findInCheckouts(roots, target.path) },
-    ]),
-  );
+  return resolveForReader(pathReader, describe, (needsPages ? await loadPages?.() : undefined) ?? NO_PAGES);
+}
+
+export function loadGuideTargets(
+  pathReader: PathReader,
+  guide: GuideView,
+  pages: ProjectPages,
+): Promise<LocalPathTargets> {
+  const text = describeGuideText(guide.project, guide);
+  return resolveForReader(pathReader, () => text, { ...pages, filesUrl: pages.filesUrl ?? guide.filesUrl });
 }

@@ -1,6 +1,6 @@
 /** When a checkout's guides were last changed. Reading Git's history is slow, so the days are saved. */
 import { onHubError } from '../../base/errors';
-import { listFilesChangedBetween, readChangeDays } from '../../git/change-days';
+import { listFilesChangedBetween, readLastChanges } from '../../git/change-days';
 import { keepLiteralPaths } from '../../git/committed-files';
 import { readFolderPrefix } from '../../git/file-history';
 import { findRepositoryRoot } from '../../git/repository';
@@ -29,12 +29,12 @@ async function updateDays(root: string, saved: SavedDays | undefined, head: stri
   const unknown = files.filter((file) => !days.has(file));
   // A page that is still being written would make Git read the whole history.
   const isFew = unknown.length > 0 && unknown.length <= MAX_PATH_ARGUMENTS;
-  const found = await readChangeDays(
+  const found = await readLastChanges(
     repository,
     prefix,
     isFew ? await keepLiteralPaths(root, 'HEAD', unknown) : unknown,
   );
-  return files.map((file) => [file, days.get(file) ?? found.get(file) ?? ''] as const);
+  return files.map((file) => [file, days.get(file) ?? found.get(file)?.day ?? ''] as const);
 }
 
 /** @returns `YYYY-MM-DD` for each file whose last commit Git knows */

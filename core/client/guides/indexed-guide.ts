@@ -1,14 +1,12 @@
 /** What is known about a working tree's guides without reading their files. */
-import type { Guide } from '../../guides/guide';
+import type { Guide, GuideName } from '../../guides/guide';
 import type { OmissionCount } from '../../guides/page-summary';
 import type { Reason } from '../../guides/reasons';
 import type { SkippedFile } from '../../records/record';
 import type { TermTable } from '../../search/term-table';
 import type { WatchedPath } from '../records/watched-paths';
 
-export interface IndexedGuide {
-  readonly path: string;
-  readonly title: string;
+export interface IndexedGuide extends GuideName {
   /** The length of the text that is searched, in characters. */
   readonly length: number;
   /** A search needs the text of few guides, so it is decoded on demand. See {@link toGuide}. */

@@ -109,6 +109,7 @@ export async function readGuides(
       guides.push({
         path: file,
         title: guide.title,
+        urls: guide.urls,
         length: text.content.length,
         readJson: () => JSON.stringify(guide),
       });

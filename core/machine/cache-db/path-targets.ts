@@ -1,68 +1,138 @@
-/** Resolves the paths in an entry to other shared records and to pages on the project's code host. */
+/** Resolves the paths and links in an entry or a guide to the project's records, its guides and its code host. */
+import { groupBy } from '../../base/group-by';
+import { lazy } from '../../base/lazy';
+import { tryParseJson } from '../../base/try-parse-json';
 import type { StoredEntry } from '../../entry/entry';
 import { parseFileVia } from '../../entry/file-via';
-import { getSourcePath } from '../../text/parse';
+import { type GuideName, NO_PAGES, type ProjectPages } from '../../guides/guide';
+import { isPage } from '../../guides/page-names';
+import { NOT_A_RECORD_STATUS } from '../../lifecycle/verdicts';
+import {
+  findDocumentLinks,
+  findGuidePaths,
+  findLinkedPaths,
+  type LinkedPath,
+  type PageDocument,
+  toCodeHostUrl,
+} from '../../markdown/linked-paths';
+import { splitHref } from '../../markdown/site-links';
+import { PageFinder } from '../../page/page-finder';
 import { SOURCE_MARKER, STATUS_MARKER } from '../../text/markers';
-import { isImportable } from '../../records/formats/source-locations';
-import { findLinkedPaths, type LinkedPath, toCodeHostUrl } from '../../markdown/linked-paths';
+import { getSourcePath } from '../../text/parse';
+import { parseRecordContent } from '../../text/record-content';
 import type { Sqlite } from '../database/sqlite';
 import { parseStoredEntry } from './stored-line';
-import { NOT_A_RECORD_STATUS } from '../../lifecycle/verdicts';
 
 export interface PathTarget extends LinkedPath {
+  /** The anchor or the heading that a link names. */
+  readonly heading?: string | undefined;
   /** The newest version of the decision that was imported from this file. */
   readonly record?: StoredEntry | undefined;
+  readonly guide?: GuideName | undefined;
   /** The file's page on the code host. */
   readonly url?: string | undefined;
 }
 
-/** Selects a project's decisions by their source. A file that holds several decisions stands for none of them. */
-function selectRecords(sql: Sqlite, origin: string, files: readonly string[]): ReadonlyMap<string, StoredEntry> {
-  if (files.length === 0) return new Map();
+/** An entry or a guide, as far as its links are concerned. */
+export interface LinkingText {
+  readonly origin: string;
+  /** The file that an entry comes from. A link to it doesn't lead back to the entry. */
+  readonly source?: string | undefined;
+  readonly paths: ReadonlyMap<string, LinkedPath>;
+  /** Only the links in a document may have been written for a website. */
+  readonly page?: PageDocument | undefined;
+  readonly filesUrl?: string | undefined;
+}
+
+/** @param localLinkFolder see `findLinkFolder`, for a text that the reader has in a file */
+export function describeEntryText(
+  { origin, content, meta }: Pick<StoredEntry, 'origin' | 'content' | 'meta'>,
+  localLinkFolder?: string,
+): LinkingText {
+  const { filesUrl, linkFolder = localLinkFolder } = parseFileVia(meta?.via) ?? {};
+  const paths = findLinkedPaths(content, linkFolder);
+  return { origin, source: getSourcePath(content), paths, page: parseRecordContent(content), filesUrl };
+}
+
+export const describeGuideText = (origin: string, guide: PageDocument): LinkingText => ({
+  origin,
+  paths: findGuidePaths(guide),
+  page: guide,
+});
+
+const toJsonText = (text: string): string => JSON.stringify(text).slice(1, -1);
+
+/** Lists the sequence numbers of a project's decisions by their source. */
+function selectSources(sql: Sqlite, origin: string): ReadonlyMap<string, readonly { sequence: number }[]> {
   // The label starts a line, which it doesn't in a record's quoted document.
-  const toJsonText = (file: string): string => JSON.stringify(`\n${SOURCE_MARKER}${file}`).slice(1, -1);
+  const label = toJsonText(`\n${SOURCE_MARKER}`);
   // Reads only the text after each label, because a project can have thousands of long records.
-  const sources = sql.all(
-    `select sequence, substr(line, instr(line, ?), 500) source from entries
+  const rows = sql.all(
+    `select sequence, substr(line, instr(line, ?) + ?, 500) source from entries
      where origin = ? and +type = 'decision' and newest is null and instr(line, ?) and not instr(line, ?)`,
-    toJsonText(''),
+    label,
+    label.length,
     origin,
-    toJsonText(''),
+    label,
     `\\n${STATUS_MARKER}${NOT_A_RECORD_STATUS}`,
   );
-  return new Map(
-    files.flatMap((file) => {
-      const prefix = toJsonText(file);
-      const records = sources
-        .filter(({ source }) => String(source).startsWith(prefix))
-        .slice(0, 2)
-        .flatMap(({ sequence = null }) => sql.all('select line from entries where sequence = ?', sequence))
-        .map(({ line }) => parseStoredEntry(line))
-        .filter(({ content }) => getSourcePath(content) === file);
-      return records.length === 1 ? records.map((record) => [file, record] as const) : [];
-    }),
-  );
+  const sources = rows.map(({ sequence, source }) => {
+    const [line = ''] = /^(?:[^"\\]|\\[^n])*/.exec(String(source)) ?? [];
+    const path = tryParseJson(`"${line}"`);
+    return { sequence: Number(sequence), path: typeof path === 'string' ? path.trim() : '' };
+  });
+  return groupBy(sources, ({ path }) => path);
 }
+
+/** A file that holds several decisions stands for none of them. */
+function selectRecord(sql: Sqlite, file: string, rows: readonly { sequence: number }[] = []): StoredEntry | undefined {
+  const [record, other] = rows
+    .slice(0, 2)
+    .flatMap(({ sequence }) => sql.all('select line from entries where sequence = ?', sequence))
+    .map(({ line }) => parseStoredEntry(line))
+    .filter(({ content }) => getSourcePath(content) === file);
+  return other === undefined ? record : undefined;
+}
+
+const IMAGE = /\.(?:png|svg|jpe?g|gif|webp|avif)(?:$|[?#\]])/i;
+
+const listPageLinks = ({ page }: LinkingText): (readonly [href: string, literal: LinkedPath | undefined])[] =>
+  page === undefined ? [] : [...findDocumentLinks(page)];
+
+/** A quick test that saves looking up the project's guides for most entries. */
+export const mayLinkToPage = (text: LinkingText): boolean =>
+  [...text.paths.values()].some(({ path }) => isPage(path) && path !== text.page?.path) ||
+  listPageLinks(text).some(([href]) => !IMAGE.test(href));
 
 /**
  * @param sql `undefined` if the reader has no cache, or may not read decisions
- * @param localLinkFolder see `findLinkFolder`, for a text that the reader has in a file
  * @returns the targets by the text that stands for them
  */
 export function resolvePathTargets(
   sql: Sqlite | undefined,
-  { origin, content, meta }: Pick<StoredEntry, 'origin' | 'content' | 'meta'>,
-  localLinkFolder?: string,
+  text: LinkingText,
+  { guides, recordPaths = [], filesUrl: projectUrl }: ProjectPages = NO_PAGES,
 ): ReadonlyMap<string, PathTarget> {
-  const { filesUrl, linkFolder = localLinkFolder } = parseFileVia(meta?.via) ?? {};
-  const paths = [...findLinkedPaths(content, linkFolder)];
-  const source = getSourcePath(content);
-  const documents = paths.map(([, { path }]) => path).filter((path) => isImportable(path) && path !== source);
-  const records = sql && selectRecords(sql, origin, documents);
-  return new Map(
-    paths.map(([text, linkedPath]) => {
-      const url = linkedPath.isUncertain === true ? undefined : filesUrl && toCodeHostUrl(filesUrl, linkedPath);
-      return [text, { ...linkedPath, record: records?.get(linkedPath.path), url }];
-    }),
-  );
+  const { origin, source, page, filesUrl = projectUrl } = text;
+  const getSources = lazy(() => sql && selectSources(sql, origin));
+  const getGuides = lazy(() => new Map(guides.map((guide) => [guide.path, guide])));
+  const getFinder = lazy(() => {
+    const records = [...(getSources()?.keys() ?? []), ...recordPaths].filter(isPage).map((path) => ({ path }));
+    return new PageFinder([...records, ...guides]);
+  });
+  const paths = new Map<string, LinkedPath & Pick<PathTarget, 'heading'>>(text.paths);
+  for (const [href, literal] of listPageLinks(text)) {
+    const path = (IMAGE.test(href) ? undefined : getFinder().find(href, page?.path ?? '')) ?? literal?.path;
+    const heading = literal?.line === undefined ? splitHref(href).heading : '';
+    if (path !== undefined) paths.set(href, { path, line: literal?.line, ...(heading !== '' && { heading }) });
+  }
+  const toTarget = (linked: LinkedPath & Pick<PathTarget, 'heading'>): PathTarget => {
+    const { path, heading, isUncertain } = linked;
+    const fragment = heading === undefined ? '' : `#${encodeURIComponent(heading.toWellFormed())}`;
+    const url = isUncertain === true ? undefined : filesUrl && toCodeHostUrl(filesUrl, linked) + fragment;
+    if (!isPage(path)) return { ...linked, url };
+    const record = path === source ? undefined : sql && selectRecord(sql, path, getSources()?.get(path));
+    return { ...linked, url, record, guide: record === undefined ? getGuides().get(path) : undefined };
+  };
+  return new Map(Array.from(paths, ([name, linked]) => [name, toTarget(linked)]));
 }

@@ -1,6 +1,6 @@
 /** Decides which guides a pass publishes, removes and holds back. It parses only those that the index lacks. */
 import { onHubError } from '../../../core/base/errors';
-import { readChangeDays } from '../../../core/git/change-days';
+import { readLastChanges } from '../../../core/git/change-days';
 import { requireHead } from '../../../core/git/revisions';
 import { shellCommand } from '../../../core/base/shell-quote';
 import { listPages, type Pages } from '../../../core/guides/find-guides';
@@ -9,11 +9,13 @@ import { MAX_GUIDE_BYTES } from '../../../core/guides/limits';
 import { countByFolder, countOmissions } from '../../../core/guides/page-summary';
 import { explainReason } from '../../../core/guides/reasons';
 import { parseGuide } from '../../../core/guides/parse-guide';
+import { sha256Hex } from '../../../core/machine/files/sha256';
 import type { GuideHold } from '../../state/guide-holds';
 import type { FileProblem, GuideCheck, GuideReport, GuideRequest, GuideUpdate, HeldGuide } from '../messages';
 import type { Remembered } from '../../withholding/erased-hashes';
 import { chooseGuides, type ChosenGuides, createRecordGuard } from './choose-guides';
 import { listChapters, type PassFacts, traceGuides } from './guide-sources';
+import { findGuideFilesUrl } from './source-links';
 import { tryRead } from './tip-files';
 import { findGuideHold } from './hold-guide';
 
@@ -103,8 +105,10 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
   const guard = await createRecordGuard(facts);
   const chosen = await chooseGuides(facts, pages, guard, known);
   const paths = chosen.paths.filter((file) => !BAD_PATH.test(file));
+  const filesUrl = await findGuideFilesUrl(request);
   const report = {
     ...NO_GUIDES,
+    filesUrl,
     count: paths.length,
     isMoreThanReadme: isMoreThanReadme(paths),
     folders: countByFolder(paths),
@@ -113,7 +117,8 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
   };
   if (request.settings.guides !== true) return { guides: report };
 
-  const getHash = (file: string): string => `${READER_VERSION} ${tip.files.getBlob(file) ?? ''}`;
+  const urlHash = filesUrl === undefined ? '' : ` ${sha256Hex(filesUrl).slice(0, 16)}`;
+  const getHash = (file: string): string => `${READER_VERSION} ${tip.files.getBlob(file) ?? ''}${urlHash}`;
   const isIndexed = (file: string): boolean => known.hashes.get(file) === getHash(file);
   const changedPaths = paths.filter((file) => !isIndexed(file));
   const { active, sources } = await traceGuides(facts, paths, new Set(changedPaths), known);
@@ -139,7 +144,7 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
       notes: chosen.notes,
     },
     guideUpdate: {
-      changed: changed.map((guide) => ({ ...guide, hash: getHash(guide.path) })),
+      changed: changed.map((guide) => ({ ...guide, filesUrl, hash: getHash(guide.path) })),
       removed: [...known.hashes.keys()].filter((file) => !published.has(file)),
       sources,
       kept,
@@ -151,15 +156,18 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
   };
 }
 
-async function addChangeDays(planned: GuidePlan, { request, prefix }: PassFacts): Promise<GuidePlan> {
+async function addLastChanges(planned: GuidePlan, { request, prefix }: PassFacts): Promise<GuidePlan> {
   const { guideUpdate: update } = planned;
   if (update === undefined) return planned;
-  const days = await readChangeDays(
+  const changes = await readLastChanges(
     request.clone,
     prefix,
     update.changed.map(({ path }) => path),
   );
-  const changed = update.changed.map((guide) => ({ ...guide, changed: days.get(guide.path) }));
+  const changed = update.changed.map((guide) => {
+    const { day, commit } = changes.get(guide.path) ?? {};
+    return { ...guide, changed: day, commit };
+  });
   return { ...planned, guideUpdate: { ...update, changed } };
 }
 
@@ -167,6 +175,6 @@ async function addChangeDays(planned: GuidePlan, { request, prefix }: PassFacts)
 export async function planGuides(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
   if (known.refusal !== undefined) return publishNone(known, [known.refusal]);
   return plan(facts, known)
-    .then((planned) => addChangeDays(planned, facts))
+    .then((planned) => addLastChanges(planned, facts))
     .catch(onHubError(({ message }) => publishNone(known, [message]), 'too_large'));
 }

@@ -893,7 +893,7 @@ export const mutants = [
     tests: ['test/integration/cli/reading/guides.test.ts'],
     edits: [
       ['readLooseHead', "if (fs.existsSync(path.join(commonDir, 'shallow'))) return '';", ''],
-      ['readChangeDays', "!== 'false'", '=== undefined'],
+      ['readLastChanges', "!== 'false'", '=== undefined'],
     ],
   },
   {

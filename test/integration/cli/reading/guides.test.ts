@@ -57,7 +57,7 @@ describe("a checkout's guides", () => {
       'Docs\\Jobs.md#retries',
       path.join(docs.cwd, 'jobs.md'),
     ])
-      assert.match(await docs.print('show', name), /one queue/, name);
+      assert.match(await docs.print('show', name), /:7|#/.test(name) ? /five times/ : /one queue/, name);
     assert.equal((await shop.json<{ kind: string }>('show', 'docs/jobs.md')).kind, 'guide');
     assert.equal(git(shop, 'status', '--porcelain', '--ignored').trim(), '');
   });

@@ -8,9 +8,8 @@ import { projectPaths, type ProjectPaths } from '../../../../core/client/project
 import { ENTRY_TYPES } from '../../../../core/entry/entry';
 import { parseContext } from '../../../../core/markdown/parse';
 import { parseQuery } from '../../../../core/search/search';
-import { readEntry } from '../../../../extension/feed/entry-reader';
-import { CitingSearch } from '../../../../extension/feed/citing-search';
-import { describePage } from '../../../../extension/feed/entry-renderer';
+import { entryUri } from '../../../../extension/feed/entry-uri';
+import { createEntryLoader } from '../../../../extension/feed/entry-renderer';
 import { toUnsharedRow } from '../../../../extension/feed/needs-you-items';
 import { logOf } from '../../../support/projects';
 import { until } from '../../../support/processes';
@@ -242,9 +241,9 @@ story('capturing and sharing entries', () => {
       projects.all.find((open) => open.id === root && open.status.kind === 'notConnected'),
     );
     const [hit] = await app.openCatalog().search(parseQuery('UTC everywhere'), { limit: 1 });
-    const page = await readEntry(projects, { ...(hit ?? assert.fail()).entry, origin: app.origin, source: root });
-    const search = new CitingSearch(() => undefined);
-    const { title, actions } = (await describePage(page ?? assert.fail(), search))?.parts ?? assert.fail();
+    const uri = entryUri(root, { ...(hit ?? assert.fail()).entry, origin: app.origin });
+    const page = await createEntryLoader(projects, uri, () => undefined).load(undefined);
+    const { title, actions } = typeof page === 'string' ? assert.fail(page) : page.parts;
     assert.deepEqual([title, actions.startsWith('[Edit]')], ['Use UTC everywhere', true]);
   });
 

@@ -1,4 +1,4 @@
-/** Searching guides: first in a repository without any setup, and then through a hub that mirrors another project. */
+/** Searching and reading guides: first in a repository without any setup, and then through a hub that mirrors another project. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -8,8 +8,9 @@ import { hubCommand } from '../../../support/hub-log';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { preloading, until } from '../../../support/processes';
 import { type CliProject, connect, projectAt, succeeded } from '../../../support/projects';
+import { formatAdr } from '../../../support/record-repository';
 import { story } from '../../../support/story';
-import { newUpstream } from '../../../support/upstream';
+import { newUpstream, type Upstream } from '../../../support/upstream';
 import { Driver, isIn } from '../support/driver';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
@@ -34,6 +35,13 @@ const createPaymentsFiles = (trap: string) => ({
     '- Book the staging cluster.\n- A failed soak test pages the `payments` team.\n- Save the report.',
     FILLER,
   ].join('\n\n'),
+  'README.md': '# Payments\n\nStart with [the refunds](/ops/refunds/).',
+  'docs/ops/refunds.md': `# Refunds\n\n${FILLER}See [[Load tests#Running them|the tests]], and [why](../../adr/0001-ledger/#decision).`,
+  'docs/adr/0001-ledger.md': formatAdr(
+    '1. Keep a ledger',
+    'Accepted',
+    'See [the refunds](../ops/refunds.html).',
+  ).replace('## Context', `${FILLER}## Context`),
   'docs/traps.md': [
     `# ${HOSTILE_TITLE}`,
     '<script>document.body.dataset.ran = 1</script>',
@@ -58,6 +66,7 @@ story('guides in the editor', function () {
   let clone: CliProject;
   let shop: Driver;
   let hub: HubProcess;
+  let upstream: Upstream;
 
   const findRow = (text: string): Locator => shop.page.locator('.quick-input-list .monaco-list-row', { hasText: text });
   const findTitle = (text: string): Locator => shop.page.locator('.quick-input-title:visible', { hasText: text });
@@ -84,6 +93,19 @@ story('guides in the editor', function () {
     await until(`the hub finds ${title}`, isFound, 60_000);
   }
 
+  const findLink = (name: string): Locator => shop.webview.getByRole('link', { name, exact: true }).first();
+
+  async function waitUntilInView(target: Locator): Promise<void> {
+    await until(
+      'it is on the screen',
+      async () => {
+        const { y = 0 } = (await target.boundingBox({ timeout: 5_000 }).catch(() => undefined)) ?? {};
+        return y > 0 && y < (shop.page.viewportSize()?.height ?? 0);
+      },
+      60_000,
+    );
+  }
+
   const readConsent = async (): Promise<string> =>
     succeeded(await clone.ctx(['connection', 'guide-search', '--json'])).stdout;
 
@@ -91,7 +113,7 @@ story('guides in the editor', function () {
     const settings = { 'security.workspace.trust.startupPrompt': 'never' };
     bench = await openWorkbench({ ...setup, settings, workspaceTrust: true });
     hub = await startHub({ env: preloading('other-host.cjs') });
-    const upstream = newUpstream('shop', SHOP_FILES);
+    upstream = newUpstream('shop', SHOP_FILES);
     clone = projectAt(path.join(bench.dir, 'shop'), bench.home);
     git(upstream, 'clone', '-q', upstream.dir, clone.dir);
     shop = new Driver(await bench.openWindow({ open: clone.dir }), shots);
@@ -110,15 +132,16 @@ story('guides in the editor', function () {
       /guide · shop · docs\/jobs\.md:165\s+Retries: A failed job is retried five times\./,
     );
     assert.match(await shop.page.evaluate<string>('[...titles].join()'), /Indexing guides: \d+ of 203/);
-    await shop.page.locator('.view-line', { hasText: /retried\sfive/ }).waitFor();
+    await waitUntilInView(shop.webview.locator('.passage', { hasText: 'retried five' }));
     await shop.screenshot('guides-search');
     await leaveSearch('Escape');
-    await findTab('jobs.md').waitFor({ state: 'detached' });
+    await findTab('Background jobs').waitFor({ state: 'detached' });
   });
 
-  it("opens the file at the passage, and doesn't make the folder a project", async () => {
+  it("opens the page and then the file at the passage, and doesn't make the folder a project", async () => {
     await search('retried');
     await leaveSearch('Enter');
+    await findLink('Edit').click();
     await findTab('jobs.md').waitFor();
     await shop.status(/Ln 165, Col 1/);
     await shop.openFeed();
@@ -172,11 +195,50 @@ story('guides in the editor', function () {
     await findRow('Load tests').click();
     await passage.waitFor();
     await shop.webview.locator('.diagram img').waitFor();
-    await until('the passage is on the screen', async () => {
-      const { y = 0 } = (await passage.boundingBox()) ?? {};
-      return y > 0 && y < (shop.page.viewportSize()?.height ?? 0);
-    });
+    await waitUntilInView(passage);
     await shop.screenshotThemes('guides-page', (theme) => shop.webviewHasTheme(theme));
+    await shop.palette('Close All Editors', 'View');
+  });
+
+  it("opens a project's README from its row, follows links to guides and records, and goes back", async () => {
+    await shop.openView('Projects');
+    await shop.enlargeView('Projects', 300);
+    await shop.clickRow(shop.page.locator('.sidebar .monaco-list-row[aria-label^="payments, 4 guides"]'));
+    await shop.clickRow('README.md');
+    await findLink('the refunds').click();
+    await shop.webview.locator('.byline', { hasText: /docs\/ops\/refunds\.md · changed \w+ \d+, \d{4}/ }).waitFor();
+    await shop.page.locator('.sidebar .monaco-list-row.selected', { hasText: 'Refunds' }).waitFor();
+    await shop.screenshotThemes('guides-tree', (theme) => shop.webviewHasTheme(theme));
+    await findLink('the tests').click();
+    await waitUntilInView(shop.webview.locator('#text-running-them'));
+    await shop.page.keyboard.press('Control+Alt+-');
+    await waitUntilInView(findLink('why'));
+    await findLink('why').click();
+    await waitUntilInView(shop.webview.locator('#text-decision'));
+    await findLink('the refunds').click();
+    await findTab('Refunds').waitFor();
+  });
+
+  it('copies a link to a guide, and opens such a link at its section', async () => {
+    await shop.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+    await shop.page.locator('.editor-actions [aria-label^="Copy Link"]').click();
+    await shop.status(/Link copied/);
+    const [, link = ''] = (await shop.page.evaluate<string>('navigator.clipboard.readText()')).split('\n');
+    await shop.palette('Close All Editors', 'View');
+    await shop.openLink(`${link}?section=step-30`);
+    await waitUntilInView(shop.webview.locator('#text-step-30'));
+    await shop.palette('Close All Editors', 'View');
+  });
+
+  it('says that the hub has a later version of a guide in the checkout, and shows that', async () => {
+    upstream.merge({ 'docs/deploy.md': `${SHOP_FILES['docs/deploy.md']}\nNever on Fridays.\n` });
+    succeeded(await hubCommand(hub.dataDir, 'mirror', `file://${upstream.dir}`, '--guides', '--yes'));
+    await search('failed deployment rolled back');
+    await findRow('Deploying').click();
+    await shop.webview.locator('.note', { hasText: 'The hub has a later version' }).waitFor();
+    await shop.screenshot('guides-later');
+    await findLink('Read that version').click();
+    await shop.webview.getByText('Never on Fridays.').waitFor();
     await shop.palette('Close All Editors', 'View');
   });
 
@@ -210,8 +272,8 @@ story('guides in the editor', function () {
   });
 
   it("doesn't ask the hub in Restricted Mode, even with consent", async () => {
-    const upstream = newUpstream('untrusted', { 'docs/deploy.md': SHOP_FILES['docs/deploy.md'] });
-    const project = projectAt(upstream.dir, bench.home);
+    const { dir } = newUpstream('untrusted', { 'docs/deploy.md': SHOP_FILES['docs/deploy.md'] });
+    const project = projectAt(dir, bench.home);
     succeeded(await project.ctx(['init']));
     await connect(project, hub);
     await shop.page.close();
@@ -221,7 +283,7 @@ story('guides in the editor', function () {
     await search('mousetrap');
     await findTitle('No results').waitFor();
     await search('failed soak');
-    await findTab('deploy.md').waitFor();
+    await findTab('Deploying').waitFor();
     assert.equal(await findRow('Load tests').count(), 0);
     assert.doesNotMatch(await shop.page.evaluate<string>('[...titles].join()'), /other projects/);
   });

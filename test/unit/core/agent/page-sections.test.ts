@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { formatFullGuide, formatGuideSummary, parseGuideId } from '../../../../core/agent/guide-results';
-import { parseSectionReference } from '../../../../core/page/sections';
+import { formatFullGuide, formatGuideSummary } from '../../../../core/agent/guide-results';
+import { parseGuideId, parseSectionReference } from '../../../../core/page/sections';
 import { isGuideHit } from '../../../../core/search/guide-hits';
 import { askTexts, toGuide } from '../../../support/search-answers';
 

@@ -1,11 +1,15 @@
-/** The page of another project's guide. */
+/** The page of a guide. */
 import assert from 'node:assert/strict';
 import { toGuideView } from '../../../../core/guides/guide';
-import { renderGuideHtml } from '../../../../extension/feed/guide-page-html';
+import { NO_LINKS } from '../../../../extension/feed/entry-markdown';
+import { renderPageHtml } from '../../../../extension/feed/entry-page-html';
+import { layOutGuide } from '../../../../extension/feed/page-markdown';
 
 const render = (document: string, line: number, name = 'Jobs'): Promise<string> =>
-  renderGuideHtml(toGuideView({ path: name, title: name, document, lineMap: [] }, name), line, () =>
-    Promise.resolve(undefined),
+  renderPageHtml(
+    layOutGuide(toGuideView({ path: name, title: name, document, lineMap: [] }, name), { line }),
+    NO_LINKS,
+    () => Promise.resolve(undefined),
   );
 
 describe("a guide's page", () => {

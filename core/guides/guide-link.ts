@@ -1,0 +1,59 @@
+/** Builds and parses links to a mirrored guide, like those to an entry. The web UI uses this file too. No I/O. */
+import { shellCommand } from '../base/shell-quote';
+import { escapeLine } from '../entry/untrusted-text';
+import type { PagePlace } from './guide';
+import { decodeHref } from '../markdown/site-links';
+import { encodeLinkPart, type LinkedHub, SECTION_PARAM } from '../protocol/entry-link';
+import type { GuideReadRequest } from '../protocol/guide-search';
+
+const encodeName = ({ project, path }: GuideReadRequest): string =>
+  `${project}/${path.split('/').map(encodeLinkPart).join('/')}`;
+
+/** Returns the path of a guide's page in the web UI. */
+export const toGuidePage = (guide: GuideReadRequest): string => `/g/${encodeName(guide)}`;
+
+/** Returns what `ctx show` takes. @param id see `GuideView` */
+export const toPlaceId = (id: string, { line, heading }: PagePlace): string =>
+  escapeLine(heading === undefined ? id + (line === undefined ? '' : `:${line}`) : `${id}#${heading}`);
+
+export function toPlaceQuery({ line, heading }: PagePlace): string {
+  if (heading !== undefined) return `?${SECTION_PARAM}=${encodeLinkPart(heading)}`;
+  return line === undefined ? '' : `?line=${line}`;
+}
+
+export function buildGuideLink({ hubId, webAddress }: LinkedHub, guide: GuideReadRequest, place: PagePlace): string {
+  const query = toPlaceQuery(place);
+  return webAddress === undefined
+    ? `vscode://ctx-hub.ctx-hub/guide/${encodeURIComponent(hubId)}/${encodeName(guide)}${query}`
+    : webAddress + toGuidePage(guide) + query;
+}
+
+/** Builds the text to paste into a chat. See `formatEntryLink`. */
+export function formatGuideLink(
+  hub: LinkedHub,
+  guide: GuideReadRequest & { readonly title: string },
+  place: PagePlace = {},
+): string {
+  const link = buildGuideLink(hub, guide, place);
+  const command = shellCommand`ctx show ${toPlaceId(`${guide.project}/${guide.path}`, place)}`;
+  return hub.webAddress === undefined ? `${escapeLine(guide.title)}\n${link}\n${command}` : link;
+}
+
+export interface ParsedGuideLink extends Partial<LinkedHub>, GuideReadRequest, PagePlace {}
+
+const GUIDE_LINK =
+  /(?::\/\/ctx-hub\.ctx-hub\/guide\/([\w-]{1,100})|(https:\/\/[^\s/@]{1,300})\/g)\/([\w.-]{1,100})\/([^\s?#<>"|)]{0,2000}\w)(\?[^\s#<>"|)]{0,2000}[\w-])?(?:#([\w%-]{1,400}))?/;
+
+/** Finds a link in pasted text. @returns `undefined` if there is none */
+export function parseGuideLink(text: string): ParsedGuideLink | undefined {
+  const [, hubId, address = '', project, path = '', query, fragment] = GUIDE_LINK.exec(text) ?? [];
+  if (project === undefined || (hubId === undefined && !URL.canParse(address))) return undefined;
+  const params = new URLSearchParams(query?.replaceAll('&amp;', '&'));
+  return {
+    ...(hubId === undefined ? { webAddress: new URL(address).origin } : { hubId }),
+    project,
+    path: decodeHref(path),
+    heading: params.get(SECTION_PARAM) ?? (fragment && decodeHref(fragment)),
+    line: /^[1-9]\d{0,8}$/.test(params.get('line') ?? '') ? Number(params.get('line')) : undefined,
+  };
+}

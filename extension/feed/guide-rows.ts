@@ -1,0 +1,182 @@
+/** The guides in the Projects view. They load in the background, so that the entries never wait for the hub. */
+import { isDeepStrictEqual } from 'node:util';
+import * as vscode from 'vscode';
+import { getErrorMessage } from '../../core/base/errors';
+import { pluralize } from '../../core/base/units';
+import { listHubGuides } from '../../core/client/catalog/hub-guides';
+import type { QueryAccess } from '../../core/client/catalog/query-access';
+import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
+import type { GuideName } from '../../core/guides/guide';
+import { buildGuideTree, findFrontPage, type GuideFolder, isMainFolder } from '../../core/guides/guide-tree';
+import { toStableCommand } from '../common/stable-command';
+import { setContext } from '../common/vscode-helpers';
+import type { Project } from '../project/project';
+import type { WorkspaceProjects } from '../project/projects';
+import { readAccess } from '../project/query-access';
+import type { SourceId } from './entry-actions';
+import type { SelectedGuide } from './guide-uri';
+
+/** No event tells a client that a guide has changed. */
+const MAX_AGE_MS = 60_000;
+
+/** Its title may have its folder, unlike that of the guide. */
+interface TreeGuide extends Pick<GuideName, 'path' | 'title'> {
+  readonly guide: SelectedGuide;
+}
+
+export interface GuideRow extends TreeGuide {
+  readonly kind: 'guide';
+  readonly key: string;
+  readonly isFrontPage?: boolean;
+}
+
+export interface FolderRow {
+  readonly kind: 'guideFolder';
+  readonly id: string;
+  readonly folder: GuideFolder<TreeGuide>;
+  readonly isOpen: boolean;
+  /** The number of the project's guides. */
+  readonly total: number;
+}
+
+/** Offers to turn guides on, or says why they are missing. */
+export interface GuideNoteRow {
+  readonly kind: 'guideNote';
+  readonly problem?: string;
+}
+
+interface Listing {
+  readonly state?: QueryAccess['state'] | undefined;
+  readonly counts?: ReadonlyMap<string, number>;
+  readonly guides?: readonly TreeGuide[];
+  readonly notice?: string | undefined;
+}
+
+export function listFolderRows({ id, folder, total }: FolderRow): (GuideRow | FolderRow)[] {
+  const toRow = (guide: TreeGuide): GuideRow => ({ ...guide, kind: 'guide', key: `${id} ${guide.path}` });
+  const folders = folder.folders.map((child): FolderRow => ({
+    kind: 'guideFolder',
+    id: `${id} ${child.name}/`,
+    folder: child,
+    isOpen: isMainFolder(child, total),
+    total,
+  }));
+  return [...folder.indexes.map(toRow), ...folders, ...folder.pages.map(toRow)];
+}
+
+export function createGuideItem(row: GuideRow | FolderRow | GuideNoteRow): vscode.TreeItem {
+  if (row.kind === 'guideNote')
+    return row.problem === undefined
+      ? {
+          label: "Show Other Projects' Guides…",
+          iconPath: new vscode.ThemeIcon('book'),
+          command: { command: 'ctxHub.toggleGuideSearch', title: 'Show Guides' },
+        }
+      : { label: "Couldn't list the guides", tooltip: row.problem, iconPath: new vscode.ThemeIcon('warning') };
+  if (row.kind === 'guide')
+    return {
+      id: row.key,
+      label: toSingleLine(row.title),
+      description: row.isFrontPage === true && escapeLine(row.path),
+      tooltip: escapeLine(row.path),
+      iconPath: new vscode.ThemeIcon('file-text'),
+      contextValue: 'guide',
+      command: toStableCommand('Open', 'ctxHub.feed.openGuide', row.guide, 'row'),
+    };
+  const { id, folder, isOpen } = row;
+  const name = folder.path === '' ? 'Guides' : escapeLine(folder.name);
+  return {
+    id,
+    label: name,
+    tooltip: name,
+    description: String(folder.count),
+    ...(folder.path !== '' && { iconPath: new vscode.ThemeIcon('symbol-folder') }),
+    collapsibleState: isOpen ? vscode.TreeItemCollapsibleState.Expanded : vscode.TreeItemCollapsibleState.Collapsed,
+    accessibilityInformation: { label: `${name}, ${pluralize(folder.count, 'guide')}` },
+  };
+}
+
+export class GuideRows {
+  private readonly listings = new Map<string, { listing: Listing; loadedAt: number; loading?: Promise<void> }>();
+
+  constructor(
+    private readonly projects: WorkspaceProjects,
+    private readonly onDidLoad: () => void,
+  ) {}
+
+  /** Makes the next request load again. */
+  invalidate(): void {
+    for (const known of this.listings.values()) known.loadedAt = 0;
+  }
+
+  /** A hub may have only guides, and the view is then shown too. This sends nothing. */
+  async updateContext(): Promise<void> {
+    const accesses = await Promise.all(this.projects.all.map((project) => readAccess(project, 'guide-search')));
+    setContext(
+      'ctxHub.hasHubGuides',
+      accesses.some((access) => access?.state === 'on' || access?.state === 'unanswered'),
+    );
+  }
+
+  /** Counts the guides of each project on a source's hub. */
+  getCounts(source: SourceId): ReadonlyMap<string, number> {
+    return this.get(source).counts ?? new Map();
+  }
+
+  listNotes(): GuideNoteRow[] {
+    const listings = this.projects.all.map(({ id }) => this.get(id));
+    const problem = listings.find(({ notice }) => notice !== undefined)?.notice;
+    if (listings.some(({ state }) => state === 'unanswered')) return [{ kind: 'guideNote' }];
+    return problem === undefined ? [] : [{ kind: 'guideNote', problem }];
+  }
+
+  /** @param id that of the project's row */
+  listProjectRows(id: string, source: SourceId, origin: string) {
+    const { guides = [], notice } = this.get(source, origin);
+    const frontPage = findFrontPage(guides);
+    const folder = buildGuideTree(guides.filter((guide) => guide !== frontPage));
+    const tree: FolderRow = { kind: 'guideFolder', id: `${id} guides`, folder, isOpen: true, total: folder.count };
+    const first: GuideRow[] = frontPage ? [{ ...frontPage, kind: 'guide', key: `${id} front`, isFrontPage: true }] : [];
+    const note: GuideNoteRow[] = notice === undefined ? [] : [{ kind: 'guideNote', problem: notice }];
+    return { first, last: folder.count > 0 ? [tree] : note };
+  }
+
+  /** Resolves when the project's guides are known. */
+  async waitFor(source: SourceId, origin?: string): Promise<void> {
+    this.get(source, origin);
+    await this.listings.get(`${source}\n${origin ?? ''}`)?.loading;
+  }
+
+  private get(source: SourceId, origin?: string): Listing {
+    const key = `${source}\n${origin ?? ''}`;
+    const known = this.listings.get(key) ?? { listing: {}, loadedAt: 0 };
+    this.listings.set(key, known);
+    const project = this.projects.byId(source);
+    if (project === undefined || Date.now() - known.loadedAt < MAX_AGE_MS) return known.listing;
+    known.loadedAt = Date.now();
+    known.loading = this.load(project, origin)
+      .catch((error: unknown): Listing => ({ notice: getErrorMessage(error) }))
+      .then((listing) => {
+        if (isDeepStrictEqual(listing, known.listing)) return;
+        known.listing = listing;
+        this.onDidLoad();
+      });
+    return known.listing;
+  }
+
+  private async load(project: Project, origin: string | undefined): Promise<Listing> {
+    const owner = origin === undefined ? undefined : this.projects.findOwner(project.id, origin);
+    const address = { source: (owner ?? project).id, project: origin ?? '', isLocal: owner !== undefined };
+    const toTreeGuide = ({ path, title }: GuideName): TreeGuide => ({
+      path,
+      title,
+      guide: { ...address, path, title },
+    });
+    if (owner !== undefined)
+      return { guides: ((await owner.openCatalog().loadGuides())?.names ?? []).map(toTreeGuide) };
+    const access = await readAccess(project, 'guide-search');
+    if (access?.state !== 'on') return { state: access?.state };
+    const { counts, guides, notice } = await listHubGuides(access, origin);
+    return { state: access.state, counts, guides: guides.map(toTreeGuide), notice };
+  }
+}

@@ -1,0 +1,113 @@
+/** The editor that shows the page of an entry or a guide. It follows edits, retractions and flags. */
+import * as vscode from 'vscode';
+import { getErrorMessage } from '../../core/base/errors';
+import { escapeHtml } from '../../core/page/print-html';
+import { findSection, listSections } from '../../core/page/sections';
+import { toAnchorId } from '../../core/page/tree';
+import { coalesce } from '../common/coalesce';
+import { throttle } from '../common/throttle';
+import type { WorkspaceProjects } from '../project/projects';
+import { hasDiagram, type PageContent, renderPageHtml } from './entry-page-html';
+import { createEntryLoader } from './entry-renderer';
+import { ENTRY_PAGE_EDITOR } from './entry-uri';
+import { createGuideLoader } from './guide-renderer';
+import { GUIDE_PAGE_EDITOR, GUIDE_SCHEME } from './guide-uri';
+import { highlightCode } from './highlight-code';
+import { createPageWriter, textToHtml } from './page-html';
+import { PAGE_COMMANDS } from './page-links';
+import { forgetPlace, getPlace, onDidChangePlace, type RequestedPlace } from './page-places';
+
+const REFRESH_MS = 300;
+
+/** No text can write this tag. */
+const PLACE_START = '<data id="place"';
+
+/** Every redraw loads the page again, so it stays at its place until the reader moves. A new page has no size at first. */
+const REVEAL_PLACE = `
+const { anchor, request } = document.getElementById('place').dataset;
+const editor = acquireVsCodeApi();
+const target = document.getElementById(anchor) ?? document.querySelector('.passage') ?? document.body;
+for (const details of document.querySelectorAll('details')) if (details.contains(target)) details.open = true;
+for (const type of ['wheel', 'pointerdown', 'keydown']) addEventListener(type, () => editor.setState(request), true);
+new ResizeObserver(() => {
+  if (innerHeight > 0 && editor.getState() !== request) target.scrollIntoView();
+}).observe(document.body);`;
+
+function renderPlace({ heading, request }: RequestedPlace, { parts }: PageContent): string {
+  const anchor = heading && toAnchorId(findSection(listSections(parts.body.text), heading)?.anchor ?? heading);
+  return `${PLACE_START} data-anchor="${escapeHtml(anchor ?? '')}" data-request="${request}"></data>`;
+}
+
+async function renderPage(page: PageContent | string, place: RequestedPlace | undefined): Promise<string> {
+  if (typeof page === 'string') return `<p>${textToHtml(page)}</p>`;
+  const html = await renderPageHtml(page.parts, page.links, highlightCode);
+  return place === undefined ? html : html.replace('</main>', () => `${renderPlace(place, page)}</main>`);
+}
+
+function showPage(projects: WorkspaceProjects, uri: vscode.Uri, panel: vscode.WebviewPanel, dist: vscode.Uri): void {
+  const show = createPageWriter(panel, (html) => {
+    // A page runs a script only for a diagram or a place, and loads a file only for a diagram.
+    const code = html.includes(PLACE_START) ? REVEAL_PLACE : undefined;
+    const url = panel.webview.asWebviewUri(vscode.Uri.joinPath(dist, 'diagrams.js')).toString();
+    const script = hasDiagram(html) ? { url, code } : code;
+    panel.webview.options = {
+      enableCommandUris: PAGE_COMMANDS,
+      enableScripts: script !== undefined,
+      enableForms: false,
+      localResourceRoots: hasDiagram(html) ? [dist] : [],
+    };
+    return script;
+  });
+  const isGuide = uri.scheme === GUIDE_SCHEME;
+  const loader = (isGuide ? createGuideLoader : createEntryLoader)(projects, uri, () => draws.request());
+  let place: RequestedPlace | undefined;
+  const draws = coalesce(async () => {
+    place = getPlace(uri);
+    const describeError = (error: unknown): string =>
+      `<p>Couldn't show the ${isGuide ? 'guide' : 'entry'}. ${textToHtml(getErrorMessage(error))}</p>`;
+    show(
+      await loader
+        .load(place)
+        .then((page) => renderPage(page, place))
+        .catch(describeError),
+    );
+  });
+  const drawThrottle = throttle(REFRESH_MS, draws.request);
+  let wasVisible = panel.visible;
+  const loadAgain = (): void => {
+    loader.invalidate();
+    drawThrottle.changed();
+  };
+  const listeners = [
+    // A guide is never in the feed.
+    ...(isGuide ? [] : [projects.onFeedEvent(drawThrottle.changed), projects.onDidChange(drawThrottle.changed)]),
+    onDidChangePlace((key) => key === uri.toString() && draws.request()),
+    vscode.workspace.onDidSaveTextDocument(() => panel.visible && loadAgain()),
+    panel.onDidChangeViewState(() => {
+      if (panel.visible && !wasVisible) loadAgain();
+      wasVisible = panel.visible;
+    }),
+  ];
+  panel.onDidDispose(() => {
+    vscode.Disposable.from(...listeners).dispose();
+    drawThrottle.close();
+    draws.close();
+    forgetPlace(uri, place);
+  });
+  draws.request();
+}
+
+export function providePages(projects: WorkspaceProjects, extensionUri: vscode.Uri): vscode.Disposable {
+  const provider: vscode.CustomReadonlyEditorProvider = {
+    openCustomDocument: (uri) => ({ uri, dispose: () => undefined }),
+    // The search waits for its preview to open, so this must not wait for the hub.
+    resolveCustomEditor: ({ uri }, panel) => showPage(projects, uri, panel, vscode.Uri.joinPath(extensionUri, 'dist')),
+  };
+  const register = (editor: string, retainContextWhenHidden: boolean): vscode.Disposable =>
+    vscode.window.registerCustomEditorProvider(editor, provider, {
+      supportsMultipleEditorsPerDocument: true,
+      webviewOptions: { enableFindWidget: true, retainContextWhenHidden },
+    });
+  // VS Code restores a page's position only roughly, and a guide can be very long.
+  return vscode.Disposable.from(register(ENTRY_PAGE_EDITOR, false), register(GUIDE_PAGE_EDITOR, true));
+}

@@ -1,0 +1,30 @@
+/** Where a link or a search wants a page to open. That isn't part of the URI, so that a page has only one tab. */
+import { randomUUID } from 'node:crypto';
+import * as vscode from 'vscode';
+import type { PagePlace } from '../../core/guides/guide';
+
+export interface RequestedPlace extends PagePlace {
+  /** Differs for each request, because the reader may have scrolled away since the last. */
+  readonly request: string;
+}
+
+const places = new Map<string, RequestedPlace>();
+const changeEmitter = new vscode.EventEmitter<string>();
+
+/** Fires with a page's URI as text. */
+export const onDidChangePlace = changeEmitter.event;
+
+export const getPlace = (uri: vscode.Uri): RequestedPlace | undefined => places.get(uri.toString());
+
+/** Call this before opening the page. Without a line or a heading, an open page stays where it is. */
+export function setPlace(uri: vscode.Uri, { line, heading }: PagePlace): void {
+  const key = uri.toString();
+  if ((line ?? heading) !== undefined) places.set(key, { line, heading, request: randomUUID() });
+  else if (!places.delete(key)) return;
+  changeEmitter.fire(key);
+}
+
+/** Keeps a newer request, because a page's tab may close while the page is opening again. */
+export function forgetPlace(uri: vscode.Uri, place: RequestedPlace | undefined): void {
+  if (getPlace(uri) === place) places.delete(uri.toString());
+}
