@@ -150,4 +150,9 @@ export const formatNumber = (value: number): string => value.toLocaleString('en-
 export const formatCount = (count: number, singular: string, plural = `${singular}s`): string =>
   `${formatNumber(count)} ${count === 1 ? singular : plural}`;
 export const formatEntryCount = (count: number): string => formatCount(count, 'entry', 'entries');
+/** Leaves out the entries if there are only guides. */
+export function formatContents(entries: number, guides = 0): string {
+  if (guides === 0) return formatEntryCount(entries);
+  return (entries === 0 ? '' : `${formatEntryCount(entries)} and `) + formatCount(guides, 'guide');
+}
 export const sumCounts = (counts: readonly number[]): number => counts.reduce((sum, count) => sum + count, 0);

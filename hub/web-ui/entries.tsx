@@ -1,31 +1,27 @@
 /** The Entries screen: recent entries or search results on the left, the selected entry on the right. */
-import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { useEffect, useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { describeCorrections } from '../../core/entry/search-corrections';
 import { MAX_SEARCH_RESULTS, type EntryLink, type EntryDetail } from '../../core/protocol/web-api';
-import {
-  buildEntryLink,
-  describeRenumberedLink,
-  formatEntryLink,
-  type LinkedHub,
-} from '../../core/protocol/entry-link';
+import { buildEntryLink, describeRenumberedLink } from '../../core/protocol/entry-link';
+import { toGuidePage } from '../../core/guides/guide-link';
 import { listCredits } from '../../core/entry/stage-notes';
 import { capitalize } from '../../core/text/labels';
-import { shellCommand } from '../../core/base/shell-quote';
-import { escapeLine, formatAuthor } from '../../core/entry/untrusted-text';
+import { formatAuthor } from '../../core/entry/untrusted-text';
+import { copiedButtonId, copy, CopyLinkButton, getLinkedHub } from './copy-link';
 import { OperatorActions } from './dialogs';
 import { EntryBody } from './entry-body';
 import { Row } from './entry-row';
 import { FacetMenu } from './facets';
-import { GuideArticle, GuideResult } from './guides';
+import { GuidePane, GuideResult } from './guides';
 import { History } from './history';
 import {
   describeStage,
   EntryBrief,
   getWrittenTime,
   omitInventedTime,
+  formatContents,
   formatCount,
   formatEntryCount,
   Icon,
@@ -35,7 +31,8 @@ import {
   formatFullDay,
   TitleLink,
 } from './components';
-import { IndexBesidePage } from './project-home';
+import { PagePane, PageTitle } from './page-pane';
+import { IndexBesidePage, ProjectHomePane } from './project-home';
 import { StartSections } from './start';
 import { MentionedBy, ReplacementChain } from './related-entries';
 import * as state from './state';
@@ -45,22 +42,34 @@ import { renderField } from '../../core/text/labels';
 /* List. */
 
 function SearchField(): JSX.Element {
-  const { all, incomplete } = state.entryList.value ?? {};
-  const subject = all === undefined ? 'entries' : `${incomplete === true ? 'the newest ' : ''}${formatEntryCount(all)}`;
+  const { all, guide_all: guideCount, incomplete } = state.entryList.value ?? {};
+  const project = state.indexedProject.value;
+  const counts =
+    all === undefined ? 'entries' : `${incomplete === true ? 'the newest ' : ''}${formatContents(all, guideCount)}`;
+  const input = useRef<HTMLInputElement>(null);
+  const isStart = state.isStart.value;
+  useLayoutEffect(() => {
+    // A phone's keyboard would cover half of the screen.
+    if (isStart && !matchMedia('(pointer: coarse)').matches) input.current?.focus({ preventScroll: true });
+  }, [isStart]);
+  // Back returns to the page from which the user has started to type.
+  const search = (q: string): void =>
+    state.navigate(state.listHref({ q }), state.filters.value.q !== '' || !(project ?? state.isPageOpen.value));
   return (
     <div class="search" role="search">
       <Icon name="search" />
       <input
         id="search"
+        ref={input}
         type="search"
         value={state.filters.value.q}
-        placeholder={`Search ${subject}`}
-        aria-label="Search entries"
+        placeholder={`Search ${project ?? counts}`}
+        aria-label="Search entries and guides"
         aria-keyshortcuts="/"
         autocomplete="off"
         spellcheck={false}
         maxLength={400}
-        onInput={(event) => state.navigate(state.listHref({ q: event.currentTarget.value }), true)}
+        onInput={(event) => search(event.currentTarget.value)}
       />
       <kbd aria-hidden="true">/</kbd>
     </div>
@@ -70,7 +79,13 @@ function SearchField(): JSX.Element {
 function EmptyState({ all: totalCount }: { readonly all: number }): JSX.Element {
   const { q, ...otherFilters } = state.filters.value;
   const isFiltered = Object.values(otherFilters).some((value) => value !== undefined);
-  const { notice, guides, guide_notice: guideNotice, expired_notice: expiredNotice } = state.entryList.value ?? {};
+  const {
+    notice,
+    guide_all: guides,
+    guide_notice: guideNotice,
+    expired_notice: expiredNotice,
+  } = state.entryList.value ?? {};
+  const guideTotal = state.entryList.value?.guide_total ?? 0;
   return totalCount === 0 && (guides ?? guideNotice ?? expiredNotice) === undefined ? (
     <div class="nothing">
       <h2>No shared entries yet</h2>
@@ -80,6 +95,9 @@ function EmptyState({ all: totalCount }: { readonly all: number }): JSX.Element 
   ) : (
     <div class="nothing">
       <p>{q === '' ? 'No entries match the filter.' : 'No results. Try other keywords, such as a technology name.'}</p>
+      {q === '' && guideTotal > 0 ? (
+        <Link href={state.listHref({ type: 'guide' })}>Show {formatCount(guideTotal, 'guide')}</Link>
+      ) : null}
       {[notice, guideNotice, expiredNotice].map((text) => text && <p key={text}>{text}</p>)}
       {isFiltered ? <Link href={`/?${new URLSearchParams({ q }).toString()}`}>Clear filters</Link> : null}
     </div>
@@ -91,11 +109,12 @@ function Results(): JSX.Element {
   const list = state.entryList.value;
   if (!list) return <></>;
   const { total, rows, guides = [], incomplete, all } = list;
+  const isStart = state.isStart.value;
+  // The first screen has the timeline only if it has nothing else to list.
+  if (isStart && (state.recentDecisions.value.length > 0 || (all === 0 && list.guide_all !== undefined))) return <></>;
   if (total + guides.length === 0 && !incomplete) return <EmptyState all={all} />;
   const isSearch = state.filters.value.q !== '';
-  const isStart = state.isStart.value;
-  const featured = new Set(isStart ? state.recentDecisions.value.map(({ sequence }) => sequence) : []);
-  const newCount = rows.filter((row) => state.isNew(row) && !featured.has(row.sequence)).length;
+  const newCount = rows.filter(state.isNew).length;
   const counts = state.countRows(list);
   const hasMore = counts.loaded < counts.total;
   const correctionNote = [
@@ -129,9 +148,11 @@ function Results(): JSX.Element {
       {hasMore && rows.every(state.isNew) ? '+' : ''} new since your last visit
     </span>
   );
-  const shownRows = state.results.value.filter((row) => !('sequence' in row && featured.has(row.sequence)));
-  if (isStart && shownRows.length === 0) return <></>;
-  const heading = isStart ? <h2>{featured.size === 0 ? 'Recent activity' : 'Other activity'}</h2> : null;
+  const heading = isStart ? (
+    <h2>Recent activity</h2>
+  ) : !isSearch && guides.length > 0 ? (
+    <h2>Guides, last changed first</h2>
+  ) : null;
   return (
     <>
       <section class="rows" aria-label={isSearch ? 'Results' : 'Newest entries'}>
@@ -147,11 +168,11 @@ function Results(): JSX.Element {
           </p>
         )}
         <ul aria-busy={isLoading}>
-          {shownRows.map((row) =>
+          {state.results.value.map((row) =>
             'sequence' in row ? (
               <Row key={row.sequence} row={row} isSearch={isSearch} />
             ) : (
-              <GuideResult key={state.guidePage(row)} row={row} />
+              <GuideResult key={toGuidePage(row)} row={row} />
             ),
           )}
         </ul>
@@ -202,9 +223,11 @@ function List(): JSX.Element {
     <section
       class={state.isStart.value ? 'list start' : 'list'}
       aria-label="Entries"
-      onScroll={project === undefined ? onScroll : undefined}
+      onScroll={
+        project === undefined && !(state.isStart.value && state.recentDecisions.value.length > 0) ? onScroll : undefined
+      }
     >
-      <h1 class="unseen">Entries</h1>
+      {state.openProject.value === undefined ? <h1 class="unseen">Entries</h1> : null}
       <SearchField />
       <FacetMenu />
       <ProjectFilter />
@@ -216,34 +239,6 @@ function List(): JSX.Element {
 }
 
 /* Entry. */
-
-/** The most recently clicked copy button, which briefly shows a confirmation. */
-const copiedButtonId = signal('');
-const COPIED_MS = 2_000;
-
-async function copy(buttonId: string, text: string): Promise<void> {
-  await navigator.clipboard.writeText(text);
-  copiedButtonId.value = buttonId;
-  setTimeout(() => (copiedButtonId.value = ''), COPIED_MS);
-}
-
-/** This page's own address is of no use to a teammate if it is local, as it is behind the relay of `ctx open`. */
-function getLinkedHub(): LinkedHub {
-  const { hub: hubId = '', web_address: webAddress } = state.currentUser.peek() ?? {};
-  const isPublic = location.protocol === 'https:' && !/^(?:127\.|\[::1\])|(?:^|\.)localhost$/.test(location.hostname);
-  return { hubId, webAddress: webAddress ?? (isPublic ? location.origin : undefined) };
-}
-
-export function copyLink(): void {
-  const entry = state.selectedEntry.peek();
-  if (entry)
-    void copy('link', formatEntryLink(getLinkedHub(), entry.number ?? entry.sequence, entry.title, entry.first_id));
-  const guide = state.guideResponse.peek()?.guide;
-  if (!guide) return;
-  const { webAddress } = getLinkedHub();
-  const command = shellCommand`ctx show ${escapeLine(`${guide.project}/${guide.path}`)}`;
-  void copy('link', webAddress === undefined ? command : webAddress + state.guidePage(guide));
-}
 
 /** Returns the status, unless it is too long for a label, and is among the fields. */
 const getShortStatus = ({ status, fields }: EntryDetail): string | undefined =>
@@ -339,7 +334,7 @@ function describeOther(entry: EntryLink): string {
 }
 
 function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
-  const { sequence, title, origin, written_at, replaces, others, stage } = entry;
+  const { title, origin, written_at, replaces, others, stage } = entry;
   const hasStageNotice = entry.replaced_by === undefined && (stage === 'draft' || stage === 'obsolete');
   const isInDoubt = stage === 'current' && entry.doubt !== undefined;
   // A record's document has its team's own word, such as "Rejected". Another entry has only its status.
@@ -350,13 +345,11 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const status = (hasStageNotice && !isOwnWord) || isInDoubt ? undefined : getShortStatus(entry);
   const isEdit = replaces?.title.replaceAll(/[`*]/g, '') === title.replaceAll(/[`*]/g, '');
   return (
-    <article key={sequence}>
+    <article>
       <Notices entry={entry} />
-      <h1 id="title" tabIndex={-1}>
-        <bdi>
-          {title.split(/`([^`]+)`/).map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>))}
-        </bdi>
-      </h1>
+      <PageTitle>
+        {title.split(/`([^`]+)`/).map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>))}
+      </PageTitle>
       <p class="facts">
         <Link href={state.projectHref(origin)}>{origin}</Link>
         {listCredits({ ...entry, edited: undefined }).map((author) => (
@@ -394,20 +387,6 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   );
 }
 
-const CopyLinkButton = (): JSX.Element => (
-  <button type="button" onClick={copyLink} aria-keyshortcuts="c">
-    <Icon name="link" />
-    <span>{copiedButtonId.value === 'link' ? 'Copied' : 'Copy link'}</span>
-  </button>
-);
-
-const BackLink = (): JSX.Element => (
-  <Link href={state.backHref()} class="back">
-    <Icon name="back" />
-    <span class="unseen">Back to the list</span>
-  </Link>
-);
-
 function Actions({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   // A record that opens at a passage has its notices out of view.
   const caveat =
@@ -429,25 +408,16 @@ function Actions({ entry }: { readonly entry: EntryDetail }): JSX.Element {
         <span>{copiedButtonId.value === 'markdown' ? 'Copied' : 'Markdown'}</span>
       </button>
       {state.currentUser.value?.operator === true ? <OperatorActions entry={entry} /> : null}
-      <span class="unseen" role="status">
-        {copiedButtonId.value === '' ? '' : 'Copied'}
-      </span>
     </>
   );
 }
 
 function EntryPane(): JSX.Element {
   const entry = state.selectedEntry.value;
-  const pane = useRef<HTMLElement>(null);
-  useEffect(() => pane.current?.scrollTo(0, 0), [entry?.sequence]);
   if (state.isStart.value) return <></>;
   if (entry === undefined) return <section class="entry" aria-label="Entry" />;
   return (
-    <section class="entry" aria-label="Entry" ref={pane}>
-      <header>
-        <BackLink />
-        {entry === null ? null : <Actions entry={entry} />}
-      </header>
+    <PagePane key={entry?.sequence} label="Entry" actions={entry && <Actions entry={entry} />}>
       {entry === null ? (
         <p class="nothing">
           {state.isLinkRenumbered.value
@@ -457,36 +427,18 @@ function EntryPane(): JSX.Element {
       ) : (
         <EntryArticle entry={entry} />
       )}
-    </section>
+    </PagePane>
   );
 }
 
-function GuidePane(): JSX.Element {
-  const response = state.guideResponse.value;
-  if (!response) return <section class="entry" aria-label="Guide" />;
-  const { guide } = response;
-  const problem =
-    guide === null
-      ? 'This guide doesn’t exist, or you don’t have access to it.'
-      : 'The hub can’t show this guide now. It may be on another node, or not be indexed yet.';
+/** A project with guides has its home page here too, so that its tree stays in place when a page opens. */
+export function EntriesScreen(): JSX.Element {
+  const project = state.openProject.value;
+  const page = state.openGuidePage.value === undefined ? <EntryPane /> : <GuidePane />;
   return (
-    <section class="entry" aria-label="Guide">
-      <header>
-        <BackLink />
-        <span class="kind">
-          <Icon name="guide" />
-          Guide
-        </span>
-        {guide ? <CopyLinkButton /> : null}
-      </header>
-      {guide ? <GuideArticle guide={guide} /> : <p class="nothing">{problem}</p>}
-    </section>
+    <main class="reading">
+      <List />
+      {project === undefined ? page : <ProjectHomePane key={project} project={project} />}
+    </main>
   );
 }
-
-export const EntriesScreen = (): JSX.Element => (
-  <main class="reading">
-    <List />
-    {state.openGuidePage.value === undefined ? <EntryPane /> : <GuidePane key={state.openGuidePage.value} />}
-  </main>
-);

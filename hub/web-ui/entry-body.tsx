@@ -7,7 +7,8 @@ import type { EntryDetail, EntryField } from '../../core/protocol/web-api';
 import { TitleLink } from './components';
 import type * as EntryText from './entry-text';
 import { RuleFields } from './rule-page';
-import { entryPage, passageLine } from './state';
+import { isReturning } from './place';
+import { entryPage, openSection, passageLine } from './state';
 import type { PageText } from './text-links';
 
 const textModule = signal<typeof EntryText | undefined>(undefined);
@@ -19,14 +20,16 @@ export function MarkdownText({
   source,
   isRecord = false,
 }: EntryText.TextProps & { readonly isRecord?: boolean }): JSX.Element {
-  const isExpanded = useSignal(false);
+  const isExpanded = useSignal(isReturning());
   const View = textModule.value?.[isRecord ? 'RecordText' : 'FieldText'];
   useEffect(() => {
     if (textModule.peek() === undefined) void import('./entry-text').then((loaded) => (textModule.value = loaded));
   }, []);
   const passageEnd = text.split('\n', source.passageLine ?? 0).join('\n').length;
   const visibleText =
-    isExpanded.value || passageEnd > MAX_COLLAPSED_LENGTH ? text : text.slice(0, MAX_COLLAPSED_LENGTH);
+    isExpanded.value || openSection.value !== undefined || passageEnd > MAX_COLLAPSED_LENGTH
+      ? text
+      : text.slice(0, MAX_COLLAPSED_LENGTH);
   return (
     <div class={isRecord ? 'text record' : 'text'}>
       {View === undefined ? <p>{visibleText}</p> : <View text={visibleText} source={source} />}

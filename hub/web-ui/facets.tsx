@@ -2,6 +2,7 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { getKindInfo } from '../../core/entry/entry-kind';
+import type { EntryList } from '../../core/protocol/web-api';
 import { Icon, Link, formatNumber } from './components';
 import * as state from './state';
 
@@ -9,12 +10,23 @@ type Facet = 'type' | 'project';
 
 const MAX_COLLAPSED_PROJECTS = 11;
 
+/** Counts each project's matches of the selected type, largest first. */
+export function countByProject({ projects, guide_projects: guideProjects = [] }: EntryList) {
+  const { type } = state.filters.value;
+  const entries = new Map(type === 'guide' ? [] : projects);
+  const guides = new Map((type ?? 'guide') === 'guide' ? guideProjects : []);
+  return [...new Set([...entries.keys(), ...guides.keys()])]
+    .map((project) => ({ project, entries: entries.get(project) ?? 0, guides: guides.get(project) ?? 0 }))
+    .sort((a, b) => b.entries + b.guides - a.entries - a.guides);
+}
+
 export function Facets(): JSX.Element {
   const isExpanded = useSignal(false);
   const list = state.entryList.value;
   const activeFilters = state.filters.value;
   if (!list || state.screen.value !== 'entries') return <></>;
-  const visibleProjects = list.projects.slice(0, isExpanded.value ? undefined : MAX_COLLAPSED_PROJECTS);
+  const projects = countByProject(list);
+  const visibleProjects = projects.slice(0, isExpanded.value ? undefined : MAX_COLLAPSED_PROJECTS);
   // A project narrows a search or another filter. On its own, it leads to its home page.
   const isBrowsing = Object.values({ ...activeFilters, project: '' }).every((value = '') => value === '');
   const getHref = (key: Facet, value: string): string => {
@@ -45,11 +57,13 @@ export function Facets(): JSX.Element {
       </ul>
       <h2>Project</h2>
       <ul>
-        {visibleProjects.map(([project, count]) => renderFacet('project', project, count, project))}
-        {list.projects.length > visibleProjects.length ? (
+        {visibleProjects.map(({ project, entries, guides }) =>
+          renderFacet('project', project, entries + guides, project),
+        )}
+        {projects.length > visibleProjects.length ? (
           <li>
             <button type="button" onClick={() => (isExpanded.value = true)}>
-              Show all {list.projects.length}
+              Show all {projects.length}
             </button>
           </li>
         ) : null}

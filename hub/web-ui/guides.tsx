@@ -1,14 +1,20 @@
-/** Mirrored guides: a search result, a guide's page, and a project's list of them. */
+/** A mirrored guide as a search result, as a page, and as the start of its project's home page. */
 import type { JSX } from 'preact';
-import { groupBy } from '../../core/base/group-by';
 import { describeMirrorState } from '../../core/entry/mirror-notes';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import { toDocumentLine } from '../../core/guides/line-map';
-import type { GuideDetail, GuideLink, GuideRow } from '../../core/protocol/web-api';
-import { formatShortDate, Highlighted, Icon, Link, Passage } from './components';
+import { toGuidePage } from '../../core/guides/guide-link';
+import type { GuideDetail, GuideRow } from '../../core/protocol/web-api';
+import { formatFullDay, formatShortDate, Highlighted, Icon, Link, Passage } from './components';
+import { CopyLinkButton } from './copy-link';
 import { MarkdownText } from './entry-body';
+import { GuideMenu } from './guide-tree';
+import { PagePane, PageTitle } from './page-pane';
 import * as state from './state';
-import type { PageText } from './text-links';
+
+interface GuideProps {
+  readonly guide: GuideDetail;
+}
 
 export const GuideResult = ({ row }: { readonly row: GuideRow }): JSX.Element => (
   <li>
@@ -21,84 +27,105 @@ export const GuideResult = ({ row }: { readonly row: GuideRow }): JSX.Element =>
       </span>
       {row.changed === undefined ? null : <time dateTime={row.changed}>{formatShortDate(row.changed)}</time>}
       <span class="passage">
-        <b>{row.project}</b> <i>guide</i> <bdi>{`${escapeLine(row.path)}:${row.line}`}</bdi>
+        <b>{row.project}</b> <i>guide</i> <bdi>{escapeLine(row.path) + (row.line > 0 ? `:${row.line}` : '')}</bdi>
       </span>
-      <Passage text={row.passage} />
+      {row.line > 0 ? <Passage text={row.passage} /> : null}
     </Link>
   </li>
 );
 
-/** A link that was written for the project's website has another extension, or none, or names only a folder. */
-const toPageKey = (path: string): string =>
-  path.replace(/(?:\.html)?(?:\.(?:mdx?|markdown|rst|adoc))?$/i, '').replace(/\/(?:readme|_?index)?$/i, '');
-
-/** Creates a function that returns the page of the guide that a relative link leads to. */
-function createGuideFinder({ path, guides }: GuideDetail): (href: string) => string | undefined {
-  const pages = new Map(guides.map((guide) => [toPageKey(`/${guide.path}`), state.guidePage(guide)]));
-  const base = `file:///${path.split('/').map(encodeURIComponent).join('/')}`;
-  return (href) => {
-    try {
-      const { host, pathname } = new URL(href, base);
-      return host !== '' || URL.canParse(href) ? undefined : pages.get(toPageKey(decodeURIComponent(pathname)));
-    } catch {
-      return undefined;
-    }
+function GuideText({ guide, text = guide.document }: GuideProps & { readonly text?: string }): JSX.Element {
+  const line = state.passageLine.value;
+  const source = {
+    ...guide,
+    page: toGuidePage(guide),
+    origin: guide.project,
+    fields: [{ name: '', text: guide.document }],
+    passageLine: line > 0 ? toDocumentLine(guide.line_map, line) : undefined,
   };
+  return <MarkdownText text={text} source={source} isRecord />;
 }
 
-export function GuideArticle({ guide }: { readonly guide: GuideDetail }): JSX.Element {
-  const { project, path, title, document, line_map: lineMap, mirror } = guide;
-  const line = state.passageLine.value;
-  const source: PageText = {
-    page: state.guidePage(guide),
-    origin: project,
-    fields: [{ name: '', text: document }],
-    findGuide: createGuideFinder(guide),
-    passageLine: line > 0 ? toDocumentLine(lineMap, line) : undefined,
-  };
+function GuideArticle({ guide }: GuideProps): JSX.Element {
+  const { project, path, title, changed, source_url: sourceUrl, mirror } = guide;
   return (
-    <article key={source.page}>
-      <h1 id="title" tabIndex={-1}>
-        <bdi>{title}</bdi>
-      </h1>
+    <article>
+      <PageTitle>{title}</PageTitle>
       <p class="facts">
         <Link href={state.projectHref(project)}>{project}</Link>
         <span>
           <bdi>{escapeLine(path)}</bdi>
         </span>
-        {mirror && <span class={mirror.stale ? 'stale' : ''}>{describeMirrorState(mirror)}</span>}
+        {changed && <time dateTime={changed}>Changed {formatFullDay(changed)}</time>}
+        {sourceUrl && (
+          <a href={sourceUrl} target="_blank" rel="noopener noreferrer">
+            Source on {new URL(sourceUrl).host}
+          </a>
+        )}
+        {mirror?.stale && <span class="stale">{describeMirrorState(mirror)}</span>}
       </p>
       <div class="fields">
-        <MarkdownText text={document} source={source} isRecord />
+        <GuideText guide={guide} />
       </div>
     </article>
   );
 }
 
-export function GuideFolders({ guides }: { readonly guides: readonly GuideLink[] }): JSX.Element {
-  const folders = [...groupBy(guides, ({ path }) => path.slice(0, path.lastIndexOf('/') + 1))];
-  return (
+const PROBLEMS = {
+  missing: 'This guide doesn’t exist, or you don’t have access to it.',
+  held: 'This guide is held back until an operator of the hub has checked it.',
+  failed: 'The hub can’t show this guide now. It may not be indexed yet.',
+};
+
+export function GuidePane(): JSX.Element {
+  const response = state.guideResponse.value;
+  if (!response) return <section class="entry" aria-label="Guide" />;
+  const { guide, problem } = response;
+  const actions = (
     <>
-      {folders
-        .sort(([a], [b]) => a.localeCompare(b))
-        .map(([folder, links]) => (
-          <section key={folder} class="index guides">
-            <h2>{folder === '' ? 'Guides' : `Guides in ${escapeLine(folder.slice(0, -1))}`}</h2>
-            <ul>
-              {links.map((guide) => (
-                <li key={guide.path}>
-                  <Link
-                    href={state.pageHref(state.guidePage(guide))}
-                    current={state.guidePage(guide) === state.openGuidePage.value}
-                  >
-                    <bdi>{guide.title}</bdi>
-                    <small>{escapeLine(guide.path.slice(folder.length))}</small>
-                  </Link>
-                </li>
-              ))}
-            </ul>
-          </section>
-        ))}
+      <span class="kind">
+        <Icon name="guide" />
+        Guide
+      </span>
+      {guide && <CopyLinkButton />}
     </>
+  );
+  return (
+    <PagePane key={response.page} label="Guide" actions={actions}>
+      <GuideMenu />
+      {guide ? <GuideArticle guide={guide} /> : <p class="nothing">{PROBLEMS[problem]}</p>}
+    </PagePane>
+  );
+}
+
+/** About half a screen. */
+const OPENING_LENGTH = 600;
+
+/** Cuts a text after a paragraph, without ending on a heading. */
+function getOpening(document: string): string {
+  const end = document.indexOf('\n\n', OPENING_LENGTH);
+  return end === -1 ? document : document.slice(0, end).replace(/\n#.{0,200}$/, '');
+}
+
+/** @param isShort leaves room for what follows */
+export function FrontPage({ isShort }: { readonly isShort: boolean }): JSX.Element {
+  const guide = state.guideResponse.value?.guide;
+  if (!guide) return <></>;
+  const text = isShort ? getOpening(guide.document) : guide.document;
+  const href = state.pageHref(toGuidePage(guide));
+  return (
+    <section class="front-page" aria-label="Front page">
+      <h2>
+        <Link href={href}>
+          <bdi>{guide.title}</bdi> <small>{escapeLine(guide.path)}</small>
+        </Link>
+      </h2>
+      <GuideText guide={guide} text={text} />
+      {text === guide.document ? null : (
+        <Link href={href} class="accent">
+          Read the whole page
+        </Link>
+      )}
+    </section>
   );
 }

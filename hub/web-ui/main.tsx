@@ -7,12 +7,13 @@ import { INVITATION_PATTERN, isInvitationTo } from '../../core/protocol/invitati
 import { WEB_UI_HOST } from '../../core/protocol/web-api';
 import { getPersonName } from '../../core/protocol/roles';
 import { CloseButton, Dialog } from './dialogs';
-import { copyLink, EntriesScreen } from './entries';
+import { copyLink } from './copy-link';
+import { EntriesScreen } from './entries';
 import { Facets } from './facets';
 import { HubScreen } from './hub-dashboard';
 import { OverviewScreen } from './overview';
 import { Icon, Link, formatTime } from './components';
-import { ProjectHomeScreen } from './project-home';
+import { ProjectHomePane } from './project-home';
 import { ProjectsScreen } from './projects';
 import { RulesScreen } from './rules';
 import { InvitationScreen, LinkScreen, SignIn, SignOutButton, AwaitingApproval } from './sign-in';
@@ -33,6 +34,9 @@ const SCREENS = [
 const listScreens = (): readonly (typeof SCREENS)[number][] =>
   SCREENS.filter(({ screen }) => screen !== 'hub' || state.currentUser.value?.operator === true);
 
+const isListed = ({ screen }: (typeof SCREENS)[number]): boolean =>
+  screen !== 'rules' || state.rulesExist.value?.exist === true || state.screen.value === 'rules';
+
 function Sidebar(): JSX.Element {
   const user = state.currentUser.value;
   const offlineSince = state.offlineSince.value;
@@ -43,17 +47,19 @@ function Sidebar(): JSX.Element {
         <strong>{location.hostname}</strong>
       </p>
       <ul class="screens">
-        {listScreens().map(({ name, href, screen }) => (
-          <li key={name}>
-            <Link href={href} current={state.screen.value === screen}>
-              <Icon name={screen} />
-              {name}
-              {screen === 'hub' && state.hasProblems.value ? (
-                <span class="dot" role="img" aria-label="needs attention" />
-              ) : null}
-            </Link>
-          </li>
-        ))}
+        {listScreens()
+          .filter(isListed)
+          .map(({ name, href, screen }) => (
+            <li key={name}>
+              <Link href={href} current={state.screen.value === screen}>
+                <Icon name={screen} />
+                {name}
+                {screen === 'hub' && state.hasProblems.value ? (
+                  <span class="dot" role="img" aria-label="needs attention" />
+                ) : null}
+              </Link>
+            </li>
+          ))}
       </ul>
       <Facets />
       <div class="state">
@@ -125,7 +131,7 @@ function ShortcutsDialog(): JSX.Element {
 
 /** Moves the focus through the entries of a screen that has no selection. */
 function moveFocus(offset: number): void {
-  const links = [...document.querySelectorAll<HTMLElement>('main :is(.index, .brief) a')];
+  const links = [...document.querySelectorAll<HTMLElement>('main :is(.index, .brief, .tree) a')];
   links[Math.max(0, links.indexOf(document.activeElement as HTMLElement) + offset)]?.focus();
 }
 
@@ -136,7 +142,7 @@ function moveSelection(offset: number): void {
 }
 
 function selectIndexRow(offset: number): void {
-  const links = [...document.querySelectorAll<HTMLAnchorElement>('.list .index a')];
+  const links = [...document.querySelectorAll<HTMLAnchorElement>('.list :is(.index, .tree) a')];
   const next = links[links.findIndex(({ pathname }) => pathname === location.pathname) + offset];
   if (next !== undefined) state.navigate(next.href, true);
 }
@@ -159,7 +165,6 @@ function openSelectedEntry(): void {
   const row = state.results.peek().find(state.isSelected);
   if (row) state.navigate(state.resultHref(row));
   else if (entry) state.navigate(state.entryHref(entry.sequence));
-  requestAnimationFrame(() => focusOn('#title'));
 }
 
 let isAfterGoKey = false;
@@ -267,11 +272,12 @@ function Page(): JSX.Element {
   if (hasSignInLink()) return <LinkScreen secret={linkCode.value} onSignedIn={leaveLinkScreen} />;
   if (state.currentUser.value === null || (currentScreen === undefined && linkCode.value === '')) return <SignIn />;
   if (state.isForbidden.value) return <AwaitingApproval />;
-  const { View } = currentScreen ?? SCREENS[0];
+  const hasTree = project !== undefined && state.projectHome.value?.guides !== undefined;
+  const { View } = (hasTree ? undefined : currentScreen) ?? SCREENS[0];
   return (
-    <div class={state.isPageOpen.value ? 'frame open' : 'frame'}>
+    <div class={state.isPageOpen.value || hasTree ? 'frame open' : 'frame'}>
       <Sidebar />
-      {project === undefined ? <View /> : <ProjectHomeScreen key={project} project={project} />}
+      {project === undefined || hasTree ? <View /> : <ProjectHomePane key={project} project={project} />}
       {state.dialog.value}
     </div>
   );

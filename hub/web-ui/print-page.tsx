@@ -3,6 +3,7 @@ import { type ComponentChildren, h } from 'preact';
 import { ANCHOR_PREFIX, type PageNode } from '../../core/page/tree';
 import { colorCode } from './code-colors';
 import { Link } from './components';
+import { CopySectionButton } from './copy-link';
 import { Diagram } from './diagram';
 import { SectionLink } from './text-anchors';
 
@@ -18,6 +19,14 @@ export function printPage(root: PageNode, page: string): ComponentChildren {
     if (!('tag' in node)) return node.flatMap(print);
     const { href, ...attributes } = node.attributes;
     const children = print(node.children);
+    const { id } = attributes;
+    if (/^h\d$/.test(node.tag) && typeof id === 'string')
+      return (
+        <div class="heading">
+          {h(node.tag, attributes, children)}
+          <CopySectionButton section={id.slice(ANCHOR_PREFIX.length)} />
+        </div>
+      );
     if (typeof href !== 'string') return h(node.tag, attributes, children);
     if (href.startsWith('#'))
       return h(SectionLink, { ...attributes, page, section: href.slice(`#${ANCHOR_PREFIX}`.length) }, children);

@@ -1,14 +1,16 @@
-/** A project's home page: an index of its entries, with the open proposals set apart. */
+/** A project's home page: its README, and an index of its entries with the open proposals set apart. */
 import type { JSX, TargetedSubmitEvent } from 'preact';
-import { useLayoutEffect } from 'preact/hooks';
+import { useEffect, useLayoutEffect } from 'preact/hooks';
 import { groupBy } from '../../core/base/group-by';
 import { ENTRY_KINDS, getKindInfo } from '../../core/entry/entry-kind';
 import { describeMirrorState } from '../../core/entry/mirror-notes';
 import type { Stage } from '../../core/entry/stage';
 import type { IndexRow, ProjectHome } from '../../core/protocol/web-api';
-import { formatCount, formatEntryCount, formatNumber, Icon, Link } from './components';
+import { formatContents, formatEntryCount, formatNumber, Icon, Link } from './components';
 import { EntryIndex, getStageName, STAGE_NAMES } from './entry-index';
-import { GuideFolders } from './guides';
+import { GuideMenu, GuideTree } from './guide-tree';
+import { FrontPage } from './guides';
+import { isReturning } from './place';
 import * as state from './state';
 
 interface HomeProps {
@@ -61,7 +63,7 @@ function StageFilter({ project, home: { rows, mirror } }: HomeProps): JSX.Elemen
   );
 }
 
-function ProjectSearch({ project }: { readonly project: string }): JSX.Element {
+function ProjectSearch({ project, id }: { readonly project: string; readonly id?: string }): JSX.Element {
   const search = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     state.navigate(state.listHref({ project, q: event.currentTarget.querySelector('input')?.value ?? '' }));
@@ -70,13 +72,7 @@ function ProjectSearch({ project }: { readonly project: string }): JSX.Element {
   return (
     <form class="search" role="search" onSubmit={search}>
       <Icon name="search" />
-      <input
-        id="search"
-        type="search"
-        placeholder="Search this project"
-        aria-label="Search this project"
-        maxLength={400}
-      />
+      <input id={id} type="search" placeholder="Search this project" aria-label="Search this project" maxLength={400} />
     </form>
   );
 }
@@ -104,7 +100,6 @@ function Sections({
       ).map(([title, sectionRows]) => (
         <EntryIndex key={title} title={title} rows={sectionRows} openNumber={openNumber} isArchived={isArchived} />
       ))}
-      {stage === undefined ? <GuideFolders guides={home.guides ?? []} /> : null}
     </div>
   );
 }
@@ -113,24 +108,32 @@ function Sections({
 let lastOpenedPath: string | undefined;
 
 const findLastOpenedLink = (): HTMLElement | undefined =>
-  [...document.querySelectorAll<HTMLAnchorElement>('.project-index a')].find(
+  [...document.querySelectorAll<HTMLAnchorElement>('.project-index a, .tree a')].find(
     ({ pathname }) => pathname === lastOpenedPath,
   );
 
-/** The same index, beside a page that was opened from it. */
+/** The project's guides, and beside an open page its index too. */
 export function IndexBesidePage(): JSX.Element {
   const home = state.projectHome.value;
-  useLayoutEffect(() => {
+  const isPageOpen = state.isPageOpen.value;
+  useEffect(() => {
+    if (!isPageOpen) return;
     lastOpenedPath = location.pathname;
-    findLastOpenedLink()?.scrollIntoView({ block: 'nearest' });
-  }, [Boolean(home), state.selectedSequence.value, state.openGuidePage.value]);
-  return home ? <Sections home={home} openNumber={state.selectedEntry.value?.number} /> : <></>;
+    if (!isReturning()) findLastOpenedLink()?.scrollIntoView({ block: 'nearest' });
+  }, [Boolean(home), state.selectedSequence.value, state.guideResponse.value?.page, isPageOpen]);
+  return (
+    <>
+      <GuideTree />
+      {home && isPageOpen ? <Sections home={home} openNumber={state.selectedEntry.value?.number} /> : null}
+    </>
+  );
 }
 
-export function ProjectHomeScreen({ project }: { readonly project: string }): JSX.Element {
+/** It is the whole screen, unless the project has guides. */
+export function ProjectHomePane({ project }: { readonly project: string }): JSX.Element {
   const home = state.projectHome.value;
   useLayoutEffect(() => {
-    findLastOpenedLink()?.focus();
+    findLastOpenedLink()?.focus({ preventScroll: isReturning() });
     lastOpenedPath = undefined;
   }, []);
   if (home === undefined) return <main class="wide-screen" />;
@@ -145,14 +148,14 @@ export function ProjectHomeScreen({ project }: { readonly project: string }): JS
       </main>
     );
   const { rows, omitted, held, mirror, incomplete, guides, guide_notice: guideNotice } = home;
+  const Pane = guides === undefined ? 'main' : 'section';
   return (
-    <main class="wide-screen home">
+    <Pane class="wide-screen home">
       <h1>{project}</h1>
       <p class="summary">
-        {formatEntryCount(rows.length + omitted)}
-        {guides && ` and ${formatCount(guides.length, 'guide')}`}
+        {formatContents(rows.length + omitted, guides?.length)}
         {mirror && <span class={mirror.stale ? 'stale' : ''}>, {describeMirrorState(mirror)}</span>} ·{' '}
-        <Link href={`/?project=${project}`}>Recent activity</Link>
+        <Link href={`/?project=${project}${rows.length === 0 ? '&type=guide' : ''}`}>Recent activity</Link>
       </p>
       {mirror?.archived && <p class="notice">This project is archived, so its entries may no longer apply.</p>}
       {held === undefined ? null : (
@@ -165,11 +168,18 @@ export function ProjectHomeScreen({ project }: { readonly project: string }): JS
       {omitted === 0 ? null : (
         <p class="notice">This index leaves out {formatNumber(omitted)} older entries. Search to find them.</p>
       )}
+      {guides && (
+        <div class="tools small-screen">
+          <ProjectSearch project={project} />
+        </div>
+      )}
+      <GuideMenu />
+      {getStageFilter() === undefined ? <FrontPage isShort={rows.length > 0} /> : null}
       <div class="tools">
         {rows.length === 0 ? null : <StageFilter project={project} home={home} />}
-        <ProjectSearch project={project} />
+        {guides === undefined ? <ProjectSearch project={project} id="search" /> : null}
       </div>
       <Sections home={home} />
-    </main>
+    </Pane>
   );
 }

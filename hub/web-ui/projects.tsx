@@ -5,7 +5,15 @@ import { DAY_MS } from '../../core/base/units';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { describeMirrorState } from '../../core/entry/mirror-notes';
 import type { ProjectRow } from '../../core/protocol/web-api';
-import { formatEntryCount, Link, formatNumber, formatCount, formatShortDate, sumCounts } from './components';
+import {
+  formatContents,
+  formatEntryCount,
+  Link,
+  formatNumber,
+  formatCount,
+  formatShortDate,
+  sumCounts,
+} from './components';
 import { projectHref, projects } from './state';
 
 const ACTIVE_DAYS = 7;
@@ -39,7 +47,11 @@ function summarizeActivity(rows: readonly ProjectRow[]): string {
   const countActive = (days: number): number =>
     maintained.filter(({ last_received_at }) => Date.now() - Date.parse(last_received_at) < days * DAY_MS).length;
   const inactiveCount = maintained.length - countActive(INACTIVE_DAYS);
-  const sharedSummary = `${formatCount(rows.length, 'project has shared', 'projects have shared')} ${formatEntryCount(sumCounts(rows.map(({ total }) => total)))}`;
+  const contents = formatContents(
+    sumCounts(rows.map(({ total }) => total)),
+    sumCounts(rows.map(({ guides = 0 }) => guides)),
+  );
+  const sharedSummary = `${formatCount(rows.length, 'project has shared', 'projects have shared')} ${contents}`;
   const inactiveNote = inactiveCount === 0 ? '' : `, ${inactiveCount} inactive for two months`;
   return `${sharedSummary}. ${countActive(ACTIVE_DAYS)} active in the past week${inactiveNote}${archivedNote}.`;
 }

@@ -1,13 +1,16 @@
-/** What the first screen has besides the search and the timeline: the projects and the recent decisions. */
+/** What the first screen has besides the search: the projects and the recent decisions. */
 import type { JSX } from 'preact';
-import { formatEntryCount, Link } from './components';
+import { formatContents, Link } from './components';
+import { countByProject } from './facets';
 import { Row } from './entry-row';
 import * as state from './state';
 
 const MAX_PROJECTS = 12;
 
 export function StartSections(): JSX.Element {
-  const projects = state.entryList.value?.projects ?? [];
+  const list = state.entryList.value;
+  const projects = list ? countByProject(list) : [];
+  const newCount = list?.rows.filter(state.isNew).length ?? 0;
   const decisions = state.recentDecisions.value;
   if (projects.length === 0 || state.isListLoading.value) return <></>;
   return (
@@ -18,10 +21,10 @@ export function StartSections(): JSX.Element {
           {projects.length > MAX_PROJECTS ? <Link href="/projects">Show all {projects.length}</Link> : null}
         </div>
         <ul>
-          {projects.slice(0, MAX_PROJECTS).map(([project, count]) => (
+          {projects.slice(0, MAX_PROJECTS).map(({ project, entries, guides }) => (
             <li key={project}>
               <Link href={state.projectHref(project)} title={project}>
-                <b>{project}</b> <small>{formatEntryCount(count)}</small>
+                <b>{project}</b> <small>{formatContents(entries, guides)}</small>
               </Link>
             </li>
           ))}
@@ -31,7 +34,15 @@ export function StartSections(): JSX.Element {
         <section class="decided" aria-label="Recent decisions">
           <div class="above">
             <h2>Recent decisions</h2>
-            <Link href={state.listHref({ type: 'decision' })}>All decisions</Link>
+            <span>
+              <Link href={state.listHref({ type: 'decision' })}>All decisions</Link>
+              <Link href={state.TIMELINE_HREF}>
+                All activity
+                {newCount === 0
+                  ? ''
+                  : ` (${newCount}${newCount === list?.rows.length && newCount < list.total ? '+' : ''} new)`}
+              </Link>
+            </span>
           </div>
           <ul>
             {decisions.map((row) => (

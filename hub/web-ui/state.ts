@@ -6,21 +6,33 @@ import type { AdoptionReport, SourceAdoption } from '../../core/protocol/adoptio
 import type * as page from '../../core/protocol/web-api';
 import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
 import { SIGN_IN_OPTIONS_PATH, type SignedOut, type SignInOptions } from '../../core/protocol/browser-sign-in';
-import { ID_PARAM, LATEST_PARAM } from '../../core/protocol/entry-link';
+import { ID_PARAM, LATEST_PARAM, SECTION_PARAM } from '../../core/protocol/entry-link';
+import { toGuidePage } from '../../core/guides/guide-link';
+import { findFrontPage } from '../../core/guides/guide-tree';
 import type { Request } from '../../core/protocol/requests';
 import type { HubResponse } from '../../core/protocol/responses';
+import { savePlace, stopReturning } from './place';
 
 /* Routing. Every UI state has its own URL. */
 
 const currentUrl = signal(new URL(location.href));
+/** Whether the page that is opening takes the focus. One that only follows a list's selection doesn't. */
+export const isPageFocusDue = signal(true);
 
 /** @param replace skips the history entry, for example on each keystroke of a search */
 export function navigate(href: string, replace = false): void {
-  if (replace) history.replaceState(null, '', href);
-  else history.pushState(null, '', href);
+  if (!replace) savePlace();
+  stopReturning();
+  history[replace ? 'replaceState' : 'pushState'](null, '', href);
+  // The first replacements only tidy the address that the reader has opened.
+  isPageFocusDue.value =
+    !replace || (isPageFocusDue.peek() && document.getElementById('title') === null && isPageOpen.peek());
   currentUrl.value = new URL(location.href);
 }
-addEventListener('popstate', () => (currentUrl.value = new URL(location.href)));
+addEventListener('popstate', () => {
+  isPageFocusDue.value = true;
+  currentUrl.value = new URL(location.href);
+});
 
 const SCREENS = ['entries', 'overview', 'projects', 'rules', 'hub', 'join'] as const;
 export const screen = computed(
@@ -39,13 +51,19 @@ export const projectHref = (project: string, stage?: string): string =>
 type Filters = Omit<page.WebQuery, 'after' | 'type' | 'kind' | 'guides'> & { readonly type?: ResultKind | undefined };
 export type ResultKind = EntryKind | 'guide';
 
+/** The open guide's project, unless the guide was opened from a search or a filtered list. */
+const guideProject = computed(() => {
+  const { pathname, searchParams } = currentUrl.value;
+  const isFromList = ['q', 'type', 'from', 'to'].some((name) => searchParams.has(name));
+  return isFromList ? undefined : /^\/g\/([^/]+)\//.exec(pathname)?.[1]?.toLowerCase();
+});
+export const openSection = computed(() => currentUrl.value.searchParams.get(SECTION_PARAM) ?? undefined);
+
 export const filters = computed<Filters>(() => {
   const params = currentUrl.value.searchParams;
   const [project, from, to] = ['project', 'from', 'to'].map((name) => params.get(name) ?? undefined);
-  const q = params.get('q') ?? '';
-  // Only a search has guides.
-  const kinds: readonly ResultKind[] = q === '' ? ENTRY_KINDS : [...ENTRY_KINDS, 'guide'];
-  return { q, type: kinds.find((type) => type === params.get('type')), project, from, to };
+  const type = [...ENTRY_KINDS, 'guide' as const].find((kind) => kind === params.get('type'));
+  return { q: params.get('q') ?? '', type, project: openProject.value ?? guideProject.value ?? project, from, to };
 });
 
 function toQueryString(filter: Readonly<Record<string, string | undefined>>): string {
@@ -58,21 +76,28 @@ const toApiQuery = ({ type: kind, ...otherFilters }: Filters): string =>
 
 export const listHref = (changes: Partial<Filters> = {}): string =>
   `/${toQueryString({ ...filters.value, ...changes })}`;
-export const pageHref = (path: string, line?: number): string =>
-  path + toQueryString({ ...filters.value, ...indexParams.value, line: line?.toString() });
+export function pageHref(path: string, line = 0): string {
+  // A guide has its project's index beside it anyway.
+  const isImplied = path.startsWith(`/g/${indexedProject.value ?? ''}/`);
+  const list = isImplied ? {} : { ...filters.value, ...indexParams.value };
+  return path + toQueryString({ ...list, line: line > 0 ? String(line) : undefined });
+}
 export const entryPage = (sequence: number): string => `/e/${sequence}`;
 export const entryHref = (sequence: number): string => pageHref(entryPage(sequence));
-export const guidePage = ({ project, path }: Pick<page.GuideLink, 'project' | 'path'>): string =>
-  `/g/${project}/${path.split('/').map(encodeURIComponent).join('/')}`;
 /** Whether the URL names an entry or a guide. */
 export const isPageOpen = computed(() => selectedSequence.value > 0 || currentUrl.value.pathname.startsWith('/g/'));
 
+export const TIMELINE_HREF = '/?list=all';
 /** Whether this is the first screen, which has no search, no filter and nothing open. */
-export const isStart = computed(() => !isPageOpen.value && toQueryString(filters.value) === '');
+export const isStart = computed(
+  () => !isPageOpen.value && toQueryString(filters.value) === '' && currentUrl.value.searchParams.get('list') !== 'all',
+);
 
 /** The project whose index is on screen: on its home page, or beside a page that was opened from there. */
 export const indexedProject = computed(() =>
-  isPageOpen.value && currentUrl.value.searchParams.get('list') === 'index' ? filters.value.project : openProject.value,
+  isPageOpen.value && currentUrl.value.searchParams.get('list') === 'index'
+    ? filters.value.project
+    : (openProject.value ?? guideProject.value),
 );
 const indexParams = computed(() =>
   indexedProject.value === undefined ? {} : { project: indexedProject.value, list: 'index', stage: stageFilter.value },
@@ -128,6 +153,8 @@ export const projectHome = computed(
 export const overview = responseFor<page.Overview>('/v1/overview');
 export const hubOverview = responseFor<page.HubOverview>('/v1/hub');
 const RULES_PATH = '/v1/rules';
+const RULES_EXIST_PATH = `${RULES_PATH}?exist`;
+export const rulesExist = responseFor<{ readonly exist: boolean }>(RULES_EXIST_PATH);
 /** Only the latest report is kept, because an earlier one may contain text that has since been retracted. */
 const latestAdoption = responseFor<{ readonly query: string; readonly report: AdoptionReport }>(RULES_PATH);
 export const adoptionReport = computed(() =>
@@ -143,33 +170,37 @@ export const results = computed(() => {
   return rows;
 });
 export const resultHref = (row: Result): string =>
-  pageHref('sequence' in row ? entryPage(row.sequence) : guidePage(row), row.line);
+  pageHref('sequence' in row ? entryPage(row.sequence) : toGuidePage(row), row.line);
 export const isSelected = (row: Result): boolean =>
-  'sequence' in row ? row.sequence === selectedEntry.value?.sequence : guidePage(row) === openGuidePage.value;
+  'sequence' in row ? row.sequence === selectedEntry.value?.sequence : toGuidePage(row) === openGuidePage.value;
 
 const topGuide = computed(() => {
-  const [first] = screen.value !== 'entries' || isPageOpen.value ? [] : results.value;
+  const [first] = screen.value !== 'entries' || isPageOpen.value || isStart.value ? [] : results.value;
   return first === undefined || 'sequence' in first ? undefined : first;
 });
-/** The open guide: the one in the URL, or the top search result. */
-export const openGuidePage = computed(() =>
-  topGuide.value ? guidePage(topGuide.value) : /^\/g\/.+/.exec(currentUrl.value.pathname)?.[0],
-);
+/** The open guide: the one in the URL, the top search result, or the open project's front page. */
+export const openGuidePage = computed(() => {
+  const guide = openProject.value === undefined ? topGuide.value : findFrontPage(projectHome.value?.guides ?? []);
+  return guide ? toGuidePage(guide) : /^\/g\/.+/.exec(currentUrl.value.pathname)?.[0];
+});
 /** The line to show of the open guide's file or record's document, or 0. */
 export const passageLine = computed(() => topGuide.value?.line ?? Number(currentUrl.value.searchParams.get('line')));
 const GUIDE_PATH = '/v1/guide';
 /** Only the latest guide is kept, because no message tells a tab that one has changed or was withdrawn. */
-const latestGuide = responseFor<{ readonly page: string; readonly guide: page.GuideDetail | null | undefined }>(
-  GUIDE_PATH,
-);
-/** Undefined while it loads. Its `guide` is null if there is none, and undefined if the request failed. */
+const latestGuide = responseFor<{
+  readonly page: string;
+  readonly guide: page.GuideDetail | undefined;
+  /** Applies if there is no guide. */
+  readonly problem: 'missing' | 'held' | 'failed';
+}>(GUIDE_PATH);
+/** Undefined while it loads. */
 export const guideResponse = computed(() =>
   latestGuide.value?.page === openGuidePage.value ? latestGuide.value : undefined,
 );
 
 /** The open entry: the one in the URL, or the top search result. */
 const requestedEntry = computed(() => {
-  if (isStart.value || openGuidePage.value !== undefined) return undefined;
+  if (isStart.value || (openGuidePage.value ?? openProject.value) !== undefined) return undefined;
   const sequence = selectedSequence.value || (entryList.value?.first?.sequence ?? 0);
   return responses.value.get(getEntryPath(sequence)) as page.EntryDetail | null | undefined;
 });
@@ -234,15 +265,24 @@ const UNAUTHENTICATED = 401;
 const FORBIDDEN = 403;
 const NOT_FOUND = 404;
 
-/** @returns null if not found, or undefined if the request failed, in which case the UI shows why */
-async function getJson<T>(path: string, signal?: AbortSignal): Promise<T | null | undefined> {
+/**
+ * @param onNotFound receives the body that says why
+ * @returns null if not found, or undefined if the request failed, in which case the UI shows why
+ */
+async function getJson<T>(
+  path: string,
+  signal?: AbortSignal,
+  onNotFound?: (body: object) => void,
+): Promise<T | null | undefined> {
   try {
     const response = await fetchFromHub(path, { signal: signal ?? null });
     const body = response.ok ? ((await response.json()) as T) : undefined;
     offlineSince.value = undefined;
     isForbidden.value = response.status === FORBIDDEN;
     if (response.status === UNAUTHENTICATED) await handleUnauthenticated(response);
-    return response.status === NOT_FOUND ? null : body;
+    if (response.status !== NOT_FOUND) return body;
+    onNotFound?.((await response.json()) as object);
+    return null;
   } catch {
     if (signal?.aborted !== true) offlineSince.value ??= new Date();
     return undefined;
@@ -326,9 +366,11 @@ async function loadGuide(): Promise<void> {
   }
   // The segments are already percent-encoded, unless the address was typed.
   const [, , project = '', ...segments] = requested.replaceAll(/[&+]/g, encodeURIComponent).split('/');
-  const guide = await getJson<page.GuideDetail>(`${GUIDE_PATH}?project=${project}&path=${segments.join('/')}`);
+  const path = `${GUIDE_PATH}?project=${project}&path=${segments.join('/')}&guides=none`;
+  let problem = 'failed';
+  const guide = await getJson(path, undefined, (body) => (problem = 'held' in body ? 'held' : 'missing'));
   if (requested === openGuidePage.peek() && currentUser.peek() !== null)
-    storeResponse(GUIDE_PATH, { page: requested, guide });
+    storeResponse(GUIDE_PATH, { page: requested, guide: guide ?? undefined, problem });
 }
 
 /** A list pages through its entries, unless it has only guides. */
@@ -393,8 +435,9 @@ export async function startApp(): Promise<void> {
   });
   openGuidePage.subscribe(() => void loadGuide());
   selectedEntry.subscribe((entry) => {
-    if (entry && currentUrl.peek().searchParams.has(LATEST_PARAM))
-      navigate(entryHref((entry.replaced_by ?? entry).sequence), true);
+    if (!entry || !currentUrl.peek().searchParams.has(LATEST_PARAM)) return;
+    const query = toQueryString({ ...filters.value, [SECTION_PARAM]: openSection.value });
+    navigate(entryPage((entry.replaced_by ?? entry).sequence) + query, true);
   });
   if (currentUser.peek() !== undefined) return;
   const signedInUser = await getJson<page.SignedIn>(SIGN_IN_PATH);
@@ -527,11 +570,13 @@ function receive({ kind, head, entries = [] }: ServerMessage): void {
     if (selectedSequence.peek() > 0) void loadResource(getEntryPath(selectedSequence.peek()));
     void loadGuide();
     listedQuery = undefined;
+    void loadResource(RULES_EXIST_PATH);
     if (screen.peek() !== 'rules') storeResponse(RULES_PATH, undefined);
   } else if (openProject.peek() !== undefined && entries.every(({ origin }) => origin !== openProject.peek())) return;
   refreshTimer ??= setTimeout(() => {
     refreshTimer = undefined;
     refresh();
+    if (rulesExist.peek()?.exist !== true) void loadResource(RULES_EXIST_PATH);
   }, REFRESH_DELAY_MS);
 }
 

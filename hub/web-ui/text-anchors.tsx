@@ -2,17 +2,16 @@
 import type { JSX, RenderableProps } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { toAnchorId } from '../../core/page/tree';
-import { isPageOpen, navigate, pageHref } from './state';
-
-const SECTION_PARAM = 'section';
+import { SECTION_PARAM } from '../../core/protocol/entry-link';
+import { isReturning } from './place';
+import { isPageOpen, navigate, openSection, pageHref } from './state';
 
 /** Unlike `decodeURIComponent`, this accepts a stray percent sign. */
 const decodeFragment = (fragment: string): string => new URLSearchParams(`s=${fragment}`).get('s') ?? '';
 
-/** @param section a link's fragment, without the `#` */
 export function sectionHref(page: string, section: string): string {
   const url = new URL(pageHref(page), location.href);
-  if (section !== '') url.searchParams.set(SECTION_PARAM, decodeFragment(section));
+  if (section !== '') url.searchParams.set(SECTION_PARAM, section);
   return url.pathname + url.search;
 }
 
@@ -38,11 +37,19 @@ function scrollToPassage(): void {
   if (top < 0 || top > innerHeight * 0.6) passage.scrollIntoView();
 }
 
+/** Site generators differ in the punctuation that they keep, and a wiki link has the heading's words. */
+const toLetters = (id: string): string => id.replaceAll(/[^\p{L}\p{N}]/gu, '');
+
+const findAnchor = (id: string): HTMLElement | undefined =>
+  document.getElementById(id) ??
+  [...document.querySelectorAll<HTMLElement>('.record [id]')].find((other) => toLetters(other.id) === toLetters(id));
+
 function scrollToSection(): void {
-  const section = new URLSearchParams(location.search).get(SECTION_PARAM);
-  if (section === null) return scrollToPassage();
+  if (isReturning()) return;
+  const section = openSection.peek();
+  if (section === undefined) return scrollToPassage();
   // The hub doesn't send the title as a heading, so a link to it has no anchor.
-  const target = document.getElementById(toAnchorId(section)) ?? document.getElementById('title');
+  const target = findAnchor(toAnchorId(section)) ?? document.getElementById('title');
   if (target === null) return;
   expandAround(target);
   if (!target.matches('a[href]')) target.tabIndex = -1;
@@ -50,21 +57,9 @@ function scrollToSection(): void {
   target.scrollIntoView();
 }
 
-const getPane = (): Element | null => document.querySelector('.entry');
-
-/** Scrolls to the URL's section when the record appears, and back to the reader's place on Back. */
+/** Scrolls to the URL's section or passage when the text appears, and when a link names another. */
 export function useSectionScrolling(page: string, passageLine: number | undefined): void {
-  useEffect(() => {
-    // The pane scrolls to its top in an effect that runs after this one.
-    const frame = requestAnimationFrame(scrollToSection);
-    const onPopState = ({ state }: PopStateEvent): void =>
-      typeof state === 'number' ? getPane()?.scrollTo(0, state) : scrollToSection();
-    addEventListener('popstate', onPopState);
-    return () => {
-      cancelAnimationFrame(frame);
-      removeEventListener('popstate', onPopState);
-    };
-  }, [page, passageLine]);
+  useEffect(scrollToSection, [page, passageLine, openSection.value]);
 }
 
 interface SectionLinkProps {
@@ -74,11 +69,10 @@ interface SectionLinkProps {
 
 /** A link within the open record. */
 export function SectionLink({ page, section, ...props }: RenderableProps<SectionLinkProps>): JSX.Element {
-  const href = sectionHref(page, section || 'top');
+  const href = sectionHref(page, decodeFragment(section) || 'top');
   const onClick = (event: MouseEvent): void => {
     if (event.metaKey || event.ctrlKey || event.shiftKey || event.button !== 0) return;
     event.preventDefault();
-    history.replaceState(getPane()?.scrollTop, '');
     navigate(href);
     scrollToSection();
   };

@@ -1,30 +1,33 @@
-/** Tells where the paths, citations and links in an entry's text lead in the web UI. */
+/** Tells where the paths, citations and links in an entry or a guide lead in the web UI. */
 import { isExternalNumber } from '../../core/code-links/citations';
 import type { LinkTarget, TextLinks } from '../../core/page/links';
-import type { EntryDetail, EntryLink } from '../../core/protocol/web-api';
+import type { EntryDetail, EntryLink, GuideLink, TextTargets } from '../../core/protocol/web-api';
+import { splitHref } from '../../core/markdown/site-links';
+import { toGuidePage } from '../../core/guides/guide-link';
 import { entryPage } from './state';
 import { sectionHref } from './text-anchors';
 
 /** The entry or guide that a text belongs to. */
-export interface PageText
-  extends Pick<EntryDetail, 'origin' | 'fields'>, Partial<Pick<EntryDetail, 'front_matter' | 'paths' | 'citations'>> {
+export interface PageText extends Pick<EntryDetail, 'origin' | 'fields' | 'front_matter'>, TextTargets {
   /** The path of its URL. */
   readonly page: string;
-  readonly findGuide?: (href: string) => string | undefined;
   /** The line that a search result points to, from 1. */
   readonly passageLine?: number | undefined;
 }
 
-/** @param target an entry, or a file's URL on its code host */
-function toLinkTarget(target: EntryLink | string, section = ''): LinkTarget {
-  if (typeof target !== 'string')
-    return { href: sectionHref(entryPage(target.sequence), section), tooltip: target.title };
-  const href = section === '' || target.includes('#') ? target : `${target}#${section}`;
-  return { href, tooltip: href, host: new URL(href).host };
+/** A string is a file's URL on its code host. */
+type Target = EntryLink | GuideLink | string;
+
+function toLinkTarget(target: Target, section = ''): LinkTarget {
+  if (typeof target !== 'string') {
+    const page = 'sequence' in target ? entryPage(target.sequence) : toGuidePage(target);
+    return { href: sectionHref(page, section), tooltip: target.title };
+  }
+  return { href: target, tooltip: target, host: new URL(target).host };
 }
 
 export function createTextLinks(source: PageText): TextLinks {
-  const paths = new Map(source.paths);
+  const paths = new Map<string, Target>([...source.paths, ...(source.guide_links ?? [])]);
   const citations = new Map(source.citations);
   return {
     paths: new Map(Array.from(paths, ([path, target]) => [path, toLinkTarget(target)])),
@@ -34,13 +37,11 @@ export function createTextLinks(source: PageText): TextLinks {
       return record === undefined || isExternalNumber(citation, line, source.origin) ? undefined : toLinkTarget(record);
     },
     findTarget: (href) => {
-      const [file = '', section = ''] = href.split('#', 2);
-      const guidePage = source.findGuide?.(file);
-      if (guidePage !== undefined) return { href: sectionHref(guidePage, section), tooltip: href };
+      const { file, heading } = splitHref(href);
       const path = paths.get(href);
-      // A link written for the project's website, such as `0023-queue.html`, names no file.
+      // A record may have been renamed since, but it keeps its number.
       const target = typeof path === 'object' || URL.canParse(href) ? path : (citations.get(file) ?? path);
-      return target === undefined ? undefined : toLinkTarget(target, section);
+      return target === undefined ? undefined : toLinkTarget(target, heading);
     },
   };
 }

@@ -89,15 +89,9 @@ describe('guides in the web UI', () => {
     await page.getByText('1 guide, most relevant first', { exact: true }).waitFor();
   });
 
-  it("lists a project's guides by folder, and follows the links between them", async () => {
+  it('opens a project with its README, and follows a link to another guide', async () => {
     const page = await open('/projects/shop');
     await page.getByText('1 entry and 3 guides').waitFor();
-    assert.deepEqual(await page.locator('.index h2').allTextContents(), [
-      'Decision records',
-      'Guides',
-      'Guides in docs',
-    ]);
-    await page.getByRole('link', { name: 'README.md' }).click();
     await page.getByRole('link', { name: 'the workers' }).click();
     await waitForTitle(page, 'Workers');
     await page.goto(new URL('/g/shop/docs/missing.md', page.url()).href);

@@ -143,7 +143,8 @@ describe("a project's pages", () => {
     await page.locator('.row').first().waitFor();
     await share('yard', { ...retired, ...draft });
     await expectRows(page, 'Recent decisions', ['Use ramps Jun 2024 yard/ADR-2']);
-    await page.getByText('Draft retirement').click();
+    await page.getByRole('link', { name: 'All activity' }).click();
+    await page.locator('.row').getByText('Draft retirement').click();
     await page.locator('article').waitFor();
     await page.locator('.notice', { hasText: 'Reason: Too tall' }).waitFor();
     assert.deepEqual(await page.locator('.row .title').allInnerTexts(), ['Use cranes', 'Use ramps']);

@@ -57,6 +57,8 @@ describe('the Rules page', () => {
   });
 
   it('leads from the summary to the reason for an exception, using only the keyboard', async () => {
+    await page.locator('.screens').getByRole('link', { name: 'Rules' }).waitFor();
+    await page.keyboard.press('Escape');
     await page.keyboard.type('gr');
     await waitForStatus('Showing 50 of 60');
     assert.match(await page.locator('.totals').innerText(), /7 current\s+2 behind\s+2 not following/);

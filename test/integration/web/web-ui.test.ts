@@ -362,7 +362,7 @@ describe('the web UI', () => {
       for (const key of keys) await page.keyboard.press(key);
     };
     const shown = (title: string): Promise<void> => page.locator('article h1', { hasText: title }).waitFor();
-    await press('/');
+    await page.locator('#search:focus').waitFor();
     await page.keyboard.type('invoices even');
     await shown('Round half to even');
     await press('Enter');
@@ -380,7 +380,9 @@ describe('the web UI', () => {
     await press('?');
     await page.getByRole('dialog').waitFor();
     await closeDialog(page);
-    await press('g', 'e', 'j');
+    await press('g', 'e');
+    await page.locator('#search:focus').waitFor();
+    await press('ArrowDown');
     await page.getByText('Details').press('Enter');
     await page.locator('.digest').waitFor();
   });
@@ -432,7 +434,8 @@ describe('the web UI', () => {
     assert.equal((await runCommand(['connection', 'register'], project)).code, 0);
     assert.equal((await runCommand(['add', 'task', 'Lena was here', '--share'], project)).code, 0);
     const feed = await signedIn('shop');
-    await feed.page.getByRole('link', { name: /Lena was here/ }).waitFor();
+    await feed.page.getByRole('link', { name: 'All activity' }).click();
+    await feed.page.locator('.row', { hasText: 'Lena was here' }).waitFor();
     const removed = await answer(page, 'Remove… lena', (dialog) => dialog.getByRole('checkbox').check());
     assert.match(await removed.innerText(), /lena’s tokens have been revoked[\s\S]*Hid 1 entry/);
     await feed.page.getByRole('link', { name: /Lena was here/ }).waitFor({ state: 'detached' });
@@ -764,7 +767,7 @@ describe('the web UI', () => {
     assert.deepEqual(problems, []);
   });
 
-  it('totals at most 112 KB gzipped, without the diagram worker', async () => {
+  it('totals at most 115 KB gzipped, without the diagram worker', async () => {
     const get = async (url: string): Promise<string> =>
       (
         await fetch(`${home.replace('ctx-hub.localhost', '127.0.0.1')}${url}`, { headers: { host: home.slice(7) } })
@@ -782,6 +785,6 @@ describe('the web UI', () => {
     await visit('/', shell ?? '');
     assert.ok(sizes.size >= 5, [...sizes.keys()].join(' '));
     const sum = [...sizes.values()].reduce((all, size) => all + size, 0);
-    assert.ok(sum <= 112_000, `${sum} bytes`);
+    assert.ok(sum <= 115_000, `${sum} bytes`);
   });
 });

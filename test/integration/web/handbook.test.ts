@@ -1,0 +1,120 @@
+/** Reading a handbook with only a browser. */
+import assert from 'node:assert/strict';
+import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
+import { CHROME, launchChrome } from '../../support/chrome';
+import { HANDBOOK_FILES, startHandbookHub } from '../../support/handbook';
+import type { HubProcess } from '../../support/hub-process';
+import { operate } from '../../support/people';
+import { removeTempDirs, until } from '../../support/processes';
+
+describe('a handbook in the web UI', () => {
+  let hub: HubProcess;
+  let browser: Browser;
+
+  async function open(path: string, options: BrowserContextOptions = {}): Promise<Page> {
+    const { link } = await operate<{ link: string }>(hub, 'invite', 'lena', '--browser');
+    const page = await browser.newPage({ permissions: ['clipboard-read', 'clipboard-write'], ...options });
+    await page.goto(`http://ctx-hub.localhost:${hub.port}/join${new URL(link).hash}`);
+    await page.getByRole('button', { name: 'Sign in' }).click();
+    await page.locator('.side').waitFor();
+    await page.goto(new URL(path, page.url()).href);
+    return page;
+  }
+
+  const findLink = (page: Page, name: string): Locator => page.locator('.text').getByRole('link', { name });
+  const waitForFocus = (page: Page, text: string) => page.locator(':focus:is(h1, h2)', { hasText: text }).waitFor();
+  const waitUntilInView = (target: Locator) =>
+    until('it is on the screen', async () => {
+      const { y = -1 } = (await target.boundingBox()) ?? {};
+      return y >= 0 && y < 720;
+    });
+
+  before(async function () {
+    if (CHROME === undefined) return this.skip();
+    [{ hub }, browser] = await Promise.all([startHandbookHub(), launchChrome()]);
+  });
+  afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
+  after(async () => {
+    if (CHROME === undefined) return;
+    await browser.close();
+    await hub.kill9();
+    removeTempDirs();
+  });
+
+  it('counts guides on the first screen, lists them by a filter, and has no Rules without rules', async () => {
+    const page = await open('/');
+    await page.getByRole('link', { name: 'shop 1 entry and 5 guides' }).waitFor();
+    await page.locator('#search:focus[placeholder="Search 1 entry and 5 guides"]').waitFor();
+    assert.deepEqual(await page.locator('.screens a').allInnerTexts(), ['Entries', 'Overview', 'Projects']);
+    assert.deepEqual(await page.locator('.list section h2').allInnerTexts(), ['Projects', 'Recent decisions']);
+    await page.locator('.side').getByRole('link', { name: 'Guides 5' }).click();
+    await page.getByText('Guides, last changed first').waitFor();
+    assert.equal(await page.locator('.row').count(), 5);
+    await page.goto(new URL('/rules', page.url()).href);
+    await page.getByRole('heading', { name: 'Rules', exact: true }).waitFor();
+  });
+
+  it('gives an opened result the focus, by keyboard or mouse', async () => {
+    const page = await open('/');
+    await page.locator('#search:focus').waitFor();
+    await page.keyboard.type('night shifts start');
+    await page.keyboard.press('Enter');
+    await waitForFocus(page, 'On call');
+    await page.locator('.row', { hasText: 'Incidents' }).click();
+    await waitForFocus(page, 'Incidents');
+  });
+
+  it("leads from the project's README to one step of a process, and copies a link to that", async () => {
+    const page = await open('/projects/shop');
+    await page.locator('.index a', { hasText: 'Use a queue' }).waitFor();
+    await findLink(page, 'the incident process').click();
+    await waitForFocus(page, 'Incidents');
+    assert.deepEqual(await page.locator('.tree a').allInnerTexts(), [
+      'Shop',
+      'Overview (docs)',
+      'Overview (ops)',
+      'Incidents',
+      'On call',
+    ]);
+    assert.equal(await page.locator('.tree [aria-current]').innerText(), 'Incidents');
+    assert.match(await page.locator('.facts').innerText(), /Changed \w+ \d+, \d{4}/);
+    const source = await page.getByRole('link', { name: 'Source on gitlab.example' }).getAttribute('href');
+    assert.equal(source, `${HANDBOOK_FILES}docs/ops/incidents.md`);
+    assert.equal(await findLink(page, 'Image: Chart').getAttribute('href'), `${HANDBOOK_FILES}docs/ops/chart.png`);
+    await page.locator('.heading', { hasText: 'Write it down' }).getByRole('button').click();
+    const copied = await until('the link is copied', () => page.evaluate(() => navigator.clipboard.readText()));
+    assert.match(copied, /\/shop\/docs\/ops\/incidents\.md\?section=write-it-down\n/);
+  });
+
+  it('follows links to the headings of guides and records, and returns to each place', async () => {
+    const page = await open('/g/shop/docs/ops/incidents.md');
+    await findLink(page, 'the rota').click();
+    await waitForFocus(page, 'Night shifts');
+    await page.goBack();
+    await waitUntilInView(findLink(page, 'the rota'));
+    await findLink(page, 'ADR-1').waitFor();
+    await findLink(page, 'why we queue').click();
+    await waitForFocus(page, 'Decision');
+    await page.locator('.tree').waitFor();
+    await findLink(page, 'the rota').click();
+    await waitForFocus(page, 'On call');
+    await page.goBack();
+    await waitUntilInView(page.getByRole('heading', { name: 'Decision', exact: true }));
+    await page.goBack();
+    await waitUntilInView(findLink(page, 'why we queue'));
+    await page.reload();
+    await waitUntilInView(findLink(page, 'why we queue'));
+  });
+
+  it('has the tree in a menu on a phone', async () => {
+    const page = await open('/projects/shop', { viewport: { width: 390, height: 720 } });
+    await page.getByText('5 guides in shop').click();
+    await page.getByRole('link', { name: 'On call' }).click();
+    await waitForFocus(page, 'On call');
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
+  });
+
+  it('says that a guide is held back', async () => {
+    await (await open('/g/shop/docs/ops/keys.md')).getByText('held back until an operator').waitFor();
+  });
+});
