@@ -55,7 +55,7 @@ function varyGuides(samples: readonly string[], project: number): readonly strin
   );
 }
 
-function commitGuides(cwd: string, texts: readonly string[]): void {
+export function commitGuides(cwd: string, texts: readonly string[]): void {
   fs.mkdirSync(path.join(cwd, 'docs'), { recursive: true });
   for (const [index, text] of texts.entries()) fs.writeFileSync(path.join(cwd, `docs/page${index}.md`), text);
   const settings = ['-c', 'user.name=ada', '-c', 'user.email=ada@example.org', '-c', 'commit.gpgSign=false'];
