@@ -13,6 +13,11 @@ const MIN_LINE_BYTES = 12;
 const HEADING = /^ {0,3}#{1,6}\s/;
 const UNDERLINE = /^(?:={3,}|-{3,})\s*$/;
 const FENCE = /^\s*(?:```|~~~)\S*\s*$/;
+/** A line that opens or closes a note or a block of HTML is no part of the paragraph beside it. */
+const FRAME =
+  /^[\s>]*(?:\[!\w+\]|(?:!!!|\?\?\?|:::).*|\{[%:][^{}]*\}|\{\{[<%][^{}]*\}\}|<\/?(?:aside|blockquote|details|div|p)(?: [^<>]*)?>)$/i;
+/** A tag with attributes stays, because those may have the secret. */
+const PLAIN_TAG = /<\/?(?:b|br|code|div|em|i|li|ol|p|span|strong|td|th|tr|ul) ?\/?>/gi;
 const LIST_MARKERS = /^[\s>]*(?:(?:[-*+]|\d+[.)])\s+(?:\[.\]\s+)?)?/;
 /** A field's value is a paragraph of its own in an ADR. Only the usual labels are dropped, since others may be secret. */
 const USUAL_LABEL = /^\W*(?:status|date|context|decision|rationale|consequences?|lesson|application)\W{0,3}:/;
@@ -45,10 +50,19 @@ function startsItem(line: string): boolean {
   return /^(?:(?:[-*+]|\d+[.)])\s|\|)/.test(text) || readLabelKey(text) !== '';
 }
 
+function enclose(parts: readonly Passage[], text: string, lineText: string): readonly Passage[] {
+  const reduced = reduceLine(text);
+  if (Buffer.byteLength(reduced) < MIN_LINE_BYTES) return parts;
+  return parts.length === 1 && parts[0]?.reduced === reduced ? parts : [{ reduced, lineText, parts }];
+}
+
+/** `reduceLine` keeps the names of HTML tags, so a text that has any also counts without them. */
 function toPassages(lines: readonly string[], parts: readonly Passage[] = []): readonly Passage[] {
-  const reduced = reduceLine(lines.join(' '));
-  if (Buffer.byteLength(reduced) < MIN_LINE_BYTES) return [];
-  return parts.length === 1 && parts[0]?.reduced === reduced ? parts : [{ reduced, lineText: lines[0] ?? '', parts }];
+  const [lineText = ''] = lines;
+  const text = lines.join(' ');
+  const passages = enclose(parts, text, lineText);
+  const withoutTags = text.replaceAll(PLAIN_TAG, ' ');
+  return withoutTags === text ? passages : enclose(passages, withoutTags, lineText);
 }
 
 const listLinePassages = (lines: readonly string[]): readonly Passage[] => lines.flatMap((line) => toPassages([line]));
@@ -79,7 +93,7 @@ export function listPassages(content: string): readonly Passage[] {
     const isHeading = HEADING.test(prose) || UNDERLINE.test(proseLines[index + 1] ?? '');
     const isSkipped = isHeading || FENCE.test(line) || (record === undefined && isGenerated(prose));
     // Nothing wraps code, so each of its lines is a block.
-    if (!isSkipped && /[^\s>]/.test(prose)) blocks.at(-1)?.push(line);
+    if (!isSkipped && /[^\s>]/.test(prose) && !FRAME.test(prose.trimEnd())) blocks.at(-1)?.push(line);
     else blocks.push(isSkipped ? [] : [line], []);
   }
   return [...listLinePassages(frontMatter.split('\n')), ...blocks.flatMap(listBlockPassages)];

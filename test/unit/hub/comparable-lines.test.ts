@@ -41,6 +41,39 @@ describe('the lines that an erasure remembers', () => {
     fc.assert(property, { seed: 1 });
   });
 
+  it('match a rewrapped paragraph in a note or in HTML, in both directions', () => {
+    const plain = 'We close the ledger of Vandelay on the last day of each quarter.';
+    const wrapped = plain.replace(' on ', '\non ');
+    const indent = (prefix: string): string => wrapped.replaceAll(/^/gm, prefix);
+    const forms = [
+      `> [!NOTE]\n${indent('> ')}`,
+      `!!! warning "Ask first"\n${indent('    ')}`,
+      `:::tip\n${wrapped}\n:::`,
+      `:::{note}\n${wrapped}\n:::`,
+      `{% hint style="info" %}\n${wrapped}\n{% endhint %}`,
+      `{{< note >}}\n${wrapped}\n{{< /note >}}`,
+      `${wrapped}\n{: .warning }`,
+      `<div class="note">\n${wrapped}\n</div>`,
+      `<p>${plain}</p>`,
+      `<ul>\n<li>${wrapped.replace('Vandelay', '<b>Vandelay</b>')}</li>\n</ul>`,
+    ];
+    const matches = (erased: string, other: string): boolean =>
+      listComparableLines(other).some((line) => listErasedLines(`Title\n\n${erased}`).includes(line));
+    assert.deepEqual(
+      forms.filter((form) => !matches(plain, form) || !matches(form, plain)),
+      [],
+    );
+  });
+
+  it('keep what a tag or a marker says, because it may be the secret', () => {
+    const texts = [
+      '<a href="/?key=falconmeadow">The dashboard of the ledger</a>',
+      '!!! note "Say falcon meadow"\n    Then open the door.',
+    ];
+    for (const text of texts) assert.match(listErasedLines(`Title\n\n${text}`)[0] ?? '', /falconmeadow/);
+    assert.equal(listComparableLines(texts[0] ?? '').length, 1);
+  });
+
   it('are all found in the same text', () => {
     const line = fc.oneof(
       fc.constantFrom('', '```', '# Some long heading here', '**Status**: Accepted'),
