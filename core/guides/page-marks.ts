@@ -30,6 +30,8 @@ const UNPUBLISHED_FIELDS: readonly (readonly [name: string, value: RegExp])[] = 
   ['unlisted', YES],
   ['published', NO],
   ['publish', NO],
+  ['status', /^draft$/i],
+  ['visibility', /^private$/i],
 ];
 
 const INCIDENT_TITLE = /\b(?:incident|post-? ?mortem|outage)\b/i;

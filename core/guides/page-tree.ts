@@ -14,6 +14,8 @@ const LANGUAGE = `(?:${LANGUAGES})(?:[-_ ](?:[a-z]{2}|han[st]))?`;
 const LANGUAGE_FOLDER = new RegExp(`^${LANGUAGE}$`, 'i');
 const LANGUAGE_SUFFIX = new RegExp(`[._-]${LANGUAGE}(?=\\.\\w+$)`, 'i');
 const TRANSLATIONS_FOLDER = /^(?:i18n|l10n|locales?|translat(?:ions?|ed \w+))$/;
+/** An outdated translation may consist mostly of pages whose originals are gone. This many matches are no accident. */
+const MIN_TRANSLATED_PAGES = 10;
 const ENGLISH = /(?<=^|\/)en(?:[-_]\w\w)?\/|\.en(?=\.\w+$)/i;
 
 /** Matches `v2`, `1.4`, `version-3.x` and `release-1.2.0-rc1`, but no numbered chapter. */
@@ -79,7 +81,8 @@ export class PageTree {
   readonly isTranslationFolder = this.memoize((folder) => {
     if (!LANGUAGE_FOLDER.test(getName(folder))) return false;
     const parent = getParent(folder);
-    return TRANSLATIONS_FOLDER.test(toWords(getName(parent))) || this.repeats(folder, parent);
+    if (TRANSLATIONS_FOLDER.test(toWords(getName(parent)))) return true;
+    return this.repeats(folder, parent) || this.countRepeats(folder, parent) >= MIN_TRANSLATED_PAGES;
   });
 
   /** Whether a folder is named after a version, and a newer or an unversioned copy is beside it. */
@@ -111,10 +114,15 @@ export class PageTree {
     return items.filter((item) => !isIndexName(item));
   }
 
+  /** Counts the pages of a folder that also exist in another. */
+  private countRepeats(folder: string, other: string): number {
+    const pages = this.descendants.get(folder) ?? [];
+    return pages.filter((page) => this.originals.has(join(other, page.slice(folder.length + 1)))).length;
+  }
+
   /** Whether most of a folder's pages also exist in another. */
   private repeats(folder: string, other: string): boolean {
-    const pages = this.descendants.get(folder) ?? [];
-    return isMostly(pages, (page) => this.originals.has(join(other, page.slice(folder.length + 1))));
+    return 2 * this.countRepeats(folder, other) > this.countPages(folder);
   }
 
   /** Every page asks about each of its folders. */

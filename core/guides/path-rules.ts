@@ -16,7 +16,7 @@ const findReason = (rules: Rules, words: string): Reason | undefined =>
 /** These folders mean the same everywhere. */
 const FOLDERS: Rules = [
   ['private', anyOf('(?:.* )?(?:private|confidential)(?: (?:docs?|notes))?', 'hr|personal|personnel|salaries')],
-  ['old_version', anyOf('versioned \\w+')],
+  ['old_version', anyOf('versioned \\w+(?: archived?)?')],
   [
     'archive',
     anyOf(

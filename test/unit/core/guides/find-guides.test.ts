@@ -60,7 +60,7 @@ const OTHERS = byPath({
   translation: 'README.zh-CN.md docs/ja/jobs.md website/i18n/fr/intro.md',
   template: 'docs/page-template.md docs/templates/x.md archetypes/default.md _includes/footer.md',
   hidden: 'docs/.draft.md docs/.notes/x.md .github/pull_request_template.md',
-  old_version: 'docs/v1.2/jobs.md docs/api/v1/login.md website/versioned_docs/a/README.md',
+  old_version: 'docs/v1.2/jobs.md docs/api/v1/login.md website/versioned_docs/a/README.md versioned_docs_archived/a.md',
   archive: 'docs/archive/x.md docs/Old/x.md legacy/README.md',
   draft: 'docs/drafts/x.md',
   post: 'blog/launch.md guides/news/2025-01-05-launch.md _posts/2025-01-06-party.md',
@@ -81,6 +81,13 @@ describe('finding guides', () => {
   it('keeps a manual that has only one language', async () => {
     assert.deepEqual((await find(['docs/de/a.md'])).paths, ['docs/de/a.md']);
     assert.deepEqual((await find(['docs/de/a.md', 'docs/en/a.md'])).paths, ['docs/en/a.md']);
+  });
+
+  it('leaves out a translation that also has many pages of its own', async () => {
+    const originals = repeat(10, (index) => `docs/p${index}.md`);
+    const ownPages = repeat(12, (index) => `docs/zh/api/p${index}.md`);
+    const translated = originals.map((page) => page.replace('docs/', 'docs/zh/'));
+    assert.deepEqual((await find([...originals, ...translated, ...ownPages])).paths.toSorted(), originals);
   });
 
   it('never takes a record', async () => {
@@ -136,11 +143,14 @@ describe('finding guides', () => {
       '\uFEFF---\r\nDraft: "True" # until May\r\n---\r\nText.',
       '<!-- License -->\n\n---\n  draft : yes\n...\nText.',
       '+++\ndraft = true\n+++\nText.',
+      '---\nstatus: Draft\n---\nText.',
+      '---\nvisibility: private\n---\nText.',
       '{\n  "draft": true\n}\nText.',
       Buffer.from('\uFEFF---\ndraft: true\n---\nText.', 'utf16le'),
     ];
     const others = [
       '---\ndraft: false\npublished: 2025-01-05\n---\nText.',
+      '---\nstatus: reviewed after the second draft\nvisibility: internal\n---\nText.',
       '---\nsidebar:\n  hidden: true\n---\nText.',
       '+++\ntitle = "A"\n[menu]\nhidden = true\n+++\nText.',
       '# Drafts\n\n```\n---\ndraft: true\n---\n```',
