@@ -37,7 +37,8 @@ function readLinkPart(text: string, offset: number, fullText: string): LinkPart 
 }
 
 /** Parameters that are meant to be seen. The first five belong to a request for an OAuth sign-in. */
-const PUBLIC_PARAMETER = /^(?:client_id|state|nonce|code_challenge|session_state|utm_\w+|_hsenc|[fg]b?clid|mkt_tok)$/i;
+const PUBLIC_PARAMETER =
+  /^(?:client_id|state|nonce|code_challenge|session_state|utm_\w+|_hsenc|[fg]b?clid|mkt_tok|hl|lang|language|locale)$/i;
 
 const BADGE_HOST = String.raw`badges?\.[\w.-]+|(?:[\w-]+\.)?(?:codecov\.io|coveralls\.io|shields\.io|travis-ci\.com)`;
 

@@ -368,12 +368,18 @@ const toFoundSecret = (kind: string, line: number): FoundSecret => ({
   isCtxToken: kind === CTX_TOKEN_KIND || kind === INVITATION_KIND,
 });
 
-function scanForFirst(text: string): FoundSecret | undefined {
+/** Mustache and Handlebars escape these characters in generated pages, which makes the word before them look random. */
+const decodePunctuation = (text: string): string =>
+  text.replaceAll(/&#x(27|3D|60);/gi, (_entity, code: string) => String.fromCharCode(Number.parseInt(code, 16)));
+
+function scanForFirst(source: string): FoundSecret | undefined {
+  const text = decodePunctuation(source);
   const finding = findFirst(text);
   return finding && toFoundSecret(finding.kind, text.slice(0, finding.offset).split('\n').length);
 }
 
-function scanForAll(text: string): FoundSecret[] {
+function scanForAll(source: string): FoundSecret[] {
+  const text = decodePunctuation(source);
   const isReported = new Uint8Array(text.length);
   const findings: Finding[] = [];
   for (const finding of runChecks(text)) {

@@ -144,6 +144,8 @@ export const CLEAN_TEXTS: readonly string[] = [
   'The base image is ubuntu22-cuda12-py311-torch2-x86-64 for all jobs.',
   'Build on `node20-alpine3-arm64v8-pg16-redis7` and win2022-vs2022-net8-x64-ltsc2022.',
   'The cluster eks-prod-eu1-k8s-v1-29-m5-2xl serves Qwen2-VL-7B-Q4_K_M-fp16-v2 and ResNet50_ImageNet1K_FP16_B32_v2.',
+  'The token has the &#x60;aud&#x60; claim. Set the password with &#x60;activate&#x3D;true&#x60;.',
+  'LastPass: see https://support.example.com/s/item?language=en_US&bundleId=help&hl=de_DE&gl=US',
   'ssh-ed25519 keys are allowed, RSA below 3072 bits is not.',
   '| `SESSION_SECRET` | rotation logs everybody out |\n| `AUTH_SECRET` | Argon2id pepper |',
   'ctx_cli_<id>_<secret>_<check> is the form of a token; ctx_cli_0123 is none.',

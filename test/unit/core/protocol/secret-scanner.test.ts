@@ -33,6 +33,12 @@ describe('secrets', () => {
       assert.deepEqual(findSecret(text.replaceAll(/^/gm, '> ')), findSecret(text), text);
   });
 
+  it('are detected just as well where a generator has escaped quotes and equals signs', () => {
+    const escape = (text: string): string =>
+      text.replaceAll('`', '&#x60;').replaceAll('=', '&#x3D;').replaceAll("'", '&#x27;');
+    for (const { text } of secretSamples(1)) assert.deepEqual(findSecrets(escape(text)), findSecrets(text), text);
+  });
+
   it('do not include the names of standards and functions beside a word such as "token"', () => {
     const names = `mTLS+OAuth2 SigV4-based RS256/ES256 OAuth2/OIDC+PKCE X25519+ChaCha20 authN/authZ IPv4/IPv6 **OAuth2.1+DPoP**
       findAllByUserId toBase64Url getV2ApiKey ApiGatewayV2 v1alpha1 S3+KMS-backed Auth0+Okta sqlite3@5.1.7 adr/ADR-31.md`;
