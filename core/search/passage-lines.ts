@@ -25,7 +25,8 @@ export function fitToRows(text: string, rows: number): string {
 }
 
 /** Makes a heading introduce the text that follows it. */
-export const toLabel = (heading: string): string => (heading.endsWith('?') ? heading : `${heading}:`);
+export const toLabel = (heading: string): string =>
+  heading.endsWith('?') ? heading : `${heading.replace(/[.:]$/, '')}:`;
 
 interface Range {
   readonly start: number;

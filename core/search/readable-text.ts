@@ -18,6 +18,8 @@ const MARKUP = new RegExp(
     String.raw`\[!\[[^[\]]*\](?:\([^()]*\)|\[[^[\]]*\])\](?:\([^()]*\)|\[[^[\]]*\])|!\[[^[\]]*\](?:\([^()]*\)|\[[^[\]]*\])`,
     // A MyST target
     String.raw`^\([\w/:.-]{1,100}\)=`,
+    // A MyST role's name, and a link's attributes
+    String.raw`\{[a-z-]{2,20}\}(?=\x60)|(?<=\))\{:? ?[a-z-]{1,20}=[^{}]{0,200}\}`,
     // Liquid tags, Hugo shortcodes, attributes such as {#id}, and footnote marks
     String.raw`\{%[^{}]{0,400}%\}|\{\{[<%][^{}]{0,400}[>%]\}\}|\{ ?(?:: ?)?[.#][a-z][\w .#-]{0,100}\}|\[\^\w{1,20}\]`,
   ].join('|'),
@@ -73,6 +75,7 @@ export const splitHtml = (html: string): string[] =>
   /^<(?:script|style|svg)\b|^<(?:div|pre) [^<>]*\bmermaid\b/i.test(html)
     ? []
     : html
+        .replaceAll(/<\/?(?:a|b|code|em|i|kbd|strong)(?: [^<>]*)?>/gi, '')
         .split(/<\/(?:p|li|tr|h\d|summary|div)>/i)
         .map((part) => part.replaceAll(/<\/t[dh]>\s*(?=<t[dh])/gi, ' | ').replaceAll(/<[^<>]*>/g, ' '));
 

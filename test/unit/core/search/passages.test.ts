@@ -48,6 +48,22 @@ describe("a guide's passage", () => {
       'It has steps.\nFirst:\nOpen it.',
     ],
     [
+      "drops the period of a subsection's heading",
+      '## Gallery\n\nIt has steps.\n\n### Find the key.\n\nOpen it.',
+      'It has steps.\nFind the key:\nOpen it.',
+    ],
+    [
+      "drops a link's attributes",
+      'Open the [gallery](a.md){:target="_blank" } or [shop](b.md){target=_blank}, with {name: "a"}.',
+      'Open the gallery or shop, with {name: "a"}.',
+    ],
+    ['drops the names of MyST roles', 'The gallery has a {term}`Budget`.', 'The gallery has a Budget.'],
+    [
+      'has no gaps where a block of HTML has links or emphasis',
+      '<ul><li>See the <a href="a">gallery</a>, or type <code>!go</code>.</li></ul>',
+      'See the gallery, or type !go.',
+    ],
+    [
       'keeps placeholders and code spans',
       'Open <gallery name> with `<img src=a>`.',
       'Open <gallery name> with <img src=a>.',
