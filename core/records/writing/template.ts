@@ -82,9 +82,14 @@ function listReusableSections({ model, isTemplate, neighbors }: RecordStyle): re
         isInLatest(section) ||
         names.filter((set) => set.has(normalizeFieldName(section.name))).length > Math.max(1, names.length / 3) ||
         (!section.name.includes(' ') && ['context', 'decision'].some((role) => findSection([section], role)));
+  // A template that opens with an introduction has the record's title as its second heading.
+  const isSecondTitle = ({ name }: Section): boolean =>
+    model.title !== undefined &&
+    classifyFieldName(name) === 'title' &&
+    !names.some((set) => set.has(normalizeFieldName(name)));
   // A lone heading above all others is a subtitle.
   const top = listTopSections(model);
-  const reusable = new Set(model.sections.filter(isReusable));
+  const reusable = new Set(model.sections.filter((section) => isReusable(section) && !isSecondTitle(section)));
   return [...reusable].filter((section) =>
     listPath(section, model).every((part) => reusable.has(part) || (top.length === 1 && part === top[0])),
   );

@@ -106,6 +106,13 @@ describe('what the latest records have in common', () => {
     assert.doesNotMatch(follow(`# Step\n\nStatus: Accepted\n\n${SECTIONS}`, RECORD, template), /Deciders/);
   });
 
+  it("has one title, although the template's introduction has a heading of its own", () => {
+    const template = '# Our template\n\nWrite these sections:\n\n# Title\n\n## Context\n\n## Decision\n';
+    const expected = `# Use a queue\n\n${SECTIONS}`;
+    assert.equal(follow(`# Step\n\n${SECTIONS}`, RECORD, template), expected);
+    assert.equal(renderRecord(RECORD, template, []).match(/^# /gm)?.length, 1);
+  });
+
   it('leaves a proposal that ctx can accept, and never takes a date for the status', () => {
     const text = `# Step\n\n## Status\n\n- 2025-0@-05: Accepted\n\n${SECTIONS}`;
     const proposal = follow(text, { ...RECORD, fields: { status: 'proposed' } });
