@@ -2,7 +2,9 @@
 import { type Document, isMap, isNode, isScalar, isSeq, LineCounter } from 'yaml';
 import { parseYaml } from '../base/parse-yaml';
 
-const KEYS = ['name', 'origin', 'folder', 'defaultBranch', 'records', 'decisions', 'guides', 'excludeGuides'] as const;
+/** People write these by hand, perhaps before the project has a name. */
+export const OPTION_KEYS = ['defaultBranch', 'records', 'decisions', 'guides', 'excludeGuides'] as const;
+const KEYS = ['name', 'origin', 'folder', ...OPTION_KEYS] as const;
 export type SettingKey = (typeof KEYS)[number];
 
 const LIST_KEYS: readonly SettingKey[] = ['records', 'guides', 'excludeGuides'];

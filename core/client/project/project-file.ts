@@ -16,7 +16,7 @@ import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { readRegularFile } from '../../machine/files/regular-file';
 import type { ProjectPaths } from './project-directory';
 import { normalizeProjectName } from '../../machine/lookup/typed-names';
-import { updateSettings } from '../../records/settings';
+import { OPTION_KEYS, updateSettings } from '../../records/settings';
 
 const HEADER = "# The project's name on the hub. Commit this file, so that every clone uses the same name.\n";
 
@@ -66,7 +66,7 @@ export async function readProjectFile({ root }: ProjectPaths): Promise<ProjectRe
   const read = parseProjectFile(bytes);
   if (read === undefined) throw createError("isn't valid YAML");
   // A project may choose its other settings before it first connects.
-  const hasOtherSetting = (read('defaultBranch') ?? read('records') ?? read('decisions')) !== undefined;
+  const hasOtherSetting = OPTION_KEYS.some((key) => read(key) !== undefined);
   if (read('name') === undefined && hasOtherSetting) return undefined;
   const name = normalizeProjectName(read('name') ?? '');
   if (!isProjectName(name)) throw createError('has no valid "name"');

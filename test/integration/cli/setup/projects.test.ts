@@ -145,6 +145,16 @@ describe('projects (needs Git)', () => {
     assert.equal(await register(project), '2048');
   });
 
+  it('names a project whose file has only other settings, and keeps those', async () => {
+    const settings = ['guides: false\n', 'excludeGuides:\n  - docs/api\n', 'records: docs/adr\n'];
+    for (const [index, setting] of settings.entries()) {
+      const project = createRepository(`handbook${index}`, nora);
+      fs.writeFileSync(project.file('project.yml'), setting);
+      assert.equal(await register(project), `handbook${index}`);
+      assert.ok(project.read('project.yml').startsWith(`${setting}name: handbook${index}\n`));
+    }
+  });
+
   it('works in one team and one folder with 0.3.0, whose projects have no file', async () => {
     const legacy = createRepository('legacy', lena);
     succeeded(await runReleased(legacy, 'init', '--share'));
