@@ -23,7 +23,7 @@ const getPatterns = lazy(() => ({
   word: new RegExp(`${RETIRED}|(?:super[sc]edes|replaces) this`, 'i'),
   rejection: new RegExp(`^(?:${REJECTED})`, 'i'),
   successorLine: new RegExp(
-    String.raw`^[^a-z\n]{0,9}(?:${SELF}[a-z ]{1,20})?${REPLACED}[-_ ]by\W{1,9}\S{0,9} ?\d`,
+    String.raw`^[^a-z\n]{0,9}(?:${SELF}[a-z ]{1,20})?${REPLACED}[-_ ]by(?:\W{1,9}\S{0,9} ?\d|[ :*_]{1,9}\[[^[\]\n]{1,200}\]\()`,
     'im',
   ),
   /** The record is the subject, or the sentence has none. */

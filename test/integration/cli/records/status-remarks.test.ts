@@ -14,6 +14,7 @@ const FILES = {
   'docs/adr/0003-tape.md': adr('Use tape'),
   'docs/adr/0004-disk.md': adr('Use disks', 'Supersedes ADR-3\n\nSuperseded by ADR-5'),
   'docs/adr/0005-cloud.md': adr('Use the cloud'),
+  'docs/adr/0006-fax.md': adr('Use fax', 'Deprecated\nDeprecated by [Use the cloud](0005-cloud.md)'),
 };
 const DOUBT = /The record says: "Partially superseded by the queue"/;
 
@@ -38,6 +39,9 @@ describe("remarks on a record's status", () => {
       assert.match(await folder.print('show', 'ADR-2', '--json'), /"stage":"obsolete"/);
       assert.match(await folder.print('show', 'ADR-3'), /ADR-4 says that it replaces this record/);
       assert.doesNotMatch(await folder.print('show', 'ADR-4'), /says that it replaces/);
+      const deprecated = await folder.print('show', 'ADR-6');
+      assert.match(deprecated, /Replaced by ADR-5/);
+      assert.doesNotMatch(deprecated, /says that it replaces/);
     }
   });
 });
