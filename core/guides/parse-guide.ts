@@ -60,7 +60,7 @@ const escapeMarkdown = (text: string): string => text.replaceAll(/[<[]|^[#>|`~=+
 function addFields(title: string, document: string, fields: PageParts['fields']): string {
   const description = fields.get('description') ?? '';
   const tags = fields.get('tags') ?? '';
-  const isRepeated = description === title || document.includes(description);
+  const isRepeated = ['', title].includes(description) || document.toLowerCase().includes(description.toLowerCase());
   const parts = [isRepeated ? '' : escapeMarkdown(description), document, tags && `Tags: ${escapeMarkdown(tags)}`];
   return parts.filter((part) => part !== '').join('\n\n');
 }

@@ -102,6 +102,7 @@ describe('reading a guide', () => {
       assert.equal(document, 'If it is stolen\n\nCall us.\n\nTags: laptop, it', frontMatter);
     }
     assert.equal(parse('a.md', '---\ndescription: Call us.\n---\nCall us. Soon.').document, 'Call us. Soon.');
+    assert.equal(parse('a.md', '---\ndescription: Call the desk.\n---\nCall the Desk.').document, 'Call the Desk.');
     assert.equal(parse('a.md', '---\ndescription: "# <b>"\n---\n').document, '\\# \\<b>');
   });
 
