@@ -22,10 +22,14 @@ import {
 import { isCurrentPass, type PassResult, planClone } from './run-pass';
 import { reportUnreachable } from './sharing/reach';
 
+interface Reading {
+  readonly kind: 'read';
+  readonly commit: string;
+  readonly areExclusionsIntact?: true | undefined;
+}
+
 /** What this node has to do for a mirror: nothing but check its access, take its guides away, or read a commit. */
-type Task =
-  | { readonly kind: 'probe' | 'wait' | 'clear' | 'discard' }
-  | { readonly kind: 'read'; readonly commit: string };
+type Task = { readonly kind: 'probe' | 'wait' | 'clear' | 'discard' } | Reading;
 
 interface Following {
   readonly stopping: AbortController;
@@ -38,8 +42,6 @@ interface Following {
   retryDelayMs: number;
   retryAtMs: number;
 }
-
-const formatTask = (task: Task): string => (task.kind === 'read' ? task.commit : task.kind);
 
 export class Follower {
   private readonly followings = new Map<string, Following>();
@@ -85,7 +87,7 @@ export class Follower {
       this.followings.set(project, following);
       const attempt = {
         mirror,
-        task: formatTask(this.findTask(mirror)),
+        task: JSON.stringify(this.findTask(mirror)),
         guideRevision: context.guides.getRevision(project),
       };
       const { attempted } = following;
@@ -95,7 +97,7 @@ export class Follower {
         attempted.guideRevision === attempt.guideRevision
       )
         continue;
-      if (attempted?.mirror !== mirror) following.lastPass = undefined;
+      if (attempted?.mirror !== mirror || attempted.task !== attempt.task) following.lastPass = undefined;
       following.attempted = attempt;
       void this.runNow(project);
     }
@@ -140,8 +142,10 @@ export class Follower {
     const { shared, commit } = last_pass;
     // Its runner hasn't shared its settings and holds since it last ran an older version.
     if (shared === undefined) return { kind: 'discard' };
-    if (guides === true)
-      return shared.guide_commit === undefined ? { kind: 'clear' } : { kind: 'read', commit: shared.guide_commit };
+    if (guides === true) {
+      if (shared.guide_commit === undefined) return { kind: 'clear' };
+      return { kind: 'read', commit: shared.guide_commit, areExclusionsIntact: shared.exclusions_intact };
+    }
     // An operator may ask this node what is held back.
     return shared.has_findings === true && commit !== undefined ? { kind: 'read', commit } : { kind: 'probe' };
   }
@@ -152,7 +156,7 @@ export class Follower {
     const { signal } = following.stopping;
     const task = this.findTask(mirror);
     if (task.kind === 'read') {
-      await this.read(mirror, task.commit, following, clone);
+      await this.read(mirror, task, following, clone);
       following.reached = `${url} ${branch}`;
       return;
     }
@@ -165,19 +169,29 @@ export class Follower {
     following.reached = `${url} ${branch}`;
   }
 
-  private async read(mirror: StoredMirror, commit: string, following: Following, clone: string): Promise<void> {
+  private async read(mirror: StoredMirror, task: Reading, following: Following, clone: string): Promise<void> {
     const { context } = this;
+    const { commit } = task;
     const { signal } = following.stopping;
     if (await isCurrentPass(context, mirror, commit, following.lastPass)) return;
     const request = { ...(await getRemote(context, mirror)), clone, branch: mirror.branch, commit, isExact: true };
     await retryWithNewClone(clone, async () => {
       await context.process.call('fetch', request, signal);
-      // The runner has decided whether `excludeGuides` is broken.
-      const { report, applied } = await planClone(context, { ...mirror, guideCommit: commit }, commit, signal);
+      const settings = { ...mirror, guideCommit: commit, pinnedPaths: await this.findPinnedPaths(mirror, task) };
+      const { report, applied } = await planClone(context, settings, commit, signal);
       if (applied instanceof HubError) throw applied;
       following.lastPass = { ...report, publishedIds: [], retired: [] };
       await context.process.call('prune', { clone }, signal);
     });
+  }
+
+  /**
+   * The runner decides whether `excludeGuides` is broken. Its settings may be for another commit than the one that it
+   * has reported, so without its word, this node adds no pages.
+   */
+  private async findPinnedPaths(mirror: StoredMirror, task: Reading): Promise<readonly string[] | undefined> {
+    if (task.areExclusionsIntact === true) return undefined;
+    return mirror.pinnedPaths ?? (await this.context.guides.listPaths(mirror.project)) ?? [];
   }
 
   private async record(project: string, following: Following, error: HubError | undefined): Promise<void> {

@@ -96,6 +96,8 @@ export class PassScheduler {
   stop(project: string): void {
     const activity = this.activities.get(project);
     this.activities.delete(project);
+    // Another node may withdraw or update the guides before this one runs the mirror again.
+    this.context.guides.sources.delete(project);
     clearTimeout(activity?.timer);
     activity?.stopping.abort(new HubError('going_away', 'The mirror has stopped.'));
   }
@@ -274,14 +276,15 @@ export class PassScheduler {
     });
   }
 
-  /** Until its first pass since the start, a runner repeats what was reported last. */
+  /** Until its first pass since a start or a takeover, a runner repeats what was reported last. */
   private describeSharing({ project, guides }: StoredMirror, pass: PassReport | undefined): SharedPass | undefined {
     const { context } = this;
     if (!context.sharing.isActive) return undefined;
     const reported = context.hub.engine.clients.findMirror(project)?.last_pass?.shared;
-    const { commit } = context.guides.findSource(project) ?? { commit: reported?.guide_commit };
+    const source = guides === true ? (context.guides.sources.get(project) ?? reported) : undefined;
     return {
-      guide_commit: guides === true ? commit : undefined,
+      guide_commit: source?.guide_commit,
+      exclusions_intact: source?.exclusions_intact,
       has_findings: pass === undefined ? reported?.has_findings : hasFindings(pass) || undefined,
     };
   }

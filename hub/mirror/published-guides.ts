@@ -11,6 +11,7 @@ import {
   type GuideMark,
   type HoldDetails,
 } from '../state/guide-holds';
+import type { SharedPass } from '../state/records';
 import type { MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
 import type { GuideStore } from '../guides/guide-store';
 import type { HubContext } from '../server/hub-context';
@@ -24,6 +25,9 @@ import type { SharedState } from './sharing/shared-state';
 import { storeHashes } from '../engine/remember-lines';
 import { getErrorMessage, onHubError } from '../../core/base/errors';
 
+/** What a runner tells the other nodes about its guides. */
+type GuideSource = Omit<SharedPass, 'has_findings'>;
+
 export class PublishedGuides {
   readonly holds: StoredList<GuideHold>;
   private hasHolds = false;
@@ -32,8 +36,11 @@ export class PublishedGuides {
   private readonly revisions = new Map<string, number>();
   /** As of each project's last pass. */
   private readonly chapters = new Map<string, readonly Chapter[]>();
-  /** The commit that each project's guides were last read from, or none if they were withdrawn since. */
-  private readonly sources = new Map<string, { readonly commit: string | undefined }>();
+  /**
+   * The commit that each project's guides were last read from, or none if they were withdrawn since. It is missing until
+   * a pass on this node has dealt with them.
+   */
+  readonly sources = new Map<string, GuideSource>();
   private readonly logEvents = new SerialQueue();
 
   /** @throws HubError if the holds can't be read, in which case nothing is published */
@@ -76,11 +83,6 @@ export class PublishedGuides {
     this.projects = new Set(mirrors.map(({ project }) => project));
     for (const project of previous) if (!this.projects.has(project)) this.outdate(project);
     await this.store.setProjects(mirrors).catch(this.onError);
-  }
-
-  /** @returns undefined if no pass has dealt with the project's guides since the start */
-  findSource(project: string): { readonly commit: string | undefined } | undefined {
-    return this.sources.get(project);
   }
 
   /** Changes whenever a plan of the project's guides becomes outdated. */
@@ -132,12 +134,7 @@ export class PublishedGuides {
   }
 
   /** @returns false if the update was planned before the present revision, and so wasn't applied */
-  async apply(
-    project: string,
-    update: GuideUpdate & { readonly commit: string },
-    revision: number,
-    signal: AbortSignal,
-  ): Promise<boolean> {
+  async apply(project: string, update: GuideUpdate, revision: number, signal: AbortSignal): Promise<boolean> {
     const { changed, removed, sources, chapters, waiting, isFirst } = update;
     await this.note(sources);
     // Without them, another node or a new index would hold those guides back.
@@ -148,14 +145,13 @@ export class PublishedGuides {
     this.chapters.set(project, chapters);
     this.store.setWaiting(project, waiting);
     if (isFirst || changed.length + removed.length > 0) await this.store.apply(project, { changed, removed });
-    this.sources.set(project, { commit: update.commit });
     return true;
   }
 
   /** Takes all of a project's guides away until its next successful pass. */
   async clear(project: string): Promise<void> {
     this.outdate(project);
-    this.sources.set(project, { commit: undefined });
+    this.sources.set(project, {});
     if ((await this.listPaths(project)) !== undefined) await this.withdrawAll(project);
   }
 
@@ -168,7 +164,6 @@ export class PublishedGuides {
 
   /** Deletes the index, so that searches say that they couldn't search the project. */
   discard(project: string): Promise<void> {
-    this.sources.delete(project);
     return this.store.discard(project);
   }
 

@@ -160,8 +160,7 @@ export async function planClone(context: PassContext, mirror: StoredMirror, comm
     }),
   );
   const applied =
-    guideUpdate &&
-    (await context.guides.apply(project, { ...guideUpdate, commit }, guideRevision, signal).catch(toHubError));
+    guideUpdate && (await context.guides.apply(project, guideUpdate, guideRevision, signal).catch(toHubError));
   const report: PassResult = { ...plan, commit, guideRevision, counts };
   return { versions, report, applied };
 }
@@ -177,6 +176,10 @@ async function publishClone(
   for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
     const { versions, report, applied } = await planClone(context, mirror, commit, signal);
     const { counts, guideCheck } = report;
+    if (applied === true) {
+      const isIntact = guideCheck !== undefined && guideCheck.pinnedPaths === undefined;
+      context.guides.sources.set(mirror.project, { guide_commit: commit, exclusions_intact: isIntact || undefined });
+    }
     // Other nodes must know of a broken exclusion before they hear of this commit, even if publishing fails.
     if (guideCheck !== undefined && guideCheck.pinnedPaths?.join() !== mirror.pinnedPaths?.join())
       await changeMirror(context, mirror.project, (stored) =>

@@ -49,6 +49,8 @@ const identitySchema = accountSchema.extend({
 export const sharedPassSchema = z.object({
   /** The commit whose guides are published. Missing if there are none, or they are withdrawn. */
   guide_commit: z.string().optional(),
+  /** Whether the runner has found that no item of `excludeGuides` has stopped matching in that commit. */
+  exclusions_intact: z.literal(true).optional(),
   /** Whether it has held something back, or has other news for an operator. */
   has_findings: z.literal(true).optional(),
 });

@@ -27,6 +27,8 @@ type Link = 'up' | 'stalled' | 'cut off';
 export class Runner {
   service!: MirrorService;
   link: Link = 'up';
+  /** The writes that a link holds back. */
+  heldKind: Command['kind'] = 'publish';
   private store!: GuideStore;
   private readonly dataDir = tempDir('ctx-runner');
   private heldWrites: { readonly deliver: () => Promise<unknown>; readonly drop: () => void }[] = [];
@@ -105,7 +107,7 @@ export class Runner {
   }
 
   private propose(command: Command): ReturnType<LogEngine['propose']> {
-    if (this.link === 'up' || command.kind !== 'publish') return this.engine.propose(command);
+    if (this.link === 'up' || command.kind !== this.heldKind) return this.engine.propose(command);
     return new Promise((resolve, reject) => {
       const drop = (): void => reject(new HubError('no_leader', 'The write timed out.', { outcome: 'unknown' }));
       this.heldWrites.push({ deliver: () => this.engine.propose(command).then(resolve, reject), drop });

@@ -1,0 +1,83 @@
+/** A node that follows a mirror never serves a guide that the runner keeps from readers. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { ALL_GUIDES } from '../../../hub/state/guide-holds';
+import { hasGit, removeTempDirs } from '../../support/processes';
+import { formatGuide } from '../../support/served-guides';
+import { newUpstream, type Upstream } from '../../support/upstream';
+import { type Runner, startRunners } from './runners';
+
+const excluding = (folder: string) => ({ '.context/project.yml': `name: shop\nexcludeGuides:\n  - ${folder}/**\n` });
+const SALARIES = formatGuide('Salaries');
+
+async function listGuides({ service }: Runner): Promise<readonly string[] | undefined> {
+  await service.load();
+  await service.refresh('shop');
+  return (await service.context.guides.listPaths('shop'))?.filter((path) => path !== 'README.md');
+}
+
+describe('the nodes that follow a mirror (needs Git)', function () {
+  this.timeout(120_000);
+  let hub: Awaited<ReturnType<typeof startRunners>>;
+  let shop: Upstream;
+
+  before(function () {
+    if (!hasGit || process.platform === 'win32') this.skip();
+  });
+  beforeEach(async () => {
+    hub = await startRunners();
+    shop = newUpstream('shop', {
+      ...excluding('docs/ours'),
+      'docs/a.md': formatGuide('A'),
+      'docs/ours/b.md': SALARIES,
+    });
+    const [runner, ...followers] = hub.runners;
+    await runner.service.add((await runner.service.preview({ url: shop.dir, folder: '', guides: true })).settings);
+    for (const follower of followers) assert.deepEqual(await listGuides(follower), ['docs/a.md']);
+  });
+  afterEach(async () => {
+    for (const runner of hub.runners) await runner.stop();
+    await hub.engine.close();
+    removeTempDirs();
+  });
+
+  it("keep guides withdrawn if a new runner's first pass fails", async () => {
+    const [runner, successor, follower] = hub.runners;
+    fs.rmSync(shop.dir, { recursive: true });
+    // As after a failed privacy check.
+    await runner.service.context.guides.clear('shop');
+    await runner.service.update();
+    assert.deepEqual(await listGuides(successor), []);
+
+    await successor.service.context.hub.mirrorAdmin.claim('shop', hub.engine.clients.findMirror('shop')?.id ?? '');
+    await successor.service.update();
+    assert.deepEqual(await listGuides(follower), []);
+  });
+
+  it('keep a renamed folder excluded while its corrected setting is being published', async () => {
+    const [runner, follower] = hub.runners;
+    shop.merge({ 'docs/ours/b.md': undefined, 'docs/renamed/b.md': SALARIES });
+    await runner.service.update();
+    assert.deepEqual(await listGuides(follower), ['docs/a.md']);
+
+    shop.merge({ ...excluding('docs/renamed'), 'docs/c.md': formatGuide('C') });
+    runner.heldKind = 'mirror_pass';
+    runner.link = 'stalled';
+    await runner.perform(() => runner.service.update());
+    assert.deepEqual(await listGuides(follower), ['docs/a.md']);
+    await runner.deliver();
+    assert.deepEqual(await listGuides(follower), ['docs/a.md', 'docs/c.md']);
+  });
+
+  it('keep a folder excluded that was renamed while the project was hidden', async () => {
+    const [runner, follower] = hub.runners;
+    await runner.service.context.guides.mark({ project: 'shop', path: ALL_GUIDES, mark: 'hidden' });
+    shop.merge({ 'docs/ours/b.md': undefined, 'docs/renamed/b.md': SALARIES });
+    await runner.service.update();
+
+    await follower.service.context.guides.mark({ project: 'shop', path: ALL_GUIDES, mark: 'shown' });
+    assert.deepEqual(await listGuides(follower), []);
+    await runner.service.update();
+    assert.deepEqual(await listGuides(follower), ['docs/a.md']);
+  });
+});
