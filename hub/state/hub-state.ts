@@ -149,7 +149,9 @@ class Draft {
       case 'mirror_claim':
         return this.applyChange(withClaim(clients, command));
       case 'share':
-        return this.applyChange(withSharedItem(clients, command.item, command.base));
+        // A node that was rolled back may accept what the others refuse, and all must reach the same version.
+        this.clients = { ...clients, version: clients.version + 1 };
+        return this.applyChange(withSharedItem(this.clients, command.item, command.base));
       case 'sign_out':
         this.clients = withSignedOut(clients, command);
         return { kind: 'applied' };

@@ -18,7 +18,6 @@ export type SharedItem = Readonly<z.infer<typeof sharedItemSchema>>;
 
 /** The part of the client table that has them. */
 interface ItemTable {
-  readonly version: number;
   readonly sharedItems?: readonly SharedItem[] | undefined;
 }
 
@@ -42,7 +41,7 @@ export function withSharedItem<T extends ItemTable>(table: T, item: SharedItem, 
   if (existing !== undefined && (existing.revision > base || existing.revision >= item.revision))
     return new HubError('id_conflict', 'Another node changed this at the same time. Try again.');
   const others = (table.sharedItems ?? []).filter((other) => other !== existing);
-  return { ...table, version: table.version + 1, sharedItems: [...others, item] };
+  return { ...table, sharedItems: [...others, item] };
 }
 
 /** Keeps each key's highest revision. */

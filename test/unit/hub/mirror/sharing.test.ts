@@ -4,6 +4,8 @@ import type { StoredMirror } from '../../../../hub/data-dir/mirror-list';
 import type { Organization } from '../../../../hub/data-dir/organization-list';
 import { createHoldKind, createMirrorKind, createOrganizationKind } from '../../../../hub/mirror/sharing/list-kinds';
 import type { SharedState } from '../../../../hub/mirror/sharing/shared-state';
+import { NO_CLIENTS } from '../../../../hub/state/client-table';
+import { HubState } from '../../../../hub/state/hub-state';
 import type { GuideHold } from '../../../../hub/state/guide-holds';
 
 const onNode = (nodeId: string) =>
@@ -44,5 +46,19 @@ describe("merging a node's files into what the nodes share", () => {
         .map(({ path }) => path);
     assert.deepEqual(listPaths([mirror('current')]), ['erased.md', 'theirs.md', 'new.md']);
     assert.deepEqual(listPaths([]), ['lifted.md', 'erased.md', 'theirs.md', 'new.md']);
+  });
+});
+
+describe('a node that has lost its items in a rollback', () => {
+  it("keeps the other nodes' version of the client table, by which a restore orders changes", () => {
+    const item = { key: 'mode', revision: 2, by: 'one', value: 'rollback' };
+    for (const revision of [1, 2, 3]) {
+      const versions = [[], [item]].map((sharedItems) => {
+        const state = new HubState({ head: { sequence: 0, digest: '' }, clients: { ...NO_CLIENTS, sharedItems } });
+        const command = { kind: 'share', item: { ...item, revision }, base: revision } as const;
+        return state.plan([command], '2027-01-01T00:00:00.000Z', () => undefined).clients?.version;
+      });
+      assert.deepEqual(versions, [NO_CLIENTS.version + 1, NO_CLIENTS.version + 1]);
+    }
   });
 });
