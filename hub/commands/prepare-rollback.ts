@@ -19,20 +19,31 @@ interface Preparation {
   readonly isNeeded: boolean;
   /** The addresses of the nodes that aren't running. */
   readonly silent: readonly string[];
+  /** The projects whose mirrors are on a node that the hub no longer lists. */
+  readonly unattended: readonly string[];
 }
 
-function describe({ isNeeded, silent }: Preparation, isCanceled: boolean): string {
+function describe({ isNeeded, silent, unattended }: Preparation, isCanceled: boolean): string {
   if (!isNeeded) return 'A single hub needs no preparation. Nothing was changed.\n';
   if (isCanceled) return 'The nodes share their mirrors again.\n';
   const warning =
     silent.length === 0 ? '' : `First start ${silent.join(', ')} with this version, so that it catches up.\n`;
-  return `Prepared. ${warning}Wait until "ctx hub status" is healthy, then roll back one node at a time.\n`;
+  const mirrorWarning =
+    unattended.length === 0
+      ? ''
+      : `No running node has the mirrors of ${unattended.join(', ')}. First start their node with this version. ` +
+        'If it is gone, run "ctx hub prepare-rollback --cancel" and "ctx hub mirror --now", and prepare again.\n';
+  return `Prepared. ${warning}${mirrorWarning}Wait until "ctx hub status" is healthy, then roll back one node at a time.\n`;
 }
 
 async function prepareRollback(run: CommandRun<CommandFlags<never, 'cancel'>>): Promise<void> {
   const cancel = run.flags.cancel === true;
   const result = (await requestLocalHub(run.dataDir, 'prepare_rollback', { cancel }, TIMEOUT_MS)) as Preparation;
-  const fields = { prepared: result.isNeeded && !cancel, stopped_nodes: result.silent };
+  const fields = {
+    prepared: result.isNeeded && !cancel,
+    stopped_nodes: result.silent,
+    unattended_mirrors: result.unattended,
+  };
   run.printResult('hub_rollback', fields, describe(result, cancel));
 }
 

@@ -60,7 +60,10 @@ export class MirrorGuideMarker implements GuideMarker {
     await this.apply(request, actor, details);
     await this.update(request);
     const isMissing = mark === 'shown' && (await context.guides.listPaths(project))?.includes(path) !== true;
-    const unchecked = `${project} publishes no guides now, so the path wasn't checked. For an ADR, give its number instead.`;
+    const cause = service.isRunHere(project)
+      ? `${project} publishes no guides now`
+      : `This node doesn't have the guides of ${project}`;
+    const unchecked = `${cause}, so the path wasn't checked. For an ADR, give its number instead.`;
     if (isMissing)
       return { ...remembered, guides: { path, notice: "Readers don't get it yet. To see why: ctx hub mirror" } };
     return { ...remembered, guides: isKnown || mark === 'shown' ? { path } : { path, notice: unchecked } };

@@ -4,7 +4,7 @@ import { parseWithSchema, projectSchema } from '../../core/protocol/schemas';
 import { mirrorSettingsSchema } from '../data-dir/mirror-list';
 import type { ControlAction } from '../server/http-routes';
 import type { MirrorService } from './mirror-service';
-import { toHubError } from './pass-context';
+import { isArchived, toHubError } from './pass-context';
 import { previewRequestSchema } from './preview';
 import { releaseJobHold } from '../server/job-holds';
 
@@ -37,9 +37,18 @@ export const createMirrorActions = (service: MirrorService): Readonly<Record<str
   mirror_archive: createAction(inProjectSchema, async ({ project }) => ({ archived: await service.archive(project) })),
   prepare_rollback: createAction(z.object({ cancel: z.boolean() }), async ({ cancel }) => {
     const { nodeId, listRunningNodes } = service.context.hub.engine;
+    const nodes = listRunningNodes?.() ?? [];
+    const silent = nodes.filter(({ id, isLive }) => id !== nodeId && isLive !== true);
+    // PostgreSQL doesn't list a hub that has stopped.
+    const unattended = service.context.mirrors.all
+      .filter(({ project, runner }) => !service.isRunHere(project) && !nodes.some(({ id }) => id === runner))
+      .filter(({ project }) => !isArchived(service.context, project));
     if (nodeId !== undefined) await service.sharing.prepareRollback(!cancel);
-    const silent = (listRunningNodes?.() ?? []).filter(({ id, isLive }) => id !== nodeId && isLive !== true);
-    return { isNeeded: nodeId !== undefined, silent: silent.map(({ address }) => address) };
+    return {
+      isNeeded: nodeId !== undefined,
+      silent: silent.map(({ address }) => address),
+      unattended: unattended.map(({ project }) => project),
+    };
   }),
   mirror_remove: createAction(inProjectSchema, async ({ project }) => ({ removed: await service.remove(project) })),
 });

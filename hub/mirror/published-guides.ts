@@ -19,6 +19,7 @@ import { type LogLine, parseMark } from '../store/log-reader';
 import type { Chapter, GuideRequest, GuideUpdate } from './messages';
 import type { GuideView } from '../../core/guides/guide';
 import { isReleasedHold } from '../withholding/guide-releases';
+import { rememberGuide } from './guide-lines';
 import { loadOnce, StoredList } from './sharing/stored-list';
 import { createHoldKind } from './sharing/list-kinds';
 import type { SharedState } from './sharing/shared-state';
@@ -56,7 +57,7 @@ export class PublishedGuides {
     private readonly hub: Pick<HubContext, 'engine' | 'hiddenEntries'>,
     private readonly store: GuideStore,
     private readonly listMirrors: () => readonly StoredMirror[],
-    sharing: SharedState,
+    private readonly sharing: SharedState,
     private readonly onOutdated: (project: string) => void,
     private readonly onError: (error: unknown) => void,
   ) {
@@ -194,9 +195,29 @@ export class PublishedGuides {
     const marks = changed.filter((hold) => hold.entry === undefined || this.isWithheld(hold.project, hold.entry));
     const projects = new Set(marks.map(({ project }) => project));
     if (projects.size === 0) return;
+    for (const hold of marks) this.rememberMissingLines(hold);
     for (const { project, entry } of marks) if (entry === undefined) this.outdate(project);
     await Promise.all([this.selectProjects(), ...[...projects].map((project) => this.enforce(project))]);
     for (const project of projects) this.onOutdated(project);
+  }
+
+  /** The node that took the operator's command may have no index, so the runner adds the lines before it deletes them. */
+  private rememberMissingLines(hold: GuideHold): void {
+    const { project, path, cause, lines, hasErasedLines } = hold;
+    if (cause === 'source' || path === ALL_GUIDES || (lines ?? hasErasedLines) !== undefined) return;
+    const mirror = this.listMirrors().find((candidate) => candidate.project === project);
+    const isActive = (): boolean => this.listActiveHolds(project).includes(hold);
+    if (!this.sharing.isActive || mirror === undefined || !this.sharing.isRunHere(mirror) || !isActive()) return;
+    const reading = this.read(project, path).catch(this.onError);
+    const remember = async (): Promise<void> => {
+      const guide = await reading;
+      if (guide === undefined || !isActive()) return;
+      const mark = { project, path, mark: cause };
+      const { details } = await rememberGuide(this.hub.engine, mark, guide, this.listHolds(project));
+      // An operator may have unhidden it meanwhile.
+      await this.holds.update((holds) => holds.map((other) => (other === hold ? { ...hold, ...details } : other)));
+    };
+    this.logEvents.run(remember).catch(this.onError);
   }
 
   private isWithheld(project: string, id: string): boolean {

@@ -1,6 +1,8 @@
 /** A node that follows a mirror never serves a guide that the runner keeps from readers. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
+import { MirrorGuideMarker } from '../../../hub/mirror/mark-guides';
+import { createMirrorActions } from '../../../hub/mirror/mirror-actions';
 import { ALL_GUIDES } from '../../../hub/state/guide-holds';
 import { hasGit, removeTempDirs } from '../../support/processes';
 import { formatGuide } from '../../support/served-guides';
@@ -79,5 +81,30 @@ describe('the nodes that follow a mirror (needs Git)', function () {
     assert.deepEqual(await listGuides(follower), []);
     await runner.service.update();
     assert.deepEqual(await listGuides(follower), ['docs/a.md']);
+  });
+
+  for (const mark of ['hidden', 'redacted'] as const)
+    it(`remember the lines of a guide that is ${mark} on a node without its text`, async () => {
+      const [runner, follower] = hub.runners;
+      const line = 'Our largest customer is leaving at the end of this quarter.';
+      shop.merge({ 'docs/accounts.md': formatGuide('Accounts', line) });
+      await runner.service.update();
+      await listGuides(follower);
+      // As after a failed fetch.
+      await follower.service.context.guides.discard('shop');
+      const marker = new MirrorGuideMarker(() => follower.service);
+      const { guides } = await marker.markGuide({ project: 'shop', path: 'docs/accounts.md', mark }, 'control');
+      assert.doesNotMatch(guides.notice ?? '', /publishes no guides/);
+
+      shop.merge({ 'docs/a.md': formatGuide('A', line) });
+      await runner.service.update();
+      assert.deepEqual(await listGuides(runner), []);
+    });
+
+  it('name the mirrors that no running node would keep in a rollback', async () => {
+    const [runner, follower] = hub.runners;
+    follower.stoppedIds = [runner.id];
+    const prepared = await createMirrorActions(follower.service)['prepare_rollback']?.({ cancel: false });
+    assert.deepEqual(prepared, { isNeeded: true, silent: [], unattended: ['shop'] });
   });
 });

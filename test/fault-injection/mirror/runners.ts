@@ -29,6 +29,8 @@ export class Runner {
   link: Link = 'up';
   /** The writes that a link holds back. */
   heldKind: Command['kind'] = 'publish';
+  /** The nodes that this one doesn't list, as on PostgreSQL once they have stopped. */
+  stoppedIds: readonly string[] = [];
   private store!: GuideStore;
   private readonly dataDir = tempDir('ctx-runner');
   private heldWrites: { readonly deliver: () => Promise<unknown>; readonly drop: () => void }[] = [];
@@ -52,7 +54,12 @@ export class Runner {
       ...shared,
       nodeId: this.id,
       listRunningNodes: () =>
-        NODE_IDS.map((id) => ({ id, address: id, isLive: true, commandVersion: COMMAND_VERSION })),
+        NODE_IDS.filter((id) => !this.stoppedIds.includes(id)).map((id) => ({
+          id,
+          address: id,
+          isLive: true,
+          commandVersion: COMMAND_VERSION,
+        })),
       propose: (command) => this.propose(command),
       onClients: (listener) => void this.listeners.push(listener),
       onCommit: (listener) => {
@@ -66,7 +73,7 @@ export class Runner {
       audit,
       hiddenEntries: await HiddenEntries.follow(engine),
       lines: new ProjectLines(engine),
-      listGuideHolds: () => [],
+      listGuideHolds: (project: string) => this.service.context.guides.listHolds(project),
       mirrorAdmin: new MirrorAdmin({ engine, audit } as never, () => false),
     } as unknown as PassContext['hub'];
     this.store = new GuideStore(this.dataDir, engine.clients, () => undefined);
