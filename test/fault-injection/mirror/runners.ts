@@ -127,8 +127,10 @@ export class Runner {
 export async function startRunners() {
   // The service looks for its child process and its worker beside the running bundle.
   for (const name of ['mirror.js', 'page-index.js']) {
-    fs.rmSync(path.join(__dirname, name), { force: true });
-    fs.symlinkSync(path.resolve('dist', name), path.join(__dirname, name));
+    // Another test's process may be using the link.
+    const link = path.join(__dirname, `${name}.${process.pid}`);
+    fs.symlinkSync(path.resolve('dist', name), link);
+    fs.renameSync(link, path.join(__dirname, name));
   }
   const folder = path.join(tempDir('ctx-log'), 'data');
   const engine = await openFileEngine({ folder, warn: () => undefined });
