@@ -20,9 +20,9 @@ export class Organizations implements OrganizationAccess {
 
   constructor(
     private readonly sharing: SharedState,
-    listOwnMirrors: () => readonly StoredMirror[],
+    private readonly listMirrors: () => readonly StoredMirror[],
   ) {
-    this.list = new StoredList(createOrganizationKind(sharing, listOwnMirrors), sharing);
+    this.list = new StoredList(createOrganizationKind(sharing, listMirrors), sharing);
   }
 
   load(): Promise<void> {
@@ -96,7 +96,10 @@ export class Organizations implements OrganizationAccess {
         if (isSameAddress(cloneUrl, typedUrl)) return { url: cloneUrl, member: { organization, id } };
       }
     }
-    return undefined;
+    // Only the organization's runner has listed it, but every node knows its mirrors.
+    const { url: cloneUrl, member } = this.listMirrors().find((mirror) => isSameAddress(mirror.url, typedUrl)) ?? {};
+    if (cloneUrl === undefined || member === undefined || member.pause !== undefined) return undefined;
+    return this.find(member.organization) && { url: cloneUrl, member };
   }
 
   private async require({ organization: url }: Membership): Promise<Organization> {

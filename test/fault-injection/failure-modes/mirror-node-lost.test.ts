@@ -7,6 +7,7 @@ import { text } from 'node:stream/consumers';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { GUIDE_SEARCH_PATH } from '../../../core/protocol/guide-search';
 import { splitTrust } from '../../../core/protocol/token';
+import type { StoredMirror } from '../../../hub/data-dir/mirror-list';
 import { makeAuthority, makePair } from '../../support/certificates';
 import { FakeOrganization } from '../../support/code-host/fake-organization';
 import { filesWith } from '../../support/files-with';
@@ -90,6 +91,17 @@ for (const engine of ENGINES)
       await nodes.waitForGuides('off/a removed/a shop/a shop/hidden shop/redacted web/a');
       for (const { dataDir } of nodes.all) assert.deepEqual(filesWith(dataDir, token), []);
       assert.match(await second.run('mirror'), new RegExp(`Runs on node ${runner.hub.address}\\.[^]*docs/key.md`));
+    });
+
+    it("keep a repository in its organization when its page's address is given to another node", async () => {
+      await second.run('mirror', `${acme.url}/web`, '--yes');
+      const { mirrors } = JSON.parse(fs.readFileSync(path.join(second.dataDir, 'mirrors.json'), 'utf8')) as {
+        mirrors: StoredMirror[];
+      };
+      assert.deepEqual(
+        mirrors.map(({ project, member }) => [project, member?.organization]),
+        [['web', acme.url]],
+      );
     });
 
     it('accept a sign-in code on any node, once', async () => {
