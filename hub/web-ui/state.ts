@@ -345,7 +345,8 @@ async function loadList(): Promise<void> {
   if (first !== undefined) storeResponse(getEntryPath(first.sequence), first);
   if (first !== undefined && query === '') localStorage.setItem(LAST_SEEN_KEY, String(first.last));
   // Keep the rows that were loaded during scrolling, so the user doesn't lose their place when a new entry arrives.
-  const previousRows = listedQuery === query ? (entryList.peek()?.rows ?? []) : [];
+  const hasMore = list.rows.length < list.total;
+  const previousRows = listedQuery === query && hasMore ? (entryList.peek()?.rows ?? []) : [];
   const overlapIndex = previousRows.findIndex(({ sequence }) => sequence === list.rows.at(-1)?.sequence);
   storeResponse(ENTRIES_PATH, {
     ...list,

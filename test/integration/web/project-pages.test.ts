@@ -152,6 +152,11 @@ describe("a project's pages", () => {
     await share('yard', { ...retired, id: 'merged', supersedes: 'end', timestamp: draft.timestamp });
     await page.locator('.row', { hasText: 'retired Too tall' }).click();
     await page.locator('.notice', { hasText: 'Retired: Too tall' }).waitFor();
+    // The last row moves to the top, and its earlier version must not stay behind.
+    const steep = record(2, 'Use ramps', { status: 'Deprecated', document: '## Status\n\nDeprecated: Too steep' });
+    await share('yard', { ...steep, id: 'steep', supersedes: 'adr-2', timestamp: new Date().toISOString() });
+    await page.locator('.row', { hasText: 'retired Too steep' }).waitFor();
+    assert.deepEqual(await page.locator('.row .title').allInnerTexts(), ['Use ramps', 'Use cranes']);
   });
 
   it('shows a passage in two lines with its match, and opens the record there', async () => {
