@@ -3,7 +3,7 @@ import { onHubError } from '../../core/base/errors';
 import type { GuideView } from '../../core/guides/guide';
 import type { LogEngine } from '../engine/log-engine';
 import { getGroupKey, storeGroup, storeHashes, tryToRemember } from '../engine/remember-lines';
-import { listSharedLines, type Match } from '../server/find-repeats';
+import { findSharedLines, type Match, type SharedLines } from '../server/find-repeats';
 import type { HashGroup } from '../state/erased-lines';
 import type { GuideHold, GuideMark, HoldDetails } from '../state/guide-holds';
 import { listErasedLines } from '../withholding/comparable-lines';
@@ -60,13 +60,13 @@ export async function keepGuideLines(
   lines: ReadonlySet<string>,
   by: HashGroup['by'],
 ): Promise<readonly Match[]> {
-  const found: { readonly path: string; readonly shared: readonly string[] }[] = [];
+  const found: { readonly path: string; readonly shared: SharedLines }[] = [];
   for (const path of (await guides.listPaths(project)) ?? []) {
-    const shared = listSharedLines((await guides.read(project, path))?.content ?? '', lines);
-    if (shared.length > 0) found.push({ path, shared });
+    const shared = findSharedLines((await guides.read(project, path))?.content ?? '', lines);
+    if (shared.lineCount > 0) found.push({ path, shared });
   }
-  const kept = found.flatMap(({ path, shared }) => shared.map((line) => toKeptLine(path, line)));
+  const kept = found.flatMap(({ path, shared }) => shared.lines.map((line) => toKeptLine(path, line)));
   // Without them, a guide is at worst held back.
   if (kept.length > 0) await storeHashes(engine, project, by, kept).catch(onHubError(() => undefined));
-  return found.map(({ path, shared }) => ({ kind: 'guide', name: `${project}/${path}`, lines: shared }));
+  return found.map(({ path, shared }) => ({ kind: 'guide', name: `${project}/${path}`, ...shared }));
 }

@@ -3,18 +3,27 @@ import { entryKey } from '../../core/entry/entry';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import type { Repeat } from '../../core/protocol/responses';
 import { parseStoredEntry } from '../store/log-reader';
-import { listComparableLines } from '../withholding/comparable-lines';
+import { listAllPassages } from '../withholding/comparable-lines';
 import type { HubContext } from './hub-context';
 
 const MAX_REPEATS = 100;
 
-export interface Match extends Omit<Repeat, 'lines'> {
+export interface SharedLines {
+  /** As `listPassages` reduces them. */
   readonly lines: readonly string[];
+  /** A line counts once, however many of its sentences are shared. */
+  readonly lineCount: number;
 }
 
-export const listSharedLines = (text: string, lines: ReadonlySet<string>): readonly string[] => [
-  ...new Set(listComparableLines(text).filter((line) => lines.has(line))),
-];
+export type Match = Omit<Repeat, 'lines'> & SharedLines;
+
+export function findSharedLines(text: string, lines: ReadonlySet<string>): SharedLines {
+  const shared = listAllPassages(text).filter(({ reduced }) => lines.has(reduced));
+  return {
+    lines: [...new Set(shared.map(({ reduced }) => reduced))],
+    lineCount: new Set(shared.map(({ lineText }) => lineText)).size,
+  };
+}
 
 /**
  * @param ownKeys the erased entry's versions. The response lists those that remain separately.
@@ -32,10 +41,11 @@ export async function findEntriesWith(
     const key = entryKey(version);
     if (hiddenEntries.keys.has(key) || ownKeys.has(key)) continue;
     const entry = parseStoredEntry(version);
-    const shared = canRead(filter, entry) ? listSharedLines(entry.content, lines) : [];
-    if (shared.length === 0) continue;
+    if (!canRead(filter, entry)) continue;
+    const shared = findSharedLines(entry.content, lines);
+    if (shared.lineCount === 0) continue;
     const [first = key] = [...(await summary.findVersions(key))].sort();
-    matchesByEntry.set(first, { kind: 'entry', name: String(version.sequence), lines: shared });
+    matchesByEntry.set(first, { kind: 'entry', name: String(version.sequence), ...shared });
   }
   return [...matchesByEntry.values()];
 }
@@ -45,7 +55,7 @@ export function toRepeats(matches: readonly Match[]): Repeat[] {
   const counts = new Map<string, number>();
   for (const line of matches.flatMap(({ lines }) => lines)) counts.set(line, (counts.get(line) ?? 0) + 1);
   const ranked = matches.map((match) => ({
-    repeat: { kind: match.kind, name: match.name, lines: match.lines.length },
+    repeat: { kind: match.kind, name: match.name, lines: match.lineCount },
     rarity: match.lines.reduce((least, line) => Math.min(least, counts.get(line) ?? 0), Infinity),
   }));
   ranked.sort((a, b) => a.rarity - b.rarity || b.repeat.lines - a.repeat.lines);

@@ -1,11 +1,12 @@
 /**
- * Reduces a text to the lines, list items and paragraphs by which erased text is recognized. Hubs store hashes of the result, so a change to
- * `reduceLine` makes them forget lines.
+ * Reduces a text to the lines, list items, paragraphs and sentences by which erased text is recognized. Hubs store hashes
+ * of the result, so a change to `reduceLine` makes them forget lines.
  */
 import { blankFencedCode } from '../../core/base/code-fence';
 import { REMOVED_STATUS } from '../../core/lifecycle/verdicts';
 import { isBookkeepingField, readLabelKey } from '../../core/text/labels';
 import { parseRecordContent, splitDocument } from '../../core/text/record-content';
+import { listSentences } from './sentences';
 
 /** Shorter lines, such as "Accepted", occur in unrelated texts. Counting bytes suits Chinese and Japanese too. */
 const MIN_LINE_BYTES = 12;
@@ -18,6 +19,7 @@ const FRAME =
   /^[\s>]*(?:\[!\w+\]|(?:!!!|\?\?\?|:::).*|\{[%:][^{}]*\}|\{\{[<%][^{}]*\}\}|<\/?(?:aside|blockquote|details|div|p)(?: [^<>]*)?>)$/i;
 /** A tag with attributes stays, because those may have the secret. */
 const PLAIN_TAG = /<\/?(?:b|br|code|div|em|i|li|ol|p|span|strong|td|th|tr|ul) ?\/?>/gi;
+const CELL_END = /<\/(?:li|p|td|th)>/gi;
 const LIST_MARKERS = /^[\s>]*(?:(?:[-*+]|\d+[.)])\s+(?:\[.\]\s+)?)?/;
 /** A field's value is a paragraph of its own in an ADR. Only the usual labels are dropped, since others may be secret. */
 const USUAL_LABEL = /^\W*(?:status|date|context|decision|rationale|consequences?|lesson|application)\W{0,3}:/;
@@ -42,7 +44,15 @@ export interface Passage {
   /** Its first line, as written. */
   readonly lineText: string;
   readonly parts: readonly Passage[];
+  /** They may span its lines, and still match after it is split or extended. */
+  readonly sentences?: readonly Passage[];
 }
+
+const flatten = (passage: Passage): Passage[] => [
+  ...passage.parts.flatMap(flatten),
+  passage,
+  ...(passage.sentences ?? []),
+];
 
 /** Whether a line starts a list item, a table's row or a field. */
 function startsItem(line: string): boolean {
@@ -67,16 +77,28 @@ function toPassages(lines: readonly string[], parts: readonly Passage[] = []): r
 
 const listLinePassages = (lines: readonly string[]): readonly Passage[] => lines.flatMap((line) => toPassages([line]));
 
+function listItemPassages(lines: readonly string[]): readonly Passage[] {
+  const passages = toPassages(lines, lines.length === 1 ? [] : listLinePassages(lines));
+  const prose = lines.join('\n').replaceAll(CELL_END, '|').replaceAll(PLAIN_TAG, ' ');
+  const sentences = listSentences(prose).map(({ text, lineIndex }) => ({
+    reduced: reduceLine(text),
+    lineText: lines[lineIndex] ?? '',
+    parts: [],
+  }));
+  return passages.map((passage) => {
+    const known = new Set(flatten(passage).map(({ reduced }) => reduced));
+    return { ...passage, sentences: sentences.filter(({ reduced }) => !known.has(reduced)) };
+  });
+}
+
 function listBlockPassages(lines: readonly string[]): readonly Passage[] {
-  if (lines.length <= 1) return listLinePassages(lines);
+  if (lines.length === 0) return [];
   const items: string[][] = [];
   for (const line of lines) {
     if (items.length === 0 || startsItem(line)) items.push([]);
     items.at(-1)?.push(line);
   }
-  const passages = items.flatMap((item) =>
-    item.length === 1 ? toPassages(item) : toPassages(item, listLinePassages(item)),
-  );
+  const passages = items.flatMap(listItemPassages);
   // A wrapped sentence can have a line that only looks like an item, such as "2024. Then".
   return items.length === 1 || startsItem(lines[0] ?? '') ? passages : toPassages(lines, passages);
 }
@@ -87,21 +109,28 @@ export function listPassages(content: string): readonly Passage[] {
   const { frontMatter, body } = splitDocument(record?.document ?? content);
   // In code, `#` starts a comment.
   const proseLines = blankFencedCode(body).split('\n');
-  const blocks: string[][] = [[]];
+  const blocks = [listLinePassages(frontMatter.split('\n'))];
+  let paragraph: string[] = [];
   for (const [index, line] of body.split('\n').entries()) {
     const prose = proseLines[index] ?? '';
     const isHeading = HEADING.test(prose) || UNDERLINE.test(proseLines[index + 1] ?? '');
     const isSkipped = isHeading || FENCE.test(line) || (record === undefined && isGenerated(prose));
+    if (!isSkipped && /[^\s>]/.test(prose) && !FRAME.test(prose.trimEnd())) {
+      paragraph.push(line);
+      continue;
+    }
     // Nothing wraps code, so each of its lines is a block.
-    if (!isSkipped && /[^\s>]/.test(prose) && !FRAME.test(prose.trimEnd())) blocks.at(-1)?.push(line);
-    else blocks.push(isSkipped ? [] : [line], []);
+    blocks.push(listBlockPassages(paragraph), isSkipped ? [] : toPassages([line]));
+    paragraph = [];
   }
-  return [...listLinePassages(frontMatter.split('\n')), ...blocks.flatMap(listBlockPassages)];
+  return [...blocks.flat(), ...listBlockPassages(paragraph)];
 }
 
-const flatten = ({ reduced, parts }: Passage): string[] => [...parts.flatMap(flatten), reduced];
+/** Lists the passages together with their parts and sentences. */
+export const listAllPassages = (content: string): readonly Passage[] => listPassages(content).flatMap(flatten);
 
-export const listComparableLines = (content: string): string[] => listPassages(content).flatMap(flatten);
+export const listComparableLines = (content: string): string[] =>
+  listAllPassages(content).map(({ reduced }) => reduced);
 
 /** Lists the lines that are remembered of a version. Its title is a heading too, unless that is all that it says. */
 export function listErasedLines(content: string): string[] {

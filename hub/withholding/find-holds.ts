@@ -53,12 +53,16 @@ function listWithheldLines({ kind, text }: Candidate, withheld: WithheldText): r
   if (withheld.isEmpty) return [];
   const findings: RawFinding[] = [];
   /** @returns whether the passage has no part that is new to the operator */
-  const visit = ({ reduced, lineText, parts }: Passage, enclosing: readonly string[]): boolean => {
+  const visit = ({ reduced, lineText, parts, sentences = [] }: Passage, enclosing: readonly string[]): boolean => {
     const isListed = parts.map((part) => visit(part, [...enclosing, reduced]));
     if (parts.length > 0 && !isListed.includes(false)) return true;
     const found = withheld.find(reduced, kind === 'rule');
+    if (found === undefined) {
+      for (const sentence of sentences) visit(sentence, [...enclosing, reduced]);
+      return false;
+    }
     // Readers may have the same paragraph with other line breaks.
-    if (found === undefined || [reduced, ...enclosing].some((line) => withheld.isReadable(line))) return false;
+    if ([reduced, ...enclosing].some((line) => withheld.isReadable(line))) return false;
     findings.push({ cause: found.cause, detail: found.source, text: reduced, lineText });
     return true;
   };

@@ -96,6 +96,10 @@ describe('withheld text', function () {
           'docs/b.md': formatGuide('B', OTHER_LINE),
         },
         'a revert': { [PAGE]: original, 'docs/adr/0001-rest.md': formatAdr('Use REST', LINE) },
+        'a longer paragraph': {
+          'docs/adr/0004-ask.md': formatAdr('Ask', `${rewrap(LINE)} Ask Sam.`),
+          'docs/table.md': formatGuide('Table', `| Topic | Rule |\n|---|---|\n| Sales | **Note:** ${LINE} |`),
+        },
         rewrapping: {
           'docs/adr/0003-wait.md': formatAdr('Wait', rewrap(LINE)),
           'docs/wait.md': formatGuide('Wait', `- First\n- ${rewrap(LINE)}`),
@@ -185,6 +189,24 @@ describe('withheld text', function () {
     await shop.merge({ [PAGE]: formatGuide('Accounts') });
     await shop.merge({ [PAGE]: formatGuide('Accounts', LINE) });
     assert.equal(await shop.listGuides(), '', 'a line that was removed counts again');
+  });
+
+  it('holds back a sentence of an erased paragraph, unless readers have it anyway', async () => {
+    const common = 'Every change needs the approval of two people who did not write it.';
+    const kept = 'Start the services with Docker Compose before you run any of the tests.';
+    const shop = await createShop({
+      [PAGE]: formatGuide('Accounts', `Welcome. ${kept}`),
+      'docs/adr/0001-a.md': formatAdr('A', `We review. ${common}`),
+    });
+    await shop.share('draft', `${common} ${LINE} ${kept}`);
+    assert.match(await run('redact', `${shop.project}/draft`), /accounts.md \(1 line\)/);
+    const report = await shop.merge({
+      [PAGE]: formatGuide('Accounts', `${kept} Have fun.`),
+      'docs/common.md': formatGuide('Common', `${common} Really.`),
+      'docs/part.md': formatGuide('Part', `First of all,\nread this. ${rewrap(LINE)}`),
+    });
+    assert.match(report, /part.md: Line 6 was/);
+    assert.deepEqual((await shop.listGuides()).split(/\s+/), [PAGE, 'docs/common.md']);
   });
 
   it('names only what the caller may read', async () => {

@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { listComparableLines, listErasedLines } from '../../../hub/withholding/comparable-lines';
 
+const matches = (erased: string, other: string): boolean =>
+  listComparableLines(other).some((line) => listErasedLines(`Title\n\n${erased}`).includes(line));
+
 describe('the lines that an erasure remembers', () => {
   it('include code that looks like a heading or a field, and a title that is the whole entry', () => {
     const texts = [
@@ -57,12 +60,39 @@ describe('the lines that an erasure remembers', () => {
       `<p>${plain}</p>`,
       `<ul>\n<li>${wrapped.replace('Vandelay', '<b>Vandelay</b>')}</li>\n</ul>`,
     ];
-    const matches = (erased: string, other: string): boolean =>
-      listComparableLines(other).some((line) => listErasedLines(`Title\n\n${erased}`).includes(line));
     assert.deepEqual(
       forms.filter((form) => !matches(plain, form) || !matches(form, plain)),
       [],
     );
+  });
+
+  it('match a sentence that was moved, labeled or joined with other text, in both directions', () => {
+    const sentence = 'We close the ledger of Vandelay on the last day of each quarter';
+    const paragraph = `Be careful. ${sentence.replace(' on ', '\non ')}. Then go home.`;
+    const forms = [
+      `Be careful.\n\n${sentence}. Then go home.`,
+      `- Be careful\n- ${sentence}\n- Then go home`,
+      `1. ${sentence}! Ask Sam.`,
+      `> “Why?” ${sentence.toLowerCase()}.`,
+      ...['**Note:**', '**Note**:', 'NOTE:', '**Note**', 'Note -', '[Note]'].map((label) => `${label} ${sentence}.`),
+      `| Topic | Rule |\n|---|---|\n| General | ${sentence} |`,
+      `<table><tr><td>General</td><td>${sentence}</td></tr></table>`,
+    ];
+    assert.deepEqual(
+      forms.filter((form) => !matches(paragraph, form) || !matches(form, paragraph)),
+      [],
+    );
+    assert.ok(
+      matches('注意。我们在每个季度的最后一天关闭客户的账本。', '我们在每个季度的最后一天关闭客户的账本。请问山姆。'),
+    );
+  });
+
+  it('leave out a short sentence, one that is mostly a link, and a part of a command', () => {
+    const link = 'See [the docs](https://example.org/handbook/engineering/releases/checklist).';
+    const command = 'kubectl get pods --all-namespaces --output wide --show-labels';
+    for (const shared of ['Ask in the channel if you need help.', link])
+      assert.ok(!matches(`Close the ledger. ${shared}`, `Open the door. ${shared}`), shared);
+    assert.ok(!matches(`~~~\n${command} | grep ledger\n~~~`, `~~~\n${command} | less\n~~~`));
   });
 
   it('keep what a tag or a marker says, because it may be the secret', () => {
