@@ -1,14 +1,16 @@
 /** What a page's text says about whether it is a guide. It parses no Markdown, because it sees every page. No I/O. */
+import { blankFencedCode } from '../base/code-fence';
 import { groupBy } from '../base/group-by';
 import { toLf } from '../markdown/fields';
 import { getName, getParent } from '../records/paths';
 import { detectBomEncoding } from '../rules/base/decode';
+import { hasDraftName, isDraftTitle } from './draft-marks';
 import { splitPage } from './page-settings';
 
 type FolderReason = 'generated' | 'data';
 
 export interface PageMarks {
-  /** Whether its front matter keeps it off its site. */
+  /** Whether its front matter keeps it off its site, or its title or name calls it a draft. */
   readonly isUnpublished: boolean;
   readonly isIncidentReport: boolean;
   /** Set if most pages in its folder are like it. A few such pages, such as a command reference, are useful. */
@@ -37,8 +39,22 @@ const UNPUBLISHED_FIELDS: readonly (readonly [name: string, value: RegExp])[] = 
 const INCIDENT_TITLE = /\b(?:incident|post-? ?mortem|outage)\b/i;
 const INCIDENT_SECTIONS = [/timeline/i, /root cause|what went wrong|contributing factors|impact|detection/i];
 
+const HEADINGS = /^[#=]+ .*|^.+(?=\n[-=~^]{3,}$)/gm;
+/** Badges and a logo may come first. */
+const MAX_TITLE_OFFSET = 8 * 1024;
+const MAX_TITLE_LENGTH = 300;
+
+function isDraft(page: string, statedTitle: string | undefined, body: string): boolean {
+  const opening = body.slice(0, MAX_TITLE_OFFSET);
+  const [heading = ''] = /draft/i.test(opening) ? (blankFencedCode(opening).match(HEADINGS) ?? []) : [];
+  // Below a stated title, a lower heading names only a section.
+  const isSection = statedTitle !== undefined && /^(?:##|==)/.test(heading);
+  const titles = [statedTitle ?? '', isSection ? '' : heading.replace(/^[#=]+ /, '')];
+  return hasDraftName(page) || titles.some((title) => isDraftTitle(title.slice(0, MAX_TITLE_LENGTH).trim()));
+}
+
 function isIncidentReport(title: string | undefined, body: string): boolean {
-  const headings = body.match(/^[#=]+ .*|^.+(?=\n[-=~^]{3,}$)/gm) ?? [];
+  const headings = body.match(HEADINGS) ?? [];
   if (INCIDENT_TITLE.test(title ?? headings[0] ?? '')) return true;
   return INCIDENT_SECTIONS.every((section) => headings.some((heading) => section.test(heading)));
 }
@@ -50,8 +66,9 @@ function readMarks(page: string, bytes: Uint8Array): PageMarks {
   const isGenerated = edges.some((edge) => SIGNATURE.test(edge));
   const isData = fields.size >= MIN_DATA_FIELDS && 2 * body.length < text.length;
   const folderReason = isGenerated ? 'generated' : isData ? 'data' : undefined;
+  const isMarked = UNPUBLISHED_FIELDS.some(([name, value]) => value.test(fields.get(name) ?? ''));
   return {
-    isUnpublished: UNPUBLISHED_FIELDS.some(([name, value]) => value.test(fields.get(name) ?? '')),
+    isUnpublished: isMarked || isDraft(page, fields.get('title'), body),
     isIncidentReport: isIncidentReport(fields.get('title'), body),
     folderReason: /^readme\./i.test(getName(page)) ? undefined : folderReason,
   };

@@ -31,7 +31,7 @@ const REASONS = {
   legal: ['legal', `It may be a legal paper. ${ADD}`],
   people: ['about people', `It may be an interview or a review of a person. ${ADD}`],
   dated: ['dated', `It has a date in its name or folder, and isn't an incident report. ${ADD}`],
-  unpublished: ['marked as draft or private', 'Its front matter marks it as a draft, or as private.'],
+  unpublished: ['marked as draft or private', 'Its front matter, title or name marks it as a draft, or as private.'],
   possible_record: ['may be a record', 'It may be a decision record, which is never published as a guide.'],
   chapter: ['part of an unpublished record', "It belongs to a decision record that isn't published."],
   new_kind: ['waits for --guides', "Version 0.9.0 didn't publish such pages."],

@@ -162,6 +162,26 @@ describe('finding guides', () => {
     for (const text of others) assert.ok(await isTaken(text), text);
   });
 
+  it('publishes no page whose title or name marks it as a draft, but those about drafts', async () => {
+    const isTaken = async (file: string, text: string): Promise<boolean> =>
+      (await find([file], '', { isMirror: true, getText: () => text })).paths.length > 0;
+    const toPages = (title: string): string[] => [
+      `# ${title}\n\nText.`,
+      `${title}\n======\n\nText.`,
+      `---\ntitle: "${title}"\n---\nText.`,
+    ];
+    const titles =
+      '[DRAFT] Pay|Draft: Pay|(draft) Pay|**Draft** – Pay|DRAFT Pay rules|Pay (Draft)|Pay - draft|Pay DRAFT';
+    for (const text of titles.split('|').flatMap(toPages)) assert.ok(!(await isTaken('docs/a.md', text)), text);
+    const topics = 'Drafting a contract|Draft pull requests|Draft.js|Draft-07 schemas|Save a draft|DRAFT PULL REQUESTS';
+    for (const text of [...topics.split('|').flatMap(toPages), '# Pay\n\n## Draft: terms', '```\n# Draft: a\n```'])
+      assert.ok(await isTaken('docs/a.md', text), text);
+    for (const name of split('pay-DRAFT pay_draft pay.draft DRAFT-pay [Draft]pay DRAFT'))
+      assert.ok(!(await isTaken(`docs/${name}.md`, 'Text.')), name);
+    for (const name of split('drafting draft-pull-requests save-a-draft save-as-draft overdraft'))
+      assert.ok(await isTaken(`docs/${name}.md`, 'Text.'), name);
+  });
+
   it('sums up the largest groups', async () => {
     const { paths, leftOut } = await find([
       ...repeat(30, (index) => `content/${index < 20 ? 'teams' : 'pay'}/p${index}.md`),
