@@ -53,7 +53,10 @@ function recordGuideMarks(engine: LogEngine, audit: AuditLog): void {
   const recordChanges = (): void => {
     const items = (engine.clients.table.sharedItems ?? []).filter((item) => !recorded.has(item));
     for (const item of items) recorded.add(item);
-    const lines = items.flatMap((item) => toGuideMark(item) ?? []).map((mark) => ({ hub: engine.hubId, ...mark }));
+    const lines = items.flatMap((item) => {
+      const mark = toGuideMark(item);
+      return mark === undefined ? [] : { hub: engine.hubId, ...mark, revision: item.revision };
+    });
     if (lines.length > 0) audit.record(GUIDE_STATE, lines);
   };
   recordChanges();

@@ -1,7 +1,7 @@
 /** Restores a hub's log from a backup, preserving access changes made after the backup. */
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
-import { GUIDE_MARK, GUIDE_STATE, listAuditFiles, listRotatedFiles } from '../monitoring/audit-log';
+import { listAuditFiles, listRotatedFiles } from '../monitoring/audit-log';
 import { parseHubKey } from '../network/tls-certificate';
 import { readClients, writeClients } from '../data-dir/clients-file';
 import { type DataFiles, dataFiles, prepareDataDirectory, readHubId, writeHubId } from '../data-dir/data-directory';
@@ -24,8 +24,9 @@ import { isActiveMirror } from '../state/mirrors';
 import { requireIntact } from './integrity/diagnose';
 import { restoreAccess } from './replay/access';
 import { readAuditHistory } from './replay/audit-history';
+import { replayGuideMarks } from './replay/guide-marks';
 import type { RedoItem } from './replay/redo';
-import { addHolds, applyGuideMark, guideMarkSchema } from '../state/guide-holds';
+import { addHolds } from '../state/guide-holds';
 
 /** Returns the latest time for which the backup is known to include all earlier access changes. */
 async function findBackupTime(folder: string, meta: Meta, { records, people }: ClientTable): Promise<string> {
@@ -120,12 +121,7 @@ export async function planRestore(
   const mirrors = mergeLists(MIRROR_LIST, saved.mirrors, surviving.mirrors).filter(({ project }) =>
     mirrorRecords.some((record) => record.project === project),
   );
-  const guideMarks = history.lines.flatMap((line) =>
-    [GUIDE_MARK, GUIDE_STATE].includes(line.event) && line.at >= backupTime
-      ? (guideMarkSchema.safeParse(line).data ?? [])
-      : [],
-  );
-  const replayedHolds = guideMarks.reduce((holds, mark) => applyGuideMark(holds, mark), saved.holds);
+  const replayedHolds = replayGuideMarks(saved.holds, history.lines, backupTime);
   const accessSource = history.lastTime === '' ? 'the backup' : 'the backup and the audit log';
   return {
     backupFiles,
