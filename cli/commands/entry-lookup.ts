@@ -102,10 +102,12 @@ export async function resolveEntryOrGuide(
   const { name, ...place } = parseGuideId(reference);
   const guide = await catalog.getGuide(name, () => requestQueryAccess(catalog.reader, 'guide-search', flags, io));
   if (guide !== undefined) return { catalog, guide: { ...guide, ...place } };
-  if (isPage(name))
-    onWarning(
-      'No guide has this path. ctx reads no page that Git ignores, and the hub has only those that a mirror publishes.',
-    );
+  if (isPage(name)) {
+    await warnIfNeverConnected(catalog.paths, io);
+    const message =
+      'No guide has this path. ctx reads no page that Git ignores, and the hub has only those that a mirror publishes.';
+    throw new HubError(noProjectError?.code ?? 'bad_data', message);
+  }
   if (noProjectError !== undefined) throw noProjectError;
   return rejectUnknownId(catalog, reference, { io });
 }

@@ -7,6 +7,7 @@
  * A catalog reads the project's files once, so open a new one for each command or request. It never syncs.
  */
 import { HubError, onHubError } from '../../base/errors';
+import { HELD_GUIDE_NOTICE } from '../../protocol/guide-search';
 import type { StoredEntry } from '../../entry/entry';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry-types';
 import { isWrittenBy, type ArrivedEntry } from '../../entry/read-mark';
@@ -150,7 +151,10 @@ export class Catalog {
     const guide = (await this.source.loadGuides())?.find(name, this.options.cwd);
     const access = guide === undefined && name.includes('/') ? await getAccess() : undefined;
     const explain = onHubError(({ code, message }): never => {
-      throw new HubError(code, `No entry or local guide has this name. ${message}`);
+      throw new HubError(
+        code,
+        message === HELD_GUIDE_NOTICE ? message : `No entry or local guide has this name. ${message}`,
+      );
     });
     return access === undefined ? guide : readHubGuide(access, name).catch(explain);
   }

@@ -10,6 +10,7 @@ import { writeFiles } from '../../../support/record-repository';
 import { story } from '../../../support/story';
 import { type Folder, joinTeam, openFolder, startProject } from '../../../support/team';
 import { hasTerminal, startOnTerminal } from '../../../support/terminal';
+import { secretSamples } from '../../../support/secret-samples';
 
 const NAME = 'shop/docs/scans.md';
 
@@ -64,6 +65,16 @@ story("other projects' guides, on a hub on another machine", () => {
     for (const filter of ['--local', '--project=web', '--type=learning'])
       assert.doesNotMatch(await search(web, filter), /quarantine/);
     assert.match(await search(web, '--hub'), /^shop .*\n( .*\n)+$/);
+  });
+
+  it('says in one message that a guide is held back, or missing', async () => {
+    writeFiles(shop.maintainer, { 'docs/keys.md': `# Keys\n\n${secretSamples(1)[0]?.text}\n` });
+    shop.push();
+    succeeded(await hubCommand(hub.dataDir, 'mirror', '--now'));
+    assert.match((await web.run('show', 'shop/docs/keys.md')).stderr, /^ctx: This guide is held back.*\n$/);
+    const { code, stderr } = await web.run('show', 'shop/docs/missing.md');
+    assert.equal(code, 65);
+    assert.match(stderr, /^ctx: No guide has this path(?!.*ctx list).*\n$/);
   });
 
   it("needs a separate yes for an agent's queries", async () => {
