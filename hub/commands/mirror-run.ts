@@ -3,6 +3,7 @@ import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { DAY_MS } from '../../core/base/units';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
+import type { MirrorStatus } from '../mirror/mirror-service';
 import type { MirrorList } from '../mirror/organization/organization-actions';
 import type { CommandFlags, CommandRun } from './command-helpers';
 import { formatMirror, isUneventful, toMirrorJson } from './mirror-text';
@@ -25,6 +26,12 @@ export const NO_MIRRORS = 'No repository is mirrored. To add one: ctx hub mirror
 
 export const request = async <T>({ dataDir, io }: MirrorRun, action: string, parameters: object = {}): Promise<T> =>
   (await requestLocalHub(dataDir, `mirror_${action}`, parameters, TIMEOUT_MS, io.signal)) as T;
+
+export const requestMirrors = async (
+  run: MirrorRun,
+  action: string,
+  parameters?: object,
+): Promise<readonly MirrorStatus[]> => (await request<MirrorList>(run, action, parameters)).mirrors;
 
 export function printPreview({ io, printedLines }: MirrorRun, text: string): void {
   io.stderr(text);

@@ -13,6 +13,7 @@ import type { RunnerNode } from '../mirror/sharing/silent-nodes';
 import type { MirrorStatus } from '../mirror/mirror-service';
 import type { MirrorPreview } from '../mirror/preview';
 import type { MirrorSettings } from '../data-dir/mirror-list';
+import { addReleaseAdvice } from '../withholding/release-command';
 
 const MAX_LISTED = 10;
 /** An operator must see every folder that is about to be published. */
@@ -54,10 +55,10 @@ function formatOmissions(report: PassReport, settings: MirrorSettings): string[]
   ];
 }
 
-const formatFindings = ({ held, problems }: PassReport): string[] => [
+const formatFindings = ({ held, problems }: PassReport, project: string): string[] => [
   ...formatList(
-    'Held back (to publish one: ctx hub mirror --allow <id>):',
-    held.map((entry) => `${entry.id} in ${formatProblem(entry)}`),
+    'Held back:',
+    held.map((entry) => addReleaseAdvice(`${entry.id} in ${formatProblem(entry)}`, project, entry.id, entry.key)),
   ),
   ...formatList('Problems (readers keep what they had):', problems.map(formatProblem)),
 ];
@@ -114,6 +115,15 @@ const REPLACED_PUBLISHERS = {
   mirror: "Replaces the project's present mirror.",
 } as const;
 
+/** "Published 0" would then seem to be about its guides. */
+function hasOnlyGuides(
+  { found, publishedIds, retired, guides }: PassReport,
+  settings: MirrorSettings | undefined,
+): boolean {
+  const entryCount = found.records + found.entries + found.rules + publishedIds.length + retired.length;
+  return entryCount === 0 && settings?.guides === true && guides !== undefined;
+}
+
 function formatChanges({ publishedIds, rereadCount = 0, retired }: PassReport): string[] {
   const missing = retired.flatMap(({ title, file }) => (file === undefined ? toSingleLine(title) : []));
   const leftovers = retired.flatMap(({ title, file }) =>
@@ -141,8 +151,8 @@ export function formatPreview(preview: MirrorPreview, isReread: boolean): string
     `Branch: ${formatBranch(settings.branch, commit)}`,
     `Found: ${pluralize(found.records, 'decision record')}${folders}, ${countEntries(found.entries)} and ${pluralize(found.rules, 'rule')}`,
     ...formatOmissions(preview, settings),
-    ...formatChanges(preview),
-    ...formatFindings(preview),
+    ...(hasOnlyGuides(preview, settings) ? [] : formatChanges(preview)),
+    ...formatFindings(preview, settings.project),
     ...formatGuidePreview(preview),
     ...formatList('Notes:', notes.map(formatProblem)),
     formatReaders(readers),
@@ -198,7 +208,7 @@ function formatPass(status: MirrorStatus, printedLines: ReadonlySet<string>): re
   const guides = findGuideReport(status);
   const parts = [
     lastPass && settings ? formatOmissions(lastPass, settings) : [],
-    lastPass ? formatFindings(lastPass) : [],
+    lastPass ? formatFindings(lastPass, project) : [],
     guides ? [formatGuideCount(guides, printedLines)] : [],
     guides ? formatGuideOmissions(guides, project) : [],
     guides ? formatGuideFindings(guides) : [],
@@ -211,7 +221,10 @@ export function formatMirror(status: MirrorStatus, isUpdate: boolean, printedLin
   const { project, branch, commit, checked_at, settings, failure, lastPass, state, stale } = status;
   const lastSuccess = checked_at === undefined ? 'no success yet' : `last success ${formatUtcTime(checked_at)}`;
   const takeOver = `If its node is gone for good, add it here: ctx hub mirror <url> --project ${project}`;
-  const changes = lastPass && `Published ${lastPass.publishedIds.length}, retired ${lastPass.retired.length}.`;
+  const changes =
+    lastPass === undefined || hasOnlyGuides(lastPass, settings)
+      ? undefined
+      : `Published ${lastPass.publishedIds.length}, retired ${lastPass.retired.length}.`;
   return formatLines(`${project}: ${describeState(status)}`, [
     ...(settings === undefined ? [] : [formatSource(settings)]),
     `${formatBranch(branch, commit)}, ${lastSuccess}`,

@@ -11,6 +11,7 @@ import type { MirrorStatus } from '../mirror/mirror-service';
 import type { MirrorList } from '../mirror/organization/organization-actions';
 import type { MirrorPreview, PreviewRequest } from '../mirror/preview';
 import { addHubCommand, type CommandRun, type HubCommandContext } from './command-helpers';
+import { runAllow } from './mirror-allow';
 import { addOrganization, runOrganization, runRemoveOrganization } from './mirror-organization';
 import {
   askAboutGuides,
@@ -22,12 +23,10 @@ import {
   printMirrors,
   printPreview,
   request,
+  requestMirrors,
 } from './mirror-run';
 import { formatPreview, toPreviewJson } from './mirror-text';
 import { pluralize } from '../../core/base/units';
-
-const requestMirrors = async (run: MirrorRun, action: string, parameters?: object): Promise<readonly MirrorStatus[]> =>
-  (await request<MirrorList>(run, action, parameters)).mirrors;
 
 async function requestPreview(run: MirrorRun, source: PreviewRequest): Promise<MirrorPreview> {
   const preview = await request<MirrorPreview>(run, 'preview', source);
@@ -217,75 +216,6 @@ async function runReread(run: MirrorRun): Promise<void> {
     run.printResult('hub_mirror_previews', { previews: previews.map(toPreviewJson) }, text);
   } else if (mirrors.length > 0) printMirrors(run, { mirrors }, true);
   else run.printResult('hub_mirrors', { mirrors: [] }, '');
-}
-
-/** A guide's ID is its path. */
-const listReleasable = (pass: MirrorStatus['lastPass']) => [
-  ...(pass?.held ?? []),
-  ...(pass?.guides?.held ?? []).flatMap(({ file, key, message }) =>
-    key === undefined ? [] : { id: file, file, key, message },
-  ),
-];
-
-async function allowForJob(run: MirrorRun, project: string, id: string): Promise<void> {
-  await request(run, 'allow_job', { project, id });
-  run.printResult(
-    'hub_job_allowed',
-    { project, id },
-    `Released. To publish it, run the share job of ${project} again.\n`,
-  );
-}
-
-type Releasable = ReturnType<typeof listReleasable>[number] & { readonly project: string };
-
-function findHeld(heldEntries: readonly Releasable[], name: string): Releasable {
-  const exactMatches = heldEntries.filter(({ project, id, file }) =>
-    [id, `${project}/${id}`, file, `${project}/${file}`].includes(name),
-  );
-  const matches = exactMatches.length > 0 ? exactMatches : heldEntries.filter(({ id }) => name && id.startsWith(name));
-  const [held] = matches;
-  if (held === undefined)
-    throw new HubError(
-      'usage',
-      `No mirror holds back "${escapeLine(name)}". To list what is held back: ctx hub mirror`,
-    );
-  if (matches.length === 1) return held;
-  const names = matches.map(({ project, id }) => `${project}/${id}`).join(', ');
-  throw new HubError('usage', `"${escapeLine(name)}" matches several entries. Use one of: ${names}`);
-}
-
-/** Releases nothing unless every name is right. */
-async function runAllow(run: MirrorRun, names: readonly string[]): Promise<void> {
-  const jobHolds = names.flatMap((name) => {
-    const [, project = '', id] = /^([^/]+)\/(job-[\da-f]{6,}-[\da-f]+)$/.exec(name) ?? [];
-    return id === undefined ? [] : { project, id };
-  });
-  const [jobHold] = jobHolds;
-  if (jobHold !== undefined && names.length > 1)
-    throw new HubError('usage', "Release one of the share job's holds at a time.");
-  if (jobHold !== undefined) return allowForJob(run, requireProjectName(jobHold.project), jobHold.id);
-  const heldEntries = (await requestMirrors(run, 'list')).flatMap(({ project, lastPass }) =>
-    run.flags.project === undefined || requireProjectName(run.flags.project) === project
-      ? listReleasable(lastPass).map((held) => ({ ...held, project }))
-      : [],
-  );
-  const released = [...new Set(names.map((name) => findHeld(heldEntries, name)))];
-  const statuses = new Map<string, MirrorStatus>();
-  for (const { project, id, key, file, message } of released) {
-    run.io.stderr(
-      `${escapeLine(`Releasing ${project}/${file}: ${message.replace(/ To publish it anyway: .*/, '')}`)}\n`,
-    );
-    for (const status of await requestMirrors(run, 'allow', { project, id, key })) statuses.set(project, status);
-  }
-  printMirrors(run, { mirrors: [...statuses.values()] }, true);
-  for (const { project, id } of released) {
-    const { lastPass, failure } = statuses.get(project) ?? {};
-    if (failure || !listReleasable(lastPass).some((held) => held.id === id)) continue;
-    run.io.stderr(
-      `ctx: ${escapeLine(id)} has changed since it was held back. Check the new text, and allow it again.\n`,
-    );
-    run.exit.code = ERROR_CODE_INFO.bad_data.exit;
-  }
 }
 
 /** People also give a mirror's address. @returns undefined for another address */

@@ -11,6 +11,8 @@ import {
   type StoredEntry,
 } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
+import { shellCommand } from '../../core/base/shell-quote';
+import { isRepositoryClient } from '../../core/entry/untrusted-text';
 import { MAX_MARK_IDS } from '../../core/base/limits';
 import { isRedactedLine } from '../../core/protocol/log-line';
 import { getPersonName } from '../../core/protocol/roles';
@@ -299,9 +301,10 @@ export async function markEntries(
     const permittedEntries = selectPermitted(entries, author);
     const permitted = new Set(permittedEntries);
     if (permittedEntries.length === 0) {
-      const message =
-        'This entry was written by another user. Ask them to retract it, or ask an operator to run: ctx hub redact';
-      throw new HubError('forbidden', message);
+      const problem = entries.some(({ client }) => isRepositoryClient(client))
+        ? 'This entry was published from its repository. Ask an operator to run:'
+        : 'This entry was written by another user. Ask them to retract it, or ask an operator to run:';
+      throw new HubError('forbidden', `${problem} ${shellCommand`ctx hub redact ${entryKey(first)}`}`);
     }
     const unmarkedEntries = permittedEntries.filter((entry) => !isMarked(entry));
     if (unmarkedEntries.length === 0 || round > MAX_ROUNDS) {

@@ -5,11 +5,28 @@ import { formatLineNumbers } from '../../core/protocol/secret-scanner';
 import { capitalize } from '../../core/text/labels';
 import type { Finding } from './find-holds';
 
+const MAX_SINGLE_LINES = 10;
+/** Blank lines and a heading don't end a range. */
+const MAX_GAP = 4;
+
+/** Leaves out no line, because a release covers them all. */
+function formatLines(lines: readonly number[]): string {
+  if (lines.length <= MAX_SINGLE_LINES) return formatLineNumbers(lines);
+  const ranges: { readonly first: number; last: number }[] = [];
+  for (const line of lines.toSorted((a, b) => a - b)) {
+    const range = ranges.at(-1);
+    if (range !== undefined && line - range.last <= MAX_GAP) range.last = line;
+    else ranges.push({ first: line, last: line });
+  }
+  const names = ranges.map(({ first, last }) => (first === last ? String(first) : `${first}–${last}`));
+  return `${lines.length} lines (within ${names.join(', ')})`;
+}
+
 function formatPlaces(findings: readonly Finding[]): { readonly places: string; readonly count: number } {
   const lines = [...new Set(findings.flatMap(({ line }) => line ?? []))];
   const otherCount = findings.filter(({ line }) => line === undefined).length;
   const parts = [
-    ...(lines.length > 0 ? [formatLineNumbers(lines)] : []),
+    ...(lines.length > 0 ? [formatLines(lines)] : []),
     ...(otherCount > 0 ? [`${pluralize(otherCount, 'line')} that ctx can't locate`] : []),
   ];
   return { places: parts.join(', and '), count: lines.length + otherCount };

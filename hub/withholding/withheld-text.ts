@@ -8,6 +8,8 @@ import { ErasedHashes, hashWithKey, toGuideErasureId } from './erased-hashes';
 export interface WithheldVersion {
   readonly id: string;
   readonly sequence: number;
+  /** Such as `ADR-21`, if it is a record that is still in the repository. */
+  readonly label?: string | undefined;
   /** Empty if it is erased. A hidden version is still in the log, so it needs no hashes. */
   readonly hiddenContent?: string | undefined;
 }
@@ -26,7 +28,8 @@ export interface Withholding {
   readonly source: string | undefined;
 }
 
-const nameEntry = ({ sequence }: WithheldVersion): string => `entry #${sequence}`;
+const nameEntry = ({ sequence, label }: WithheldVersion): string =>
+  label === undefined ? `entry #${sequence}` : `${label} (entry #${sequence})`;
 const nameGuide = ({ project, path }: GuideHold): string => `${project}/${path}`;
 
 export class WithheldText {

@@ -38,19 +38,21 @@ function createVersionFinder({ chains, listLegacyContents }: HoldInput) {
     return listLegacyContents(item).flatMap((text) => (hasCounted(text) ? [] : (findText(text) ?? [])))[0];
   };
 
-  return (item: TipItem, chain: Chain | undefined): readonly string[] => {
+  return (item: TipItem, chain: Chain | undefined): readonly LoggedVersion[] => {
     const counting = [chain, ...(item.formerIds ?? []).map((formerId) => chains.find(formerId))].find(
       (candidate) => candidate?.counting !== undefined,
     )?.counting;
-    return [counting, findRepeated(item, chain)].flatMap((version) => (version?.isWithheld === true ? version.id : []));
+    return [counting, findRepeated(item, chain)].flatMap((version) => (version?.isWithheld === true ? version : []));
   };
 }
 
 export function createHoldFinder(input: HoldInput): (item: TipItem, chain: Chain | undefined) => HeldEntry | undefined {
-  const listWithheldIds = createVersionFinder(input);
+  const listWithheldVersions = createVersionFinder(input);
   return (item, chain) => {
     const { kind, id, file, content, withheldParts = [] } = item;
-    const withheldIds = listWithheldIds(item, chain);
+    const versions = listWithheldVersions(item, chain);
+    const withheldIds = versions.map((version) => version.id);
+    const isHidden = versions.every(({ hiddenContent }) => Boolean(hiddenContent));
     // If readers have this text already, its author has allowed its secrets.
     const isShared = chain?.versions.some((version) => isReadableCopy(version, item)) === true;
     const findings = findHolds(
@@ -58,8 +60,8 @@ export function createHoldFinder(input: HoldInput): (item: TipItem, chain: Chain
       input.withheld,
     ).filter(({ cause }) => (cause === 'secret' ? !isShared : kind !== 'adoption'));
     const notes = [
-      ...(withheldIds.length > 0 ? ['It was retracted or hidden.'] : []),
-      ...(withheldParts.length > 0 ? ['An entry that was retracted or hidden may be a part of it.'] : []),
+      ...(withheldIds.length > 0 ? [isHidden ? 'It is hidden.' : 'It was retracted or redacted.'] : []),
+      ...(withheldParts.length > 0 ? ['An entry that was retracted, redacted or hidden may be a part of it.'] : []),
     ];
     if (notes.length + findings.length === 0) return undefined;
     return {

@@ -1,5 +1,4 @@
 /** Applies the operator's holds and releases to what `findHolds` finds in a guide. */
-import { shellCommand } from '../../../core/base/shell-quote';
 import { readGitBlobs } from '../../../core/git/changes';
 import { readBlobSizes } from '../../../core/git/committed-tree';
 import { type Guide, toSearchableText } from '../../../core/guides/guide';
@@ -12,6 +11,7 @@ import { describeFindings } from '../../withholding/describe-findings';
 import { type Remembered, toKeptLine } from '../../withholding/erased-hashes';
 import { type Finding, findHolds } from '../../withholding/find-holds';
 import { isReleasedHold, toPathReleaseKey, toReleaseKey } from '../../withholding/guide-releases';
+import { addReleaseAdvice } from '../../withholding/release-command';
 import type { GuideRequest, HeldGuide } from '../messages';
 import type { PassFacts } from './guide-sources';
 import { tryRead } from './tip-files';
@@ -53,6 +53,17 @@ async function createKeptTest(
   return (line) => isTextLost && redactions.length === 0 && withheld.erased.has(toKeptLine(path, line));
 }
 
+/** A page without a heading gets its title from its name, so a renamed one is also read under the redacted name. */
+function isUncleaned({ guide, bytes, redactions }: ChangedGuide, { withheld }: PassFacts): boolean {
+  const readAs = (path: string): Guide | undefined =>
+    tryRead(
+      () => (path === guide.path ? guide : parseGuide(path, bytes)),
+      () => undefined,
+    );
+  const paths = redactions.length === 0 ? [] : [...new Set([guide.path, ...redactions.map(({ path }) => path)])];
+  return paths.flatMap((path) => readAs(path) ?? []).some((page) => withheld.erased.has(`page ${getText(page)}`));
+}
+
 /** Version 0.9.0 had one key for all of a guide's erased lines, and one for its whole text if that had a secret. */
 function createFormerReleaseTest(
   { guide: { path }, bytes, redactions }: ChangedGuide,
@@ -84,8 +95,7 @@ export async function findGuideHold(
   const { request, withheld } = facts;
   const file = guide.path;
   const text = getText(guide);
-  const closed = redactions.filter((hold) => !isReleasedHold(hold, request.allowed));
-  if (closed.length > 0 && withheld.erased.has(`page ${text}`))
+  if (isUncleaned(changed, facts))
     return { file, reason: 'withdrawn', message: 'It was redacted. Once it is cleaned, an operator can release it.' };
   const findings = findHolds({ kind: 'guide', text, readFile: () => decodeSource(bytes) }, withheld);
   if (findings.length === 0 && redactions.length === 0) return undefined;
@@ -104,6 +114,7 @@ export async function findGuideHold(
   // If the hub doesn't know what was redacted, every version needs a release.
   const isUnknown = redactions.some(({ hasErasedLines }) => hasErasedLines !== true);
   const textKeys = isUnknown ? [toReleaseKey(file, `\0text ${redactionTimes}\n${text}`)] : [];
+  const closed = redactions.filter((hold) => !isReleasedHold(hold, request.allowed));
   const redactionKeys = [...closed.map(toPathReleaseKey), ...textKeys.filter((key) => !allowed.has(key))];
   if (open.length + redactionKeys.length === 0) return undefined;
 
@@ -114,7 +125,7 @@ export async function findGuideHold(
     : 'It was redacted.';
   const problem = [isRedacted ? redactionNote : '', describeFindings(open)].join(' ').trim();
   if (open.some(({ isFinal }) => isFinal)) return { file, reason, message: problem, isWaiting: !isRedacted };
-  const command = shellCommand`ctx hub mirror --allow ${`${request.settings.project}/${file}`}`;
   const key = [...new Set([...redactionKeys, ...open.map(toKey)])].join(' ');
-  return { file, reason, message: `${problem} To publish it anyway: ${command}`, key, isWaiting: !isRedacted };
+  const message = addReleaseAdvice(problem, request.settings.project, file, key);
+  return { file, reason, message, key, isWaiting: !isRedacted };
 }

@@ -56,7 +56,7 @@ const publishNone = ({ hashes }: GuideRequest, errors: readonly string[]): Guide
 });
 
 function describeHold({ project, path, cause }: GuideHold): string {
-  if (cause === 'source') return 'It is the source of an entry that was retracted or hidden.';
+  if (cause === 'source') return 'It is the source of an entry that was retracted, redacted or hidden.';
   return `It is hidden. To undo that: ${shellCommand`ctx hub unhide ${`${project}/${path}`}`}`;
 }
 

@@ -241,7 +241,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     templates: records.templates,
     isReadable,
   });
-  const { withheld, templateLines } = await readWithheldText(request, tip, chains.versions);
+  const { withheld, templateLines } = await readWithheldText(request, tip, chains, items);
   const readText = (file: string): string | undefined =>
     tryRead(
       () => decodeSource(files.loaded.get(file) ?? Buffer.of()),

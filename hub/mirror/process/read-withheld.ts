@@ -5,10 +5,10 @@ import { convertToMarkdown } from '../../../core/records/formats/markup-to-markd
 import { decodeSource, normalizeText } from '../../../core/records/formats/source-text';
 import { findHome, getParent, isInFolder } from '../../../core/records/paths';
 import { listComparableLines } from '../../withholding/comparable-lines';
-import { WithheldText } from '../../withholding/withheld-text';
+import { WithheldText, type WithheldVersion } from '../../withholding/withheld-text';
 import type { PlanRequest } from '../messages';
 import type { Tip } from './doubts';
-import type { LoggedVersion } from './tip';
+import type { LoggedVersion, ProjectChains, TipItem } from './tip';
 import { tryRead } from './tip-files';
 
 const MAX_TEMPLATES = 10;
@@ -45,6 +45,19 @@ async function readTemplateLines({ files, records }: Tip): Promise<readonly stri
   return [...new Set(texts.flatMap((text = '') => listComparableLines(text)))].slice(0, MAX_TEMPLATE_LINES);
 }
 
+function listWithheldVersions(chains: ProjectChains, items: readonly TipItem[]): readonly WithheldVersion[] {
+  const labels = new Map(items.map(({ id, record }) => [chains.find(id)?.id, record?.label]));
+  labels.delete(undefined);
+  return chains.versions
+    .filter(({ isWithheld }) => isWithheld)
+    .map(({ id, sequence, hiddenContent }) => ({
+      id,
+      sequence,
+      hiddenContent,
+      label: labels.get(chains.find(id)?.id),
+    }));
+}
+
 /**
  * Every record starts with its template's lines, so those don't count. A line that is added to the template after its
  * erasure still does.
@@ -53,13 +66,14 @@ async function readTemplateLines({ files, records }: Tip): Promise<readonly stri
 export async function readWithheldText(
   { log, settings }: PlanRequest,
   tip: Tip,
-  versions: readonly LoggedVersion[],
+  chains: ProjectChains,
+  items: readonly TipItem[],
 ): Promise<{ readonly withheld: WithheldText; readonly templateLines: readonly string[] }> {
   const templateHashes = new Set(settings.templateLines);
-  const isReadable = createReadableTest(versions);
+  const isReadable = createReadableTest(chains.versions);
   const withheld = new WithheldText({
     groups: log.erasedLines,
-    versions: versions.filter(({ isWithheld }) => isWithheld),
+    versions: listWithheldVersions(chains, items),
     guideHolds: log.guideHolds ?? [],
     isReadable: (line) => templateHashes.has(hashLine(line)) || isReadable(line),
   });

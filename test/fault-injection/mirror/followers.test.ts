@@ -1,10 +1,12 @@
 /** A node that follows a mirror never serves a guide that the runner keeps from readers. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
+import { findListed } from '../../../hub/commands/mirror-allow';
 import { MirrorGuideMarker } from '../../../hub/mirror/mark-guides';
 import { createMirrorActions } from '../../../hub/mirror/mirror-actions';
 import { ALL_GUIDES } from '../../../hub/state/guide-holds';
 import { hasGit, removeTempDirs } from '../../support/processes';
+import { secretSamples } from '../../support/secret-samples';
 import { formatGuide } from '../../support/served-guides';
 import { newUpstream, type Upstream } from '../../support/upstream';
 import { type Runner, startRunners } from './runners';
@@ -100,6 +102,19 @@ describe('the nodes that follow a mirror (needs Git)', function () {
       await runner.service.update();
       assert.deepEqual(await listGuides(runner), []);
     });
+
+  it("don't deny that a guide is held back if they can't fetch it", async () => {
+    const [runner, follower] = hub.runners;
+    shop.merge({ 'docs/key.md': formatGuide('Keys', secretSamples(1)[0]?.text) });
+    await runner.service.update();
+    await follower.stop();
+    fs.rmSync(shop.dir, { recursive: true });
+    await follower.start();
+    const [own, followed] = [await runner.service.list(), await follower.service.list()];
+    assert.equal(findListed(own, 'shop/docs/key.md').file, 'docs/key.md');
+    assert.throws(() => findListed(own, 'shop/docs/a.md'), /No mirror holds back/);
+    assert.throws(() => findListed(followed, 'shop/docs/key.md'), /hasn't read .* Run this command on node one/);
+  });
 
   it('name the mirrors that no running node would keep in a rollback', async () => {
     const [runner, follower] = hub.runners;

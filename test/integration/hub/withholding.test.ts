@@ -11,6 +11,7 @@ import { sendWithToken } from '../../support/guide-permissions';
 import { hubCommand, logEntries, published, publishEach } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';
+import { hasTerminal, startOnTerminal } from '../../support/terminal';
 import { succeeded } from '../../support/projects';
 import { secretSamples } from '../../support/secret-samples';
 import { formatGuide, listServedGuides } from '../../support/served-guides';
@@ -143,6 +144,83 @@ describe('withheld text', function () {
     await shop.merge({ 'docs/a.md': `${page}\nA harmless edit.\n`, 'docs/b.md': `${page}\n${third}\n` });
     assert.equal(await shop.listGuides(), 'docs/a.md');
     await assert.rejects(shop.share('both', `${first}\n${second}`), /\b3\b.*\b4\b/);
+  });
+
+  it('releases nothing if a file has gained a finding since its command was printed', async () => {
+    const shop = await createShop({});
+    await shop.share('draft', `${LINE}\n\n${OTHER_LINE}`);
+    await shop.retract('draft');
+    const merge = async (text: string): Promise<string[]> => {
+      const report = await shop.merge({ 'docs/adr/0001-a.md': formatAdr('A', text), [PAGE]: formatGuide('B', text) });
+      return Array.from(report.matchAll(/anyway: ctx hub mirror --allow (\S+)/g), ([, name = '']) => name);
+    };
+    const listed = await merge(OTHER_LINE);
+    const current = await merge(`${OTHER_LINE}\n\n${LINE}`);
+    assert.equal(listed.length, 2);
+    for (const [index, name] of listed.entries()) {
+      const { code, stderr } = await hubCommand(hub.dataDir, 'mirror', '--allow', name);
+      assert.equal(code, 65);
+      assert.match(stderr, /has changed since it was listed.* Lines .*\d+ and \d+ were/);
+      assert.ok(stderr.includes(`--allow ${current[index]}`), stderr);
+    }
+    assert.ok(!shop.isPublished('Vandelay'));
+    await run('mirror', ...current.toReversed().flatMap((name) => ['--allow', name]));
+    assert.equal(await shop.listGuides(), PAGE);
+    assert.doesNotMatch(await run('mirror'), /held back/i);
+  });
+
+  it('lists the findings and asks, if a person names only the file', async function () {
+    if (!hasTerminal) this.skip();
+    const shop = await createShop({ [PAGE]: formatGuide('Keys', secretSamples(1)[0]?.text) });
+    for (const [answer, guides] of [
+      ['n', ''],
+      ['y', PAGE],
+    ]) {
+      const terminal = startOnTerminal(['hub', 'mirror', '--allow', PAGE, '--data-dir', hub.dataDir], {
+        cwd: shop.upstream.dir,
+        env: shop.upstream.env,
+      });
+      await terminal.says(/on line 5[^]*\[y\/N]/);
+      terminal.type(`${answer}\r`);
+      await terminal.finished;
+      assert.equal(await shop.listGuides(), guides);
+    }
+  });
+
+  it('offers no release of a redacted guide that was only renamed or restored', async () => {
+    // Without a heading, a page's title is its file's name.
+    const shop = await createShop({ [PAGE]: `${LINE}\n` });
+    await run('redact', `${shop.project}/${PAGE}`);
+    const assertRefused = async (changes: Files, file: string): Promise<void> => {
+      assert.match(await shop.merge(changes), /It was redacted. Once it is cleaned/);
+      assert.equal((await hubCommand(hub.dataDir, 'mirror', '--allow', file)).code, 64);
+    };
+    await assertRefused({ [PAGE]: undefined, 'docs/moved.md': `${LINE}\n` }, 'docs/moved.md');
+    await shop.merge({ 'docs/moved.md': undefined, [PAGE]: `${OTHER_LINE}\n` });
+    await run('mirror', '--allow', PAGE);
+    await assertRefused({ [PAGE]: `${LINE}\n` }, PAGE);
+  });
+
+  it('names an erased record as its team does, and sums up many lines', async () => {
+    const text = Array.from({ length: 60 }, (_, index) => `This is step number ${index}.`).join('\n\n');
+    const shop = await createShop({ 'docs/adr/0021-steps.md': formatAdr('Steps', text) });
+    const { id = '' } = logEntries(hub.dataDir).findLast(({ origin }) => origin === shop.project) ?? {};
+    await assert.rejects(shop.retract(id), {
+      message: `This entry was published from its repository. Ask an operator to run: ctx hub redact ${shop.project}/${id}`,
+    });
+    await run('redact', `${shop.project}/ADR-21`);
+    const report = await shop.merge({ [PAGE]: formatGuide('Steps', text) });
+    assert.match(report, /0021-steps.md: It was retracted or redacted\./);
+    assert.match(
+      report,
+      /accounts.md: 60 lines \(within 5–123\) were retracted or redacted with ADR-21 \(entry #\d+\)/,
+    );
+  });
+
+  it('counts no entries for a repository that has only guides', async () => {
+    const { report } = await createShop({ [PAGE]: formatGuide('Accounts') });
+    assert.doesNotMatch(report, /To publish: 0|Published 0/);
+    assert.match(report, /Readers get \d guides?/);
   });
 
   it('lets an operator release a redacted guide once it is cleaned, until the next redaction', async () => {

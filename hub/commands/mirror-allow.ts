@@ -1,0 +1,102 @@
+/** `ctx hub mirror --allow`: releases what a mirror or the share job holds back. */
+import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
+import { requireProjectName } from '../../core/client/project/project-name';
+import { escapeLine } from '../../core/entry/untrusted-text';
+import type { MirrorStatus } from '../mirror/mirror-service';
+import { addReleaseAdvice, removeReleaseAdvice, splitFingerprint, toFingerprint } from '../withholding/release-command';
+import { confirm, type MirrorRun, printMirrors, request, requestMirrors } from './mirror-run';
+
+/** A guide's ID is its path. */
+const listReleasable = (pass: MirrorStatus['lastPass']) => [
+  ...(pass?.held ?? []),
+  ...(pass?.guides?.held ?? []).flatMap(({ file, key, message }) =>
+    key === undefined ? [] : { id: file, file, key, message: removeReleaseAdvice(message) },
+  ),
+];
+
+async function allowForJob(run: MirrorRun, project: string, id: string): Promise<void> {
+  await request(run, 'allow_job', { project, id });
+  run.printResult(
+    'hub_job_allowed',
+    { project, id },
+    `Released. To publish it, run the share job of ${project} again.\n`,
+  );
+}
+
+type Releasable = ReturnType<typeof listReleasable>[number] & { readonly project: string };
+
+/** A node knows a mirror's holds only once it has read the repository itself. */
+function createNotHeldError(mirrors: readonly MirrorStatus[], name: string): HubError {
+  const named = mirrors.filter(({ project }) => name.startsWith(`${project}/`));
+  const unread = (named.length > 0 ? named : mirrors).find(({ state, lastPass }) => state !== 'archived' && !lastPass);
+  if (unread === undefined)
+    return new HubError(
+      'usage',
+      `No mirror holds back "${escapeLine(name)}". To list what is held back: ctx hub mirror`,
+    );
+  const { project, state, node } = unread;
+  const runner = node?.address === undefined ? 'the node that runs the mirror' : `node ${node.address}`;
+  const isElsewhere = node !== undefined || state === 'elsewhere';
+  const advice = isElsewhere ? `Run this command on ${runner}.` : 'For its state: ctx hub mirror';
+  const problem = `Nothing was released. This node hasn't read the repository of ${project}, so it doesn't know what is held back there.`;
+  return new HubError('usage', problem, { advice });
+}
+
+function findHeld(mirrors: readonly MirrorStatus[], name: string): Releasable {
+  const heldEntries = mirrors.flatMap(({ project, lastPass }) =>
+    listReleasable(lastPass).map((held) => ({ ...held, project })),
+  );
+  const exactMatches = heldEntries.filter(({ project, id, file }) =>
+    [id, `${project}/${id}`, file, `${project}/${file}`].includes(name),
+  );
+  const matches = exactMatches.length > 0 ? exactMatches : heldEntries.filter(({ id }) => name && id.startsWith(name));
+  const [held] = matches;
+  if (held === undefined) throw createNotHeldError(mirrors, name);
+  if (matches.length === 1) return held;
+  const names = matches.map(({ project, id }) => `${project}/${id}`).join(', ');
+  throw new HubError('usage', `"${escapeLine(name)}" matches several entries. Use one of: ${names}`);
+}
+
+/** @throws HubError `bad_data` if the argument has the fingerprint of other findings */
+export function findListed(mirrors: readonly MirrorStatus[], argument: string): Releasable {
+  const { name, fingerprint } = splitFingerprint(argument);
+  const held = findHeld(mirrors, name);
+  const { project, id, file, key, message } = held;
+  if (fingerprint === undefined || fingerprint === toFingerprint(key)) return held;
+  const problem = `Nothing was released, because ${project}/${file} has changed since it was listed. ${message}`;
+  throw new HubError('bad_data', escapeLine(addReleaseAdvice(problem, project, id, key)));
+}
+
+/** Releases nothing unless every name is right. */
+export async function runAllow(run: MirrorRun, names: readonly string[]): Promise<void> {
+  const jobHolds = names.flatMap((name) => {
+    const [, project = '', id] = /^([^/]+)\/(job-[\da-f]{6,}-[\da-f]+)$/.exec(name) ?? [];
+    return id === undefined ? [] : { project, id };
+  });
+  const [jobHold] = jobHolds;
+  if (jobHold !== undefined && names.length > 1)
+    throw new HubError('usage', "Release one of the share job's holds at a time.");
+  if (jobHold !== undefined) return allowForJob(run, requireProjectName(jobHold.project), jobHold.id);
+  const chosenProject = run.flags.project === undefined ? undefined : requireProjectName(run.flags.project);
+  const mirrors = (await requestMirrors(run, 'list')).filter(({ project }) => project === (chosenProject ?? project));
+  const listed = names.map((name) => findListed(mirrors, name));
+  const released = [...new Map(listed.map((held) => [`${held.project}/${held.id}`, held])).values()];
+  // Scripts have nobody to ask.
+  const asks =
+    run.io.stdinIsTty && run.io.stderrIsTty && names.some((name) => splitFingerprint(name).fingerprint === undefined);
+  for (const { project, file, message } of released)
+    run.io.stderr(`${escapeLine(`${asks ? 'To release' : 'Releasing'} ${project}/${file}: ${message}`)}\n`);
+  if (asks && !(await confirm(run, 'Publish this?', 'release it'))) throw new HubError('usage', 'Nothing was changed.');
+  const statuses = new Map<string, MirrorStatus>();
+  for (const { project, id, key } of released)
+    for (const status of await requestMirrors(run, 'allow', { project, id, key })) statuses.set(project, status);
+  printMirrors(run, { mirrors: [...statuses.values()] }, true);
+  for (const { project, id } of released) {
+    const { lastPass, failure } = statuses.get(project) ?? {};
+    if (failure || !listReleasable(lastPass).some((held) => held.id === id)) continue;
+    run.io.stderr(
+      `ctx: ${escapeLine(id)} has changed since it was held back. Check the new text, and allow it again.\n`,
+    );
+    run.exit.code = ERROR_CODE_INFO.bad_data.exit;
+  }
+}
