@@ -12,6 +12,8 @@ export class EarlyTyping {
   private closed: Promise<unknown> | undefined;
   private typedText: Promise<string> | undefined;
   private title = '';
+  /** A title from an earlier attempt starts out selected, so that typing replaces it. */
+  private isTitleSelected: boolean;
   /** Whether the user has closed the box while it was waiting. */
   isCanceled = false;
 
@@ -20,7 +22,11 @@ export class EarlyTyping {
     private readonly saved?: SavedEntry,
   ) {
     Object.assign(this.inputBox, { placeholder, busy: true, ignoreFocusOut: true, value: saved?.title.value ?? '' });
-    this.inputBox.onDidChangeValue(() => this.save());
+    this.isTitleSelected = this.inputBox.value !== '';
+    this.inputBox.onDidChangeValue(() => {
+      if (this.title === '') this.isTitleSelected = false;
+      this.save();
+    });
     this.inputBox.onDidHide(() => {
       this.isCanceled = true;
       setContext('ctxHub.isTypingTitle', false);
@@ -33,7 +39,7 @@ export class EarlyTyping {
     this.isCanceled = false;
     // The window reports the last keys before it reports that the box is closed.
     this.closed = new Promise((resolve) => inputBox.onDidHide(resolve));
-    // A title from an earlier attempt starts out selected, so that typing replaces it.
+    // VS Code would select the whole text.
     if (this.title !== '') inputBox.valueSelection = [inputBox.value.length, inputBox.value.length];
     // This binds Tab to accept the title. By default, Tab would move the focus, and the next words would be lost.
     setContext('ctxHub.isTypingTitle', true);
@@ -102,6 +108,8 @@ export class EarlyTyping {
     // The cursor may have been inside the title.
     let start = 0;
     while (start < this.title.length && value[start] === this.title[start]) start++;
-    return value.slice(start, start + Math.max(0, value.length - this.title.length));
+    const end = start + Math.max(0, value.length - this.title.length);
+    const hasTitle = value.slice(0, start) + value.slice(end) === this.title;
+    return this.isTitleSelected && !hasTitle ? value : value.slice(start, end);
   }
 }

@@ -318,6 +318,22 @@ story('the first share', function () {
     await billing.screenshotThemes('first-share-day');
   });
 
+  it('keeps all of a reason that is typed right after a restored title', async () => {
+    const { page } = shop;
+    const reason = 'Payouts wait for the bank.';
+    await shop.newEntry('Learning');
+    await typeEntry(shop, 'Payouts are weekly', '');
+    await page.keyboard.press('Escape');
+    await shop.status(/Your text is kept/);
+    await shop.newEntry('Learning');
+    await page.locator('.quick-input-widget:visible', { hasText: 'Enter a title' }).waitFor();
+    // The title is still selected, so the first keys replace it.
+    await page.keyboard.type(`\n${reason}`);
+    await lastPrompt(shop).getByText('Payouts are weekly').waitFor();
+    await until('the prompt has the whole reason', async () => (await shop.input.inputValue()) === reason);
+    await page.keyboard.press('Escape');
+  });
+
   it('keeps a sentence that is interrupted by the question of where decisions go', async () => {
     const { page } = shop;
     writeFiles({ dir: path.join(bench.dir, 'shop') }, { 'docs/adr/0001-cron.md': formatAdr('Run jobs with cron') });
