@@ -22,6 +22,7 @@ import {
   type LinkScope,
   type TextLinks,
 } from './links';
+import type { NoteToken } from './note-tokens';
 import { Outline } from './outline';
 import { findBlockAt, type PageBlock } from './page-blocks';
 import { type FootnoteToken, lexPage, type VerbatimToken, type WikiLinkToken } from './page-tokens';
@@ -138,6 +139,12 @@ function buildParagraph(paragraph: Tokens.Paragraph, scope: Scope): PageNode {
   ]);
 }
 
+const buildCallout = (alert: string, title: PageNode, body: PageNode): PageNode =>
+  element('div', { class: `callout callout-${alert}`, role: 'note' }, [
+    element('p', { class: 'callout-title' }, title),
+    body,
+  ]);
+
 /** One of GitHub's alerts is a quote that starts with a line such as `[!NOTE]`. */
 function buildQuote(tokens: readonly Token[], scope: Scope): PageNode {
   const [paragraph, ...blocks] = tokens;
@@ -145,8 +152,7 @@ function buildQuote(tokens: readonly Token[], scope: Scope): PageNode {
   const kind = ALERT.exec(inline[0]?.type === 'text' ? inline[0].raw : '')?.[1]?.toLowerCase();
   if (kind === undefined) return element('blockquote', {}, buildTokens(tokens, scope));
   const lead = removeStart(inline, ALERT);
-  return element('div', { class: `callout callout-${kind}`, role: 'note' }, [
-    element('p', { class: 'callout-title' }, capitalize(kind)),
+  return buildCallout(kind, capitalize(kind), [
     lead.length === 0 ? [] : element('p', {}, buildTokens(lead, scope)),
     buildTokens(blocks, scope),
   ]);
@@ -244,6 +250,10 @@ function buildToken(token: AnyToken, scope: Scope): PageNode {
       ];
     case 'blockquote':
       return buildQuote(tokens, scope);
+    case 'note': {
+      const { alert, title } = token as NoteToken;
+      return buildCallout(alert, buildTokens(title, scope), buildTokens(tokens, scope));
+    }
     case 'list':
       return buildList(token as Tokens.List, scope);
     case 'table':

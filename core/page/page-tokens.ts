@@ -3,6 +3,7 @@ import { Marked, type Token, type TokenizerExtension } from 'marked';
 import { omitImageData } from '../entry/embedded-images';
 import { toWikiHref, WIKI_LINK } from '../markdown/site-links';
 import { lexEntry, MAX_RENDERED_LENGTH } from '../entry/entry-tokens';
+import { noteExtension } from './note-tokens';
 
 export interface FootnoteToken {
   readonly type: 'footnote' | 'footnoteUse';
@@ -35,6 +36,7 @@ const FOOTNOTE_USE = new RegExp(`^${LABEL}`);
 const WIKI_LINK_START = new RegExp(`^${WIKI_LINK}`);
 
 const extensions: TokenizerExtension[] = [
+  noteExtension,
   {
     name: 'footnote',
     level: 'block',

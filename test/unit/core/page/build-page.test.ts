@@ -44,3 +44,54 @@ for (const form of ['document', 'fields', 'value'] as const)
         assert.deepEqual(ids, ['a', 'a-1', 'a-1-1', 'größe--x_y']);
       });
   });
+
+describe("a site generator's note", () => {
+  const render = (text: string): string =>
+    printHtml(buildPage({ form: 'document', text }, {}).body, ({ code }) => `<pre>${code}</pre>`);
+  const toCallout = (kind: string, title: string, body: string): string =>
+    `<div class="callout callout-${kind}" role="note"><p class="callout-title">${title}</p>${body}</div>`;
+
+  it('is a callout with Markdown in it', () => {
+    for (const [text, kind, title] of [
+      ['!!! warning\n    One\n\n    *Two*', 'warning', 'Warning'],
+      ['!!!info "On call?"\n\n\tOne\n\n\t*Two*', 'note', 'Info: On call?'],
+      ['???+ Danger "Stop"\n    One\n\n    *Two*', 'caution', 'Danger: Stop'],
+      ['!!! tip "Tip"\n    One\n\n    *Two*', 'tip', 'Tip'],
+      [':::tip\nOne\n\n*Two*\n:::', 'tip', 'Tip'],
+      ['::: warning Use `ctx`\n\nOne\n\n*Two*\n\n:::', 'warning', 'Warning: Use <code>ctx</code>'],
+      [':::note[Later]\nOne\n\n*Two*\n:::', 'note', 'Note: Later'],
+      ['::::{admonition} Who decides\nOne\n\n*Two*\n::::', 'note', 'Note: Who decides'],
+    ] as const)
+      assert.equal(
+        render(`${text}\n\nAfter`),
+        `${toCallout(kind, title, '<p>One</p><p><em>Two</em></p>')}<p>After</p>`,
+        text,
+      );
+  });
+
+  it('can hold another note', () => {
+    const expected = toCallout('note', 'Note', toCallout('tip', 'Tip', '<p>One</p>'));
+    assert.equal(render('::::note\n:::tip\nOne\n:::\n::::'), expected);
+    assert.equal(render('!!! note\n    !!! tip\n        One'), expected);
+  });
+
+  it('stays as written if it has no end, is another directive or is in a code block', () => {
+    for (const text of [':::tip\nOne', ':::tip\nOne\n:::note Two', ':::{figure} a.png\n:::', '!!! Do not deploy'])
+      assert.equal(render(text), `<p>${text}</p>`);
+    assert.equal(render('```\n:::tip\nOne\n:::\n```'), '<pre>:::tip\nOne\n:::</pre>');
+  });
+
+  it('keeps every word, and lets no markup through', () => {
+    const start = fc.constantFrom('!!! note', '??? tip', ':::note', '::::{tip}', ':::', '::::', '', '    ', '\t', '- ');
+    const rest = fc.constantFrom('', ' WORD', ' "WORD"', ' "WORD" WORD', '[WORD]', ' <script>WORD');
+    const property = fc.property(fc.array(fc.tuple(start, rest)), (lines) => {
+      let count = 0;
+      const source = lines.map((parts) => parts.join('')).join('\n');
+      const text = source.replaceAll('WORD', () => `w${count++}`);
+      const html = printHtml(buildPage({ form: 'document', text }, {}).body, ({ code }) => code.replaceAll('<', ''));
+      assert.deepEqual(html.replaceAll(/<[^>]*>/g, ' ').match(/w\d+/g), text.match(/w\d+/g), text);
+      assert.doesNotMatch(html, /<script/);
+    });
+    fc.assert(property, { numRuns: scaled(300, 20_000) });
+  });
+});
