@@ -150,7 +150,7 @@ const REDACT_HELP = `
 Erases the text of every version of an entry, regardless of its author. This
 can't be undone. Clients delete their copies immediately, or when they next
 connect. A mirrored guide stays unpublished until it is cleaned, and you release
-it with "ctx hub mirror --allow".
+it with "ctx hub mirror --allow <project>/<path>".
 
 Examples:
   $ ctx hub redact shop/0198a2c4

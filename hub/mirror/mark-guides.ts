@@ -11,6 +11,7 @@ import type { HashGroup } from '../state/erased-lines';
 import { keepGuideLines, rememberGuide } from './guide-lines';
 import type { MirrorService } from './mirror-service';
 import { findMirror, isPublisher, toHubError } from './pass-context';
+import { shellCommand } from '../../core/base/shell-quote';
 
 /** The command's own time limit is longer. */
 const PASS_WAIT_MS = 20_000;
@@ -53,7 +54,7 @@ export class MirrorGuideMarker implements GuideMarker {
     if (mark === 'shown' && holds.some(({ cause }) => cause === 'redacted'))
       throw new HubError(
         'invalid',
-        `${name} was redacted, which can't be undone. Once it is cleaned, release it with: ctx hub mirror --allow`,
+        `${name} was redacted, which can't be undone. Once it is cleaned, release it with: ${shellCommand`ctx hub mirror --allow ${name}`}`,
       );
     const { engine, listGuideHolds } = context.hub;
     const { details, ...remembered } = await rememberGuide(engine, request, guide, listGuideHolds(project));

@@ -57,10 +57,14 @@ for (const [release, checkCount] of [
       const released = unpackReleased(release);
       releasePorts = await takeReleasedPorts();
       const { cwd, env } = released.optionsOf('none', '.');
-      // The script of 0.5.0 expects a copied hub to drop all of its options, but a copy now keeps its protections.
       const script = released.path('check.sh');
-      const text = fs.readFileSync(script, 'utf8');
-      fs.writeFileSync(script, text.replace(`'0 ["--port"] 1 0'`, `'0 ["--approve-registrations","--port"] 1 0'`));
+      const text = fs
+        .readFileSync(script, 'utf8')
+        // The script of 0.5.0 expects a copied hub to drop all of its options, but a copy now keeps its protections.
+        .replace(`'0 ["--port"] 1 0'`, `'0 ["--approve-registrations","--port"] 1 0'`)
+        // That of 0.7.0 expects `elsewhere` for another node's mirror. Every node now knows the mirror's real state.
+        .replace(`$' same mirror-elsewhere`, () => String.raw`$|\.state$' same mirror-elsewhere`);
+      fs.writeFileSync(script, text);
       const { code, stdout, stderr } = await run(['bash', 'check.sh'], {
         cwd,
         env: {

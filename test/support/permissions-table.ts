@@ -286,7 +286,7 @@ const ON_THE_HUBS_MACHINE =
 
 const namesOf = (help: string): readonly string[] => {
   const list = help.split('\nExample')[0] ?? '';
-  return [...list.matchAll(/^ {2}([a-z-]+)/gm)].map(([, name = '']) => name).filter((name) => name !== 'help');
+  return [...list.matchAll(/^ {2}([a-z][a-z-]*)/gm)].map(([, name = '']) => name).filter((name) => name !== 'help');
 };
 
 const codeOf = (answer: Message): string | undefined => (answer['error'] as { code?: string } | undefined)?.code;

@@ -59,14 +59,14 @@ describe('the npm package', () => {
     const files = fs.readdirSync(dir, { recursive: true, encoding: 'utf8' }).sort();
     const unexpected = files.filter(
       (name) =>
-        !/^(dist([\\/]((ctx|diagrams|hub|language-server|mcp|mirror|model|names|page-index|(more-)?commands|sqlite)\.js|(node-sqlite3-wasm|onnxruntime)\.wasm|ThirdPartyNotices\.txt))?|[A-Z][A-Za-z]+(\.md|\.txt)?|package\.json|docs([\\/][a-z]+)*([\\/][A-Za-z\d-]+\.md)?|media([\\/]pictures([\\/][a-z-]+\.png)?)?|agent-plugin([\\/].+)?|deploy([\\/](ctx-hub\.service|nginx\.conf))?)$/.test(
+        !/^(dist([\\/]((ctx|diagrams|english-words|hub|language-server|mcp|mirror|model|names|page-index|(more-)?commands|sqlite)\.js|(node-sqlite3-wasm|onnxruntime)\.wasm|ThirdPartyNotices\.txt))?|[A-Z][A-Za-z]+(\.md|\.txt)?|package\.json|docs([\\/][a-z]+)*([\\/][A-Za-z\d-]+\.md)?|media([\\/]pictures([\\/][a-z-]+\.png)?)?|agent-plugin([\\/].+)?|deploy([\\/](ctx-hub\.service|nginx\.conf))?)$/.test(
           name,
         ),
     );
     assert.deepEqual(unexpected, []);
     assert.deepEqual(brokenLinks('README.md', files), []);
     for (const page of listDocPages()) assert.ok(fs.existsSync(path.join(dir, page)), page);
-    for (const name of ['ctx', 'commands', 'diagrams', 'hub', 'language-server', 'mcp', 'page-index'])
+    for (const name of ['ctx', 'commands', 'diagrams', 'english-words', 'hub', 'language-server', 'mcp', 'page-index'])
       assert.ok(fs.existsSync(path.join(dir, 'dist', `${name}.js`)), name);
     for (const name of ['.claude-plugin/plugin.json', '.mcp.json', 'skills/team-knowledge/SKILL.md'])
       assert.ok(fs.existsSync(path.join(dir, 'agent-plugin', name)), name);
