@@ -114,7 +114,7 @@ export async function run(argv: readonly string[], io: ProgramIo = createProcess
     // The hub and the MCP server have their own entry points, which print this warning.
     if (commandName !== 'mcp') warnIfHomeIsRelative(io);
     if (commandName === 'merge-file')
-      return (await import('../core/client/project/git-merge-driver')).runMergeDriver(commandArgs, io.cwd);
+      return (await import('./commands/git-merge-driver')).runMergeDriver(commandArgs, io.cwd);
     if (['status', 'sync', 'doctor'].includes(commandName)) repairMergeDriver(io.cwd);
     await (await buildProgram(args, context)).parseAsync(args, { from: 'user' });
     return context.exit.code;

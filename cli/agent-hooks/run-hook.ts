@@ -10,7 +10,7 @@ import { projectPaths } from '../../core/client/project/project-directory';
 import { findGitCommonDir, findRepositoryRoot } from '../../core/git/repository';
 import { requireRuleRoot } from '../../core/client/rules/rule-projects';
 import { type Env, userHome } from '../../core/machine/files/platform';
-import { findCommittedProject } from '../../core/client/rules/committed-project';
+import { findCommittedProject } from '../common/committed-project';
 import { sanitizeLine } from '../common/output';
 import { claimHookEvent } from './duplicate-hooks';
 import type { HookContext } from './hook-context';

@@ -53,7 +53,7 @@ export async function addInEditor<T>(
   prompter: Prompter | undefined,
 ): Promise<T> {
   const { type, fields, source } = entry;
-  const { isWholeDocument } = await import('../../core/client/operations/record-input');
+  const { isWholeDocument } = await import('../../core/records/writing/whole-document');
   // A whole ADR is edited as it is, and the options apply afterward.
   const document = isWholeDocument(source) ? source : undefined;
   const parse = (text: string): EntryText => ({

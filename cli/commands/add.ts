@@ -38,7 +38,6 @@ import { requireReference } from './own-item';
 import { reportHeld, reportShares, reportSuperseded, shareOutcomeToJson } from './share-report';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 import { SUMMARIES } from './summaries';
-import { findSimilarEntries } from '../../core/client/catalog/similar-entries';
 import type { EntryView } from '../../core/view/entry-view';
 import { resolveAboutPaths } from './about-paths';
 import { findReadableProject } from '../../core/client/records/find-project';
@@ -80,7 +79,7 @@ async function findSimilar(
   replacedEntries: readonly EntryReference[],
   { catalog }: Checkout,
 ): Promise<readonly EntryView[]> {
-  const similarEntries = await findSimilarEntries(catalog, { id, title, content });
+  const similarEntries = await catalog.findSimilar({ id, title, content });
   return similarEntries.filter((similarEntry) => !replacedEntries.some((replaced) => replaced.id === similarEntry.id));
 }
 

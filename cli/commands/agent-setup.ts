@@ -10,7 +10,7 @@ import {
   type AgentConfigFile,
 } from '../../core/client/agent-files/agent-configs';
 import { findPathProblem } from '../agent-setup/path-check';
-import { formatInlineJson } from '../../core/client/agent-files/json-edit';
+import { formatInlineJson } from '../../core/base/inline-json';
 import { applyAgentEdits, type ConfigChange } from '../../core/client/agent-files/apply-edits';
 import { asUpdateEdit, INSTRUCTION_LINES } from '../../core/client/agent-files/instruction-block';
 import {

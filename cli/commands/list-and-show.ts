@@ -4,7 +4,6 @@ import type { Command } from 'commander';
 import { describeDuplicateId, findDuplicateIds } from '../../core/client/project/duplicate-ids';
 import { describeUnreadEntryFiles } from '../../core/client/project/entry-files';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { resolveTitles } from '../../core/client/catalog/reference-titles';
 import { parseIdentifier, getRequestedVersion } from '../../core/machine/lookup/find-entry';
 import { getShareNote, renderNewerVersion } from '../../core/entry/share-notes';
 import { onHubError } from '../../core/base/errors';
@@ -204,7 +203,7 @@ async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promis
   const { entry: newestEntry, version } = found;
   const fields = { entry: toEntryJson(newestEntry), ...(version && { asked: toEntryJson(version) }) };
   const askedEntry = getRequestedVersion(id, found);
-  const wholeEntries = await resolveTitles(catalog, [...new Set([newestEntry, askedEntry])]);
+  const wholeEntries = await catalog.resolveTitles([...new Set([newestEntry, askedEntry])]);
   const part =
     heading === undefined ? undefined : (await import('./page-part')).selectRecordPart(wholeEntries, id, heading);
   const titledEntries = part?.entries ?? wholeEntries;

@@ -2,7 +2,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { Catalog } from '../../core/client/catalog/catalog';
-import { listShortIds } from '../../core/client/catalog/short-ids';
 import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
 import { escapeLine, toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
 import { describeChange, type GuideView } from '../../core/guides/guide';
@@ -154,7 +153,7 @@ export async function formatResults(
     const { stdoutRows = 0 } = io;
     const height = stdoutRows === 0 ? TERMINAL_ROWS : Math.min(stdoutRows, TERMINAL_ROWS);
     const screenRows = query.limit === undefined ? height : Infinity;
-    return formatForTerminal(results, await listShortIds(catalog, entries), style, screenRows);
+    return formatForTerminal(results, await catalog.listShortIds(entries), style, screenRows);
   }
   const rows = await formatEntryRows(catalog, entries, query, io);
   return results.map((result, position) =>

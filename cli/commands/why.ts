@@ -21,9 +21,8 @@ import { getTerminalStyle, formatRow } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
 import { SUMMARIES } from './summaries';
 import { isMirrored } from '../../core/client/state/connection-file';
-import { resolveCodeLocation } from '../../core/client/catalog/code-location';
+import { resolveCodeLocation } from '../common/code-location';
 import type { Catalog } from '../../core/client/catalog/catalog';
-import { listShortIds } from '../../core/client/catalog/short-ids';
 import { groupBy } from '../../core/base/group-by';
 import type { EntryView } from '../../core/view/entry-view';
 
@@ -39,7 +38,7 @@ function formatUnknownCitations({ file, lines }: CodeFile, links: readonly FileL
 
 /** Records with the same label get their paths, because a path is what resolves an ambiguous citation. */
 async function listNames(catalog: Catalog, entries: readonly EntryView[]): Promise<string[]> {
-  const shortIds = await listShortIds(catalog, entries);
+  const shortIds = await catalog.listShortIds(entries);
   const byLabel = groupBy(entries, ({ label }) => label);
   return entries.map(({ label, path: file }, index) =>
     label !== undefined && file !== undefined && byLabel.get(label)?.length !== 1

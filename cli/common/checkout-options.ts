@@ -1,6 +1,6 @@
 /** Adapts a command's streams and environment for `core/client/operations`. */
 import type { ProgramIo } from '../../core/base/program-io';
-import type { CheckoutOptions } from '../../core/client/operations/loaded-project';
+import type { CheckoutOptions } from '../../core/client/operations/checkout';
 import { createNoticePrinter } from './output';
 
 export const toCheckoutOptions = (

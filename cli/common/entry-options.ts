@@ -8,7 +8,7 @@ import { type JsonFlag, sanitizeLine } from './output';
 import { parseSinceTime } from './parse-since';
 import { type Stage, STAGES, STAGES_BY_STATUS } from '../../core/entry/stage';
 import { classifyStatusText } from '../../core/text/status';
-import type { RuleMode } from '../../core/client/catalog/rule-entries';
+import type { RuleMode } from '../../core/client/catalog/catalog';
 import type { EntryQuery } from '../../core/view/entry-query';
 
 export const IDENTIFIER_HELP = 'Entry number (12 for #12), ID, ID prefix or rule name';

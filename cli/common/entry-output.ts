@@ -1,6 +1,5 @@
 /** Formats lists of entries for the terminal. */
 import type { ProgramIo } from '../../core/base/program-io';
-import { listPipedIds, listShortIds } from '../../core/client/catalog/short-ids';
 import { formatLocalDay } from '../../core/markdown/draft';
 import { formatWarning, getWarnings, listLabels } from '../../core/entry/entry-warnings';
 import { toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
@@ -68,7 +67,7 @@ export async function formatEntryRows(
   { types }: EntryQuery,
   io: ProgramIo,
 ): Promise<string[]> {
-  const ids = io.stdoutIsTty ? await listShortIds(catalog, entries) : listPipedIds(catalog, entries);
+  const ids = io.stdoutIsTty ? await catalog.listShortIds(entries) : catalog.listPipedIds(entries);
   const showsType = types === undefined && !entries.every(isDocument);
   return formatEntryLines(entries, showsType, getTerminalStyle(io), ids);
 }

@@ -1,8 +1,12 @@
 /** Opens the operation layer with a command's streams and environment. */
 import type { ProgramIo } from '../../core/base/program-io';
 import { PERSON_POLICY } from '../../core/client/operations/change';
-import type { RuleChange, RuleChangeResult } from '../../core/client/operations/change-rules';
-import { type Checkout, openCheckout } from '../../core/client/operations/checkout';
+import {
+  type RuleChange,
+  type RuleChangeResult,
+  type Checkout,
+  openCheckout,
+} from '../../core/client/operations/checkout';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import { toCheckoutOptions } from './checkout-options';

@@ -8,7 +8,7 @@ import { HubError, onHubError } from '../../core/base/errors';
 import { userHome } from '../../core/machine/files/platform';
 import type { ProgramIo } from '../../core/base/program-io';
 import { addCommand, printResult, type JsonFlag, sanitizeLine } from '../common/output';
-import { listThemeFiles } from '../../core/client/project/theme-files';
+import { listThemeFiles } from '../import/theme-files';
 import { checkAgents } from './agent-checks';
 import { type CheckResult, type CheckResults, skippedResult, unreadableResult } from './check-result';
 import { checkConnection, checkHub, checkLocalHub, findHubToCheck } from './hub-checks';

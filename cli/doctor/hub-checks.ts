@@ -1,5 +1,5 @@
 /** The `ctx doctor` checks that cover clock skew and each step of connecting to the hub. */
-import { explainWorktreeName } from '../../core/client/project/worktree-name';
+import { explainWorktreeName } from '../common/worktree-name';
 import path from 'node:path';
 import {
   getClientId,

@@ -27,7 +27,7 @@ import {
 import { rethrowFileError } from '../../core/machine/files/file-errors';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { listNewAdrs } from '../../core/client/project/new-records';
-import { listThemeFiles } from '../../core/client/project/theme-files';
+import { listThemeFiles } from './theme-files';
 import { readOnDemand, readRecordBytes } from '../../core/client/records/record-bytes';
 
 interface FoundFile {

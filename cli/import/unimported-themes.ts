@@ -5,7 +5,7 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { pluralize } from '../../core/base/units';
 import { readImportHistory } from '../../core/client/project/import-history';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { listThemeFiles, THEME_FOLDERS } from '../../core/client/project/theme-files';
+import { listThemeFiles, THEME_FOLDERS } from './theme-files';
 import { formatLocalDate } from '../../core/markdown/draft';
 import { createNoticePrinter } from '../common/output';
 

@@ -8,7 +8,7 @@ import { readCodeText } from '../../core/client/project/code-file';
 import { describeLinks } from '../../core/code-links/link-text';
 import { extractSentences } from '../../core/search/excerpts';
 import { type EntryQuery, createEntryTest } from '../../core/view/entry-query';
-import { resolveCodeLocation } from '../../core/client/catalog/code-location';
+import { resolveCodeLocation } from '../common/code-location';
 
 const NO_RESULT = { hits: [], note: '' };
 

@@ -12,7 +12,6 @@ import { type Catalog, checkProjectName } from '../../core/client/catalog/catalo
 import { getRequestedVersion } from '../../core/machine/lookup/find-entry';
 import { HubGuideSearch } from '../../core/client/catalog/hub-guides';
 import { type QueryAccess, readQueryAccess } from '../../core/client/catalog/query-access';
-import { resolveTitles } from '../../core/client/catalog/reference-titles';
 import { AGENT_POLICY } from '../../core/client/operations/change';
 import { isRuleReference } from '../../core/entry/rule-id';
 import { parseGuideId, parseSectionReference } from '../../core/page/sections';
@@ -104,6 +103,6 @@ export async function runReadTool(
   if (missingIds.length === ids.length && problem !== undefined) throw new HubError('bad_data', problem);
   if (missingIds.length === ids.length)
     throw new HubError('bad_data', [NO_SUCH_ENTRY, connectionProblem].join(' ').trimEnd());
-  const text = formatFullEntries([...(await resolveTitles(catalog, foundEntries)), ...guides], missingIds);
+  const text = formatFullEntries([...(await catalog.resolveTitles(foundEntries)), ...guides], missingIds);
   return problem === undefined ? text : `${text}\n\n${problem}`;
 }

@@ -43,7 +43,6 @@ import {
 } from './review-tools';
 import { type ToolArgs, createToolRegistrar, openAgentCheckout, requireMatch, requireEntry } from './register-tool';
 import { findIgnoredFiles } from '../../core/client/project/ignored-files';
-import { findSimilarEntries } from '../../core/client/catalog/similar-entries';
 import type { EntryView } from '../../core/view/entry-view';
 import { sortNewestFirst } from '../../core/view/entry-query';
 import { runReadTool, runSearchTool } from './search-tools';
@@ -119,7 +118,7 @@ async function describeSimilarEntries(
   { id, entry: { title, content } }: AddedItem,
   { catalog }: Checkout,
 ): Promise<string> {
-  const similarEntries = await findSimilarEntries(catalog, { id, title, content });
+  const similarEntries = await catalog.findSimilar({ id, title, content });
   const localEntries = similarEntries.filter(({ source }) => source !== 'hub');
   if (localEntries.length === 0) return '';
   const entryList = localEntries.map((entry) => `${entry.name ?? entry.id} "${toSingleLine(entry.title)}"`).join(', ');

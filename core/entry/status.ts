@@ -1,7 +1,7 @@
 /** The status of an entry, from its text and from what is known beside it. No I/O. */
 import type { EntryStatus } from '../text/status';
 import type { EntryType } from './entry-types';
-import { parseEntryText, listWrittenLines } from '../text/parse';
+import { parseEntryText, listWrittenLines, getField } from '../text/parse';
 import { STATUS_MARKER } from '../text/markers';
 
 /** The inputs that determine an entry's status. An entry with a newer version is always obsolete. */
@@ -23,3 +23,9 @@ export function getEntryStatus({ content, superseded_by, type, standing }: Statu
   if (standing !== undefined) return standing;
   return type === 'task' && findFinishedState(content) !== undefined ? 'past' : parseEntryText(content).getStatus();
 }
+
+export const isRetiredWithoutSuccessor = (entry: { readonly type: EntryType; readonly content: string }): boolean =>
+  getEntryStatus(entry) === 'past' && !isSuperseded(entry.content);
+
+export const isSuperseded = (content: string): boolean =>
+  getField(content, 'status')?.startsWith('Superseded') === true;

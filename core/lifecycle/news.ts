@@ -71,3 +71,10 @@ export function findCountedNews({
   if (!isPending) return news?.sequence;
   return isBacklog(shown) ? undefined : shown.sequence;
 }
+
+export const getImportDay = ({ received_at }: { readonly received_at: string }): string =>
+  received_at.slice(0, 'YYYY-MM-DD'.length);
+
+/** A feed shows the backlog that a project has shared on one day as one row. */
+export const getImportKey = (backlog: { readonly origin: string; readonly received_at: string }): string =>
+  `${backlog.origin} ${getImportDay(backlog)}`;

@@ -1,7 +1,7 @@
 /** Searches the entries and guides of all projects in the window as one list. Does not import `vscode`. */
 import fs from 'node:fs';
 import path from 'node:path';
-import type { AnswerOptions } from '../../core/client/catalog/answer-query';
+import type { AnswerOptions } from '../../core/client/catalog/catalog';
 import { entryKey } from '../../core/entry/entry';
 import { isGuideHit, type MixedHit } from '../../core/search/guide-hits';
 import type { Query } from '../../core/search/search';

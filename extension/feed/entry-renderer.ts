@@ -1,11 +1,10 @@
 /** Describes an entry for its page or its hover, with links to the entries and files that it mentions. */
 import type * as vscode from 'vscode';
-import { type CitingFiles, findCitingFiles } from '../../core/client/catalog/citing-files';
+import { type CitingFiles, findCitingFiles } from './citing-files';
 import { loadCheckoutPages, loadHubPages } from '../../core/client/catalog/guide-pages';
 import { READ_WAIT_MS } from '../../core/client/catalog/hub-guides';
 import { NO_PAGES, type ProjectPages } from '../../core/guides/guide';
 import { loadPathTargets } from '../../core/client/catalog/local-paths';
-import { loadReferencedEntries } from '../../core/client/catalog/reference-titles';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { getErrorMessage, onHubError } from '../../core/base/errors';
 import { findRetirementReason } from '../../core/view/retirement-reason';
@@ -43,7 +42,7 @@ async function loadReferences(
   reader: ReadingProject,
   { origin: owner, content }: Pick<StoredEntry, 'origin' | 'content'>,
 ): Promise<EntryLinks['resolve']> {
-  const findReferenced = await loadReferencedEntries(reader.openCatalog(), findReferences(content), owner);
+  const findReferenced = await reader.openCatalog().loadReferenced(findReferences(content), owner);
   return (reference) => {
     const referencedEntry = findReferenced(reference);
     return referencedEntry && { ...referencedEntry, origin: reference.origin ?? owner };
@@ -73,7 +72,7 @@ async function findPendingSuccessor({ reader, shared, record }: ReadEntry): Prom
   const reference = draft && proposed && findSuccessorReference(proposed.content);
   const successor =
     record?.unmergedSuccessor ??
-    (reference && (await loadReferencedEntries(reader.openCatalog(), [reference], origin))(reference));
+    (reference && (await reader.openCatalog().loadReferenced([reference], origin))(reference));
   return successor && { ...successor, origin: successor.origin ?? origin, title: formatLabeledTitle(successor) };
 }
 

@@ -17,7 +17,7 @@ import {
 } from '../../core/entry/read-mark';
 import { type FeedFilter, SHOW_ALL } from './feed-filter';
 import { EMPTY_PAGE, type FeedImport, type FeedPage, type FeedPageQuery } from './feed-page';
-import { getImportKey } from '../../core/client/catalog/feed';
+import { getImportKey } from '../../core/lifecycle/news';
 import type { ReceivedView } from '../../core/view/entry-view';
 import { getPeriod, type Period } from './relative-time';
 import type { SourceId } from './entry-actions';

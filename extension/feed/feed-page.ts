@@ -1,6 +1,6 @@
 /** Loads the part of one project's feed that is on the screen, and what is unread. Does not import `vscode`. */
-import type { Catalog, Backlog } from '../../core/client/catalog/catalog';
-import { type Feed, getImportKey } from '../../core/client/catalog/feed';
+import type { Catalog, Backlog, Feed } from '../../core/client/catalog/catalog';
+import { getImportKey } from '../../core/lifecycle/news';
 import { entryKey } from '../../core/entry/entry';
 import {
   type ArrivedEntry,

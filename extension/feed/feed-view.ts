@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
-import { getImportKey } from '../../core/client/catalog/feed';
+import { getImportKey } from '../../core/lifecycle/news';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import { throttle } from '../common/throttle';
 import { getSetting, setContext } from '../common/vscode-helpers';

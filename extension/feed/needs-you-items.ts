@@ -5,7 +5,7 @@ import { type EntryName, getPersonName } from '../../core/entry/entry';
 import { type EntryKind, getKindInfo, getEntryKind } from '../../core/entry/entry-kind';
 import type { ShareState } from '../../core/entry/share-state';
 import { toPlainTitle, toSafeName } from '../../core/entry/untrusted-text';
-import type { OwnDraft } from '../../core/client/operations/own-drafts';
+import type { OwnDraft } from '../../core/client/operations/checkout';
 import type { Project } from '../project/project';
 import type { UnsharedEntry } from '../share/unshared-entries';
 import { ATTENTION_COLOR, createOpenCommand, toRowLabel } from './entry-item';

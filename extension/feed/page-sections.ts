@@ -1,7 +1,7 @@
 /** Lays out the lists below an entry's text, which no code host has. This module has no side effects. */
 import { pluralize } from '../../core/base/units';
-import type { CitingFile, CitingFiles } from '../../core/client/catalog/citing-files';
-import type { RelatedEntries } from '../../core/client/catalog/related-entries';
+import type { CitingFile, CitingFiles } from './citing-files';
+import type { RelatedEntries } from '../../core/client/catalog/catalog';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { describeEnding, getStateLabel, type Stage } from '../../core/entry/stage';
 import { escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';

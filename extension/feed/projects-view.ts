@@ -30,8 +30,7 @@ import {
 import type { GuideAddress } from './guide-uri';
 import type { OpenEntry } from './open-selection';
 import { TreeChanges } from './tree-changes';
-import type { Catalog } from '../../core/client/catalog/catalog';
-import type { Category } from '../../core/client/catalog/project-contents';
+import type { Catalog, Category } from '../../core/client/catalog/catalog';
 import { type EntryView, getNewestSequence } from '../../core/view/entry-view';
 import type { ProjectRecords } from '../project/read-records';
 import type { SourceId } from './entry-actions';

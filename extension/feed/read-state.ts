@@ -1,7 +1,6 @@
 /** Loads what `ctx feed` knows about a project's reader and read mark. Does not import `vscode`. */
 import { getReadMarksPath, loadReadMark } from '../../core/client/cache/read-marks';
-import { describeFlagAnswer } from '../../core/client/catalog/flag-answer';
-import { loadUserFeed } from '../../core/client/catalog/user-feed';
+import { describeFlagAnswer, loadUserFeed } from '../../core/client/catalog/user-feed';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { readConnection } from '../../core/client/state/connection-file';
 import { toPlainTitle } from '../../core/entry/untrusted-text';

@@ -7,8 +7,7 @@ import path from 'node:path';
 import type { CancellationToken } from 'vscode-languageserver';
 import { formatDraftProcedure } from '../../core/agent/draft-procedure';
 import { HubError } from '../../core/base/errors';
-import { readRuleStates } from '../../core/client/share-states/rule-states';
-import { readRuleVersions } from '../../core/client/share-states/rule-versions';
+import { readStatesOfRules } from '../../core/client/share-states/rule-states';
 import { listRuleOffers, parseSourceArgument, type RuleOffer } from '../../core/client/follow/follow-source';
 import type { FetchContext } from '../../core/client/follow/hub-source';
 import { type PreparedUpdate, prepareUpdate, requireValidConfig } from '../../core/client/follow/update-sources';
@@ -328,9 +327,7 @@ export class RuleOperations {
 
   /** Runs whenever an entry or a Git ref changes, so it reuses the compiled rules. */
   async readShares(root: string): Promise<SavedShares> {
-    const folder = this.getHubFolder(root);
-    const rules = await readRuleVersions(folder, this.context.projects.getFresh(root).local);
-    return toSavedShares((await readRuleStates(folder, rules)).items);
+    return toSavedShares(await readStatesOfRules(this.getHubFolder(root), this.context.projects.getFresh(root).local));
   }
 
   loadReadState(root: string): ReturnType<typeof loadReadState> {

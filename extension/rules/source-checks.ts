@@ -112,7 +112,7 @@ export class SourceChecks {
     const { signal } = this.hubWatch.controller;
     const projects = [...new Set(listHubSources().flatMap(({ info }) => info.project ?? []))];
     // Load the module on demand, to keep the rule parsers out of activation.
-    void import('../../core/client/follow/watch-sources').then(({ watchHubSources }) =>
+    void import('./watch-sources').then(({ watchHubSources }) =>
       watchHubSources({ paths, env, signal }, projects, {
         onChange: (project) => {
           for (const { info } of listHubSources()) if (info.project === project) void this.check(info.name);

@@ -1,6 +1,6 @@
 /** Offers the next step after a change: clearing a corrected entry's flag, or restoring what a retired one replaced. */
 import type { ChangeResult, ShareOutcome } from '../../core/client/operations/change';
-import { isRetiredWithoutSuccessor } from '../../core/client/operations/superseded-entries';
+import { isRetiredWithoutSuccessor } from '../../core/entry/status';
 import { formatFlag, toPlainTitle } from '../../core/entry/untrusted-text';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
 import { openEditorCheckout } from '../project/open-checkout';

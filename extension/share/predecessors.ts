@@ -1,5 +1,4 @@
 /** Shares an entry that is in its file, and asks whether it replaces the entries that it resembles. */
-import { findSimilarEntries } from '../../core/client/catalog/similar-entries';
 import type { ShareOutcome } from '../../core/client/operations/change';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { findReplacedReferences, formatReference } from '../../core/lifecycle/references';
@@ -28,7 +27,7 @@ const findItem = async ({ paths }: Project, id: string): Promise<ProjectItem | u
 /** Lists the local entries that resemble an entry, unless that says itself what it replaces. */
 async function listCandidates(project: Project, { id, title, content = '' }: ProjectItem): Promise<EntryView[]> {
   if (findReplacedReferences(content).length > 0) return [];
-  const similarEntries = await findSimilarEntries(project.openCatalog(), { id, title, content });
+  const similarEntries = await project.openCatalog().findSimilar({ id, title, content });
   return similarEntries.filter(({ source, stage }) => source === 'local' && stage !== 'obsolete');
 }
 

@@ -99,6 +99,36 @@ const WRITE_PATH =
 /** The cache's database, the index of local entries, and what `Catalog` uses to read them. */
 const STORAGE = /^core\/(?:machine\/(?:cache-db|database)\/|client\/(?:local-index\/|catalog\/catalog-source$))/;
 
+/** The files of `core/client` that the products import. Before you add one, try a method of `Catalog` or `Checkout`. */
+const CLIENT_INTERFACE: Readonly<Record<string, string>> = {
+  'agent-files': 'agent-configs apply-edits instruction-block instruction-targets target-files write-rule-index',
+  cache: `
+    active-connection cache-lifecycle catch-up journal journal-list not-modified-check project-cache read-marks
+    sync-client`,
+  catalog: `
+    catalog code-links entry-links guide-pages hub-guides local-paths query-access similar-request user-feed`,
+  follow: 'follow-source hub-source pending-updates update-sources withdrawn-rules',
+  guides: 'guide-report',
+  history: 'checkout-commit',
+  operations: 'change checkout find-quoting-entries import-entries promote-drafts',
+  outbox: 'build-version outbox-view',
+  project: `
+    code-file context-file duplicate-ids entry-files guideline-sources hub-directory ignored-files import-history
+    local-entries merge-driver-setup new-records project-directory project-file project-name searched-files`,
+  records: 'find-project load-records record-bytes',
+  review: 'change-decisions check-log review unmerged-work',
+  rules: `
+    changed-texts check-project check-repository check-rule-changes checked-files create-rule file-git-state
+    fix-files followed-rules has-rule-files instruction-source load-rules match-rules merge-checks plan-fixes
+    project-changes read-adoption replay-history review-checklist rule-files rule-projects try-rules working-tree`,
+  setup: `
+    browser-sign-in choose-project join move-hub moved-project reader-project registration web-ui-link`,
+  'share-states': 'overshared-text project-item project-states rule-states unsettled-states version-base',
+  state: `
+    connected-projects connection-file departed-hub hub-folder joined-hubs query-consent signed-file worktree-link`,
+  transport: 'address-failover connect hub-session sign-in-renewal sign-in-request',
+};
+
 /** Whether the CLI, the MCP server or the editor would go around `Checkout` or `Catalog`. */
 const bypassesDoors = (file: string, target: string): boolean =>
   (inside(file, 'cli') || inside(file, 'extension')) && (WRITE_PATH.test(target) || STORAGE.test(target));
@@ -199,6 +229,20 @@ describe('layers', () => {
     const files = importsBetween(listSourceFiles());
     assert.equal(findCircle(files)?.join(' → '), undefined);
     assert.equal(findCircle(betweenFolders(files))?.join(' → '), undefined);
+  });
+
+  it('the products import only the listed files of core/client, and all of those', () => {
+    const imported = [...importsBetween(listSourceFiles())].flatMap(([file, targets]) =>
+      inside(file, 'core') ? [] : targets.filter((target) => inside(target, 'core/client')),
+    );
+    const listed = Object.entries(CLIENT_INTERFACE).flatMap(([folder, names]) =>
+      names
+        .trim()
+        .split(/\s+/)
+        .map((name) => `core/client/${folder}/${name}.ts`),
+    );
+    assert.deepEqual([...new Set(imported)].sort(), listed.sort());
+    assert.ok(listed.length <= 110, `${listed.length} files`);
   });
 
   it('only the operation layer changes an entry, and only one module derives the IDs of versions', () => {

@@ -6,7 +6,7 @@ import { formatHostList, quoteForHost } from '../../../core/ci/host-markdown';
 import { describeCommit } from '../../../core/rules/checks/commit-check';
 import { MAX_RULES } from '../../../core/rules/base/limits';
 import { findProject, projectPaths } from '../../../core/client/project/project-directory';
-import { findCommittedProject } from '../../../core/client/rules/committed-project';
+import { findCommittedProject } from '../../common/committed-project';
 import { userHome } from '../../../core/machine/files/platform';
 import { syncStickyComment } from '../../ci/sticky-comment';
 import { type CommandContext, requireCurrentProject } from '../command-context';

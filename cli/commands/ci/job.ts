@@ -8,7 +8,7 @@ import { getProjectSuffix } from '../../../core/ci/project-slug';
 import { type ProjectPaths } from '../../../core/client/project/project-directory';
 import { PROJECT_FILE, readSavedBranchSetting } from '../../../core/git/project-settings';
 import { findRepositoryRoot } from '../../../core/git/repository';
-import { exchangeJobToken } from '../../../core/client/setup/job-sign-in';
+import { exchangeJobToken } from './job-sign-in';
 import { joinWithToken } from '../../../core/client/setup/join';
 import { findHubFolder } from '../../../core/client/state/hub-folder';
 import { printError } from '../../../core/command-line/program';

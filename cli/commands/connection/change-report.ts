@@ -2,7 +2,7 @@
 import { shellCommand } from '../../../core/base/shell-quote';
 import { isCorrectedAfterRetraction, type ProjectStates } from '../../../core/client/share-states/project-states';
 import { describeOversharedEntry } from '../../../core/client/share-states/overshared-text';
-import { getComparedText } from '../../../core/client/share-states/state-resolver';
+import { getComparedText, isOwnBusiness, type ProjectItem } from '../../../core/client/share-states/project-item';
 import { removeStaleWarning } from '../../../core/client/share-states/version-base';
 import type { PublishedEntry } from '../../../core/entry/entry';
 import { getEntryKind } from '../../../core/entry/entry-kind';
@@ -12,8 +12,7 @@ import { findFinishedState, getEntryStatus } from '../../../core/entry/status';
 import { formatStaleSource, type StaleSource } from '../../../core/import/stale-source';
 import { pluralize, sanitizeLine } from '../../common/output';
 import { formatUnmergedAnswers } from '../../common/unmerged-answers';
-import { isOwnBusiness, type ProjectItem } from '../../../core/client/share-states/project-item';
-import type { OwnDraft } from '../../../core/client/operations/own-drafts';
+import type { OwnDraft } from '../../../core/client/operations/checkout';
 import { formatBranchSuffix, formatDraftState } from '../../../core/entry/stage-notes';
 import { getFirstNumber, isOwnRetraction } from '../../../core/entry/shared-versions';
 import { groupBy } from '../../../core/base/group-by';

@@ -10,7 +10,7 @@ import { findOrphanedOutboxes } from '../../../core/client/setup/moved-project';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { type DepartedHub, explainDepartedHub, findDepartedHub } from '../../../core/client/state/departed-hub';
 import { findJoinedHub } from '../../../core/client/state/joined-hubs';
-import { explainWorktreeName } from '../../../core/client/project/worktree-name';
+import { explainWorktreeName } from '../../common/worktree-name';
 import { findMainProject } from '../../../core/client/state/worktree-link';
 import { isProjectFileCommitted } from '../../../core/client/project/project-file';
 import { requireProjectName } from '../../../core/client/project/project-name';

@@ -9,8 +9,7 @@ import { describeHiddenEntries } from '../../../core/client/share-states/oversha
 import type { ProjectItem } from '../../../core/client/share-states/project-item';
 import type { ProjectStates } from '../../../core/client/share-states/project-states';
 import { type ChangeResult, type Plan, toError } from '../../../core/client/operations/change';
-import type { Checkout } from '../../../core/client/operations/checkout';
-import type { SendOptions } from '../../../core/client/operations/send-steps';
+import type { Checkout, SendOptions } from '../../../core/client/operations/checkout';
 import { viewOutbox } from '../../../core/client/outbox/outbox-view';
 import { parseIdentifier } from '../../../core/machine/lookup/find-entry';
 import { requireConnection } from '../../../core/client/state/connection-file';
@@ -145,11 +144,10 @@ const parseKinds = (lists: readonly string[]): EntryKind[] =>
   lists.flatMap((list) => list.trim().split(/[\s,]+/)).map(parseKind);
 
 /** A rule that was never committed may be a draft that its author forgot about. */
-async function warnAboutUncommittedRules(items: readonly ProjectItem[], { folder, io }: ShareContext): Promise<void> {
+async function warnAboutUncommittedRules(items: readonly ProjectItem[], { checkout, io }: ShareContext): Promise<void> {
   const ruleIds = items.map(({ id }) => id).filter(isRuleEntryId);
   if (ruleIds.length === 0) return;
-  const { listUncommittedRules } = await import('../../../core/client/share-states/uncommitted-rules');
-  for (const file of await listUncommittedRules(folder, ruleIds))
+  for (const file of await checkout.listUncommittedRules(ruleIds))
     createNoticePrinter(io)(`${file} has never been committed, so followers get a rule that isn't in your repository.`);
 }
 

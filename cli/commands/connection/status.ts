@@ -8,7 +8,7 @@ import { getClientId, requireConnection } from '../../../core/client/state/conne
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { withSession } from '../../../core/client/transport/hub-session';
 import { openProjectSession } from '../../../core/client/transport/address-failover';
-import { explainWorktreeName } from '../../../core/client/project/worktree-name';
+import { explainWorktreeName } from '../../common/worktree-name';
 import { viewOutbox } from '../../../core/client/outbox/outbox-view';
 import { type ProjectStates, usesRules } from '../../../core/client/share-states/project-states';
 import { readUnsettledStates } from '../../../core/client/share-states/unsettled-states';

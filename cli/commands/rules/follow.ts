@@ -1,7 +1,7 @@
 /** Implements `ctx rules follow`, `unfollow` and `update`. */
 import { HubError, onHubError } from '../../../core/base/errors';
 import { pluralize } from '../../../core/base/units';
-import { requireSource } from '../../../core/client/follow/edit-rules';
+import { requireSource, type RuleSource } from '../../../core/rules/formats/config';
 import {
   findReplacedSource,
   listRuleOffers,
@@ -18,7 +18,6 @@ import {
 import { listUnfollowedFiles } from '../../../core/client/rules/followed-rules';
 import { listStaleGeneratedFiles } from '../../../core/client/rules/instruction-source';
 import { loadProjectRules } from '../../../core/client/rules/load-rules';
-import type { RuleSource } from '../../../core/rules/formats/config';
 import { listUpdateWarnings } from '../../../core/rules/following/describe';
 import { getFollowedFile } from '../../../core/rules/formats/followed-file';
 import { RULES_CONFIG_FILE } from '../../../core/rules/formats/model';

@@ -20,7 +20,7 @@ import type { CommandContext } from '../command-context';
 import { formatRuleProblem } from './check-report';
 import { listGuidelineAdvice } from '../../import/guideline-advice';
 import { createPathRebaser, expandFolders, findOtherProjects, toWorkspacePath } from './project-paths';
-import { loadRulesWithWarnings } from '../../../core/client/follow/load-with-warnings';
+import { loadRulesWithWarnings } from './load-with-warnings';
 import { formatRuleBody } from './rule-body';
 import { toRuleReference } from './rule-identifier';
 import { toSafeLines } from './safe-lines';

@@ -4,10 +4,10 @@ import path from 'node:path';
 import { HubError, onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { pluralize } from '../../../core/base/units';
-import { isNamedRule } from '../../../core/client/rules/named-rules';
+import { isNamedRule, type Rule } from '../../../core/rules/formats/model';
 import { findRepositoryRoot } from '../../../core/git/repository';
 import { checkRepository } from '../../../core/client/rules/check-repository';
-import { findCommittedProject } from '../../../core/client/rules/committed-project';
+import { findCommittedProject } from '../../common/committed-project';
 import { isKnownToGit } from '../../../core/git/changes';
 import { requireRuleRoot } from '../../../core/client/rules/rule-projects';
 import { userHome } from '../../../core/machine/files/platform';
@@ -15,7 +15,6 @@ import { showProgress } from '../../../core/machine/terminal/process-io';
 import { toRelativePath } from '../../../core/machine/files/relative-path';
 import { isFixable } from '../../../core/rules/apply-fixes';
 import type { FileViolation } from '../../../core/rules/evaluate-change';
-import type { Rule } from '../../../core/rules/formats/model';
 import { createNoticePrinter, formatJsonOutput } from '../../common/output';
 import type { CommandContext } from '../command-context';
 import { getTerminalStyle } from '../../common/terminal-style';
@@ -27,7 +26,7 @@ import {
   toCheckJson,
 } from './check-report';
 import { createPathRebaser, toWorkspacePath } from './project-paths';
-import { loadRulesWithWarnings } from '../../../core/client/follow/load-with-warnings';
+import { loadRulesWithWarnings } from './load-with-warnings';
 
 export interface RunCheckOptions {
   readonly base?: string;

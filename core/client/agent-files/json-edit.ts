@@ -15,20 +15,11 @@ import {
   createManualEditError,
   type JsonPathStep,
 } from './config-edit';
+import { formatInlineJson } from '../../base/inline-json';
 
 function nestValue([step, ...remainingSteps]: readonly JsonPathStep[], value: unknown): unknown {
   if (step === undefined) return value;
   return step === ANY_ELEMENT ? [nestValue(remainingSteps, value)] : { [step]: nestValue(remainingSteps, value) };
-}
-
-/** Formats a value on one line with conventional spacing: `{ "a": ["b"] }`. */
-export function formatInlineJson(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(formatInlineJson).join(', ')}]`;
-  if (typeof value !== 'object' || value === null) return JSON.stringify(value);
-  const fields = Object.entries(value).map(
-    ([key, fieldValue]) => `${JSON.stringify(key)}: ${formatInlineJson(fieldValue)}`,
-  );
-  return `{ ${fields.join(', ')} }`;
 }
 
 /** Merges objects recursively, and concatenates arrays. */

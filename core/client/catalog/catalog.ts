@@ -8,10 +8,10 @@
  */
 import { HubError, onHubError } from '../../base/errors';
 import { HELD_GUIDE_NOTICE } from '../../protocol/guide-search';
-import type { StoredEntry } from '../../entry/entry';
+import { type StoredEntry, entryKey } from '../../entry/entry';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry-types';
 import { isWrittenBy, type ArrivedEntry } from '../../entry/read-mark';
-import type { VersionName } from '../../lifecycle/lifecycle';
+import type { VersionName, Lifecycle } from '../../lifecycle/lifecycle';
 import { selectSyncProgress, type SyncProgress } from '../../machine/cache-db/entry-cache';
 import { EntryReader, type EntryHistory } from '../../machine/cache-db/entry-reader';
 import { selectEntryUpTo, selectLastWritten, type Backlog } from '../../machine/cache-db/feed-queries';
@@ -42,7 +42,7 @@ import { type LookupPolicy, type FoundEntry, lookUpEntries } from '../../machine
 import { findShortIds } from '../../machine/lookup/agent-ids';
 import { loadByReferences, toEntrySource } from './lookup-source';
 import { type Listing, sortInFileOrder, listEntries } from './list-entries';
-import { type ProjectContents, loadProjectContents } from './project-contents';
+import { type ProjectContents, loadProjectContents, type Category } from './project-contents';
 import { loadRelatedEntries, type RelatedEntries } from './related-entries';
 import type { RuleMode } from './rule-entries';
 import { preloadDatabase } from '../../machine/database/database';
@@ -55,9 +55,11 @@ import { type AnswerOptions, answerQuery } from './answer-query';
 import type { CheckoutGuides } from './checkout-guides';
 import { readHubGuide } from './hub-guides';
 import type { QueryAccess } from './query-access';
-import type { Lifecycle } from '../../lifecycle/lifecycle';
 import { findCountedNews } from '../../lifecycle/news';
 import { markForgotten } from './forgotten-proposals';
+import { type EntryReference, findUntitledReferences, insertReferenceTitles } from '../../lifecycle/references';
+import { listPipedIds, listShortIds } from './short-ids';
+import type { ProgressListener } from '../guides/indexed-guide';
 
 function listOpenFlags(reader: EntryReader, { project, client }: Connection): FlaggedView[] {
   return reader
@@ -167,6 +169,49 @@ export class Catalog {
   /** @returns undefined outside a repository */
   loadGuides(): Promise<CheckoutGuides | undefined> {
     return this.source.loadGuides();
+  }
+
+  /** Chooses the shortest identifier of each entry, for a person to read and type. */
+  listShortIds(entries: readonly EntryView[]): Promise<string[]> {
+    return listShortIds(this.project, entries, (prefixes) => this.findAll(prefixes));
+  }
+
+  /** Like {@link listShortIds}, for a script, which gets whole IDs. */
+  listPipedIds(entries: readonly EntryView[]): string[] {
+    return listPipedIds(this.project, entries);
+  }
+
+  /** Finds the entries that a new one may duplicate or contradict, the most similar first. */
+  async findSimilar(entry: Pick<EntryView, 'id' | 'title' | 'content'>): Promise<EntryView[]> {
+    return (await import('./similar-entries')).findSimilarEntries((topic, query) => this.search(topic, query), entry);
+  }
+
+  /**
+   * @param owner the project of the entry that has the references
+   * @returns a function that finds the newest version of a referenced entry
+   */
+  async loadReferenced(
+    references: readonly EntryReference[],
+    owner: string,
+  ): Promise<(reference: EntryReference) => EntryView | undefined> {
+    const toKey = ({ origin = owner, id }: EntryReference): string => entryKey({ origin, id });
+    const keys = [...new Set(references.map(toKey))];
+    const results = await this.get(keys, { requiresFullId: true }).catch(onHubError(() => [], 'usage'));
+    return (reference) => results[keys.indexOf(toKey(reference))]?.entry;
+  }
+
+  /** Inserts a title before each resolvable reference. The result is for display only: never save or share it. */
+  async resolveTitles<E extends EntryView>(entries: readonly E[]): Promise<E[]> {
+    const titledEntries: E[] = [];
+    for (const entry of entries) {
+      const { content, origin = this.project } = entry;
+      const findEntry = await this.loadReferenced(findUntitledReferences(content), origin);
+      titledEntries.push({
+        ...entry,
+        content: insertReferenceTitles(content, (reference) => findEntry(reference)?.title),
+      });
+    }
+    return titledEntries;
   }
 
   /** Counts this checkout's guides. */
@@ -408,4 +453,15 @@ export async function checkProjectName(catalog: Catalog, name: string): Promise<
 /** A long-running process calls this while it is idle, so that its first query is quick. */
 export const preloadCatalog = preloadDatabase;
 
-export type { Backlog, EntryHistory, FlagAnswer, ProjectTotals };
+export type {
+  AnswerOptions,
+  Backlog,
+  Category,
+  EntryHistory,
+  Feed,
+  FlagAnswer,
+  ProgressListener,
+  ProjectTotals,
+  RelatedEntries,
+  RuleMode,
+};

@@ -20,6 +20,7 @@ import { CachedVersions } from '../../machine/cache-db/version-source';
 import type { Sqlite } from '../../machine/database/sqlite';
 import type { ReceivedView } from '../../view/entry-view';
 import type { CatalogSource } from './catalog-source';
+import { getImportKey, getImportDay } from '../../lifecycle/news';
 
 export interface FeedQuery {
   readonly afterSequence?: number | undefined;
@@ -47,11 +48,6 @@ export interface Feed<Entry extends ArrivedEntry = ReceivedView> {
   /** Whether more entries match than the limit allows. */
   readonly hasMore: boolean;
 }
-
-const toDay = (timestamp: string): string => timestamp.slice(0, 'YYYY-MM-DD'.length);
-
-export const getImportKey = ({ origin, received_at }: Pick<Backlog, 'origin' | 'received_at'>): string =>
-  `${origin} ${toDay(received_at)}`;
 
 function toArrival({ versions, news }: Lifecycle): ArrivedEntry {
   const { client = '', received_at = '', ...newest } = versions.at(-1) ?? versions[0];
@@ -103,7 +99,7 @@ class FeedScan {
     if (next === undefined || next.sequence <= start || Date.parse(next.received_at) < (since?.getTime() ?? 0))
       return undefined;
     // An import may go on in the next step.
-    const isIncomplete = ({ received_at }: Backlog): boolean => toDay(received_at) === toDay(next.received_at);
+    const isIncomplete = (backlog: Backlog): boolean => getImportDay(backlog) === getImportDay(next);
     return this.arrivals.length > limit && ![...this.backlogs.values()].some(isIncomplete) ? undefined : afterSequence;
   }
 

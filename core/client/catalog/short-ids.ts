@@ -1,7 +1,6 @@
 /** Chooses the shortest identifier for each entry of a list. */
 import { getRuleKey } from '../../entry/rule-id';
 import { type EntryView, getEntryNumber, getShortName } from '../../view/entry-view';
-import type { Catalog } from './catalog';
 import { groupBy } from '../../base/group-by';
 import { isDocument } from '../../entry/stage-notes';
 
@@ -19,7 +18,7 @@ function findUniquePrefix(id: string, ids: readonly string[]): string {
 }
 
 /** Names the records in a list. If several have the same label, they get their number on the hub or their path. */
-function nameRecords({ project }: Catalog, entries: readonly EntryView[]): ReadonlyMap<EntryView, string> {
+function nameRecords(project: string, entries: readonly EntryView[]): ReadonlyMap<EntryView, string> {
   const records = entries.filter((entry) => entry.label !== undefined || isDocument(entry));
   const groups = [...groupBy(records, (entry) => getShortName(entry, project))];
   return new Map(
@@ -32,19 +31,23 @@ function nameRecords({ project }: Catalog, entries: readonly EntryView[]): Reado
 }
 
 /** Scripts may look for an ID that they have chosen or stored. A record's ID is only a hash of its path. */
-export function listPipedIds(catalog: Catalog, entries: readonly EntryView[]): string[] {
-  const recordNames = nameRecords(catalog, entries);
+export function listPipedIds(project: string, entries: readonly EntryView[]): string[] {
+  const recordNames = nameRecords(project, entries);
   return entries.map((entry) => recordNames.get(entry) ?? entry.name ?? entry.id);
 }
 
 /** Returns a record's label, `#12` for a shared entry, the name of an unshared rule, and otherwise a unique prefix of the ID. */
-export async function listShortIds(catalog: Catalog, entries: readonly EntryView[]): Promise<string[]> {
-  const recordNames = nameRecords(catalog, entries);
+export async function listShortIds(
+  project: string,
+  entries: readonly EntryView[],
+  findAll: (prefixes: readonly string[]) => Promise<readonly EntryView[]>,
+): Promise<string[]> {
+  const recordNames = nameRecords(project, entries);
   const unnumberedEntries = entries.filter(
     (entry) => !recordNames.has(entry) && getEntryNumber(entry) === undefined && entry.kind !== 'rule',
   );
   const prefixes = [...new Set(unnumberedEntries.map(({ id }) => id.slice(0, MIN_PREFIX_LENGTH)))];
-  const ids = (await catalog.findAll(prefixes)).map(({ id }) => id);
+  const ids = (await findAll(prefixes)).map(({ id }) => id);
   return entries.map((entry) => {
     const { id, name, kind, origin } = entry;
     const recordName = recordNames.get(entry);

@@ -1,8 +1,9 @@
 /** Finds the entries that a new one may duplicate or contradict. */
 import { onHubError } from '../../base/errors';
-import { extractTopic, computeSimilarity } from '../../search/query';
+import { extractTopic, computeSimilarity, type Query } from '../../search/query';
 import type { EntryView } from '../../view/entry-view';
-import type { Catalog } from './catalog';
+import type { Hit } from '../../search/rank';
+import type { EntryQuery } from '../../view/entry-query';
 
 /**
  * The minimum score for a near-duplicate. The score is the sum of title similarity and text similarity, so it is at
@@ -16,13 +17,11 @@ const MAX_SIMILAR_ENTRIES = 3;
 
 /** @returns the most similar first */
 export async function findSimilarEntries(
-  catalog: Catalog,
+  search: (topic: Query, query: EntryQuery) => Promise<readonly Hit<EntryView>[]>,
   { id, title, content }: Pick<EntryView, 'id' | 'title' | 'content'>,
 ): Promise<EntryView[]> {
   // A failed search must not prevent the new entry from being added.
-  const hits = await catalog
-    .search(extractTopic([title], content), { limit: MAX_CANDIDATES })
-    .catch(onHubError(() => []));
+  const hits = await search(extractTopic([title], content), { limit: MAX_CANDIDATES }).catch(onHubError(() => []));
   const otherEntries = hits.map(({ entry }) => entry).filter((entry) => entry.id !== id);
   const isNearDuplicate = (candidate: EntryView): boolean => {
     const textSimilarity = computeSimilarity(content, candidate.content);

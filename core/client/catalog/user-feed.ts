@@ -26,6 +26,8 @@ import { type EntryQuery, createEntryTest } from '../../view/entry-query';
 import type { FlaggedView, ReceivedView } from '../../view/entry-view';
 import type { Backlog, CacheSummary, Catalog } from './catalog';
 import type { FeedQuery, Feed } from './feed';
+import { toSafeName } from '../../entry/untrusted-text';
+import { getPersonName } from '../../protocol/roles';
 
 export interface UserFeedQuery
   extends Pick<EntryQuery, 'project' | 'kind'>, Pick<FeedQuery, 'listsImports' | 'listsReplaced'> {
@@ -161,3 +163,13 @@ export async function markReadUpTo(readerProject: ProjectPaths, env: Env, sequen
     };
   });
 }
+
+const FLAG_ANSWERS: Readonly<Record<FlagAnswer['answer'], string>> = {
+  corrected: 'corrected it',
+  confirmed: 'confirmed that it still applies',
+  retired: 'retired it',
+  cleared: 'cleared the flag without changing it',
+};
+
+export const describeFlagAnswer = ({ flag, answer, client }: Pick<FlagAnswer, 'flag' | 'answer' | 'client'>): string =>
+  `You marked it as ${flag}, and ${toSafeName(getPersonName(client)) || 'another user'} ${FLAG_ANSWERS[answer]}.`;

@@ -1,7 +1,7 @@
 /** Adds and removes the exceptions and sources in `rules.yml`. The caller holds the rules lock. */
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
-import type { RulesConfig, RuleSource } from '../../rules/formats/config';
+import { requireSource } from '../../rules/formats/config';
 import { getFollowedFile } from '../../rules/formats/followed-file';
 import { refersToRule, type Rule } from '../../rules/formats/model';
 import { loadProjectRules } from '../rules/load-rules';
@@ -68,13 +68,6 @@ export async function removeDeletedRuleExceptions(root: string, name: string): P
     return false;
   await removeRuleExceptions(root, name);
   return true;
-}
-
-export function requireSource({ sources }: RulesConfig, name: string): RuleSource {
-  const source = sources.find((candidate) => candidate.name === name.toLowerCase());
-  if (source !== undefined) return source;
-  const followedNames = sources.map((candidate) => candidate.name).join(', ') || 'none';
-  throw new HubError('bad_data', `This project doesn't follow "${toSingleLine(name)}". Its sources: ${followedNames}.`);
 }
 
 /** Removes a source, its pinned file and the exceptions to its rules. */

@@ -29,6 +29,7 @@ import type { EntryReference } from '../../lifecycle/references';
 import type { EntryView } from '../../view/entry-view';
 import type { Catalog } from '../catalog/catalog';
 import type { DecisionPlace, PlaceHints } from './record-folders';
+import type { OwnDraft } from './own-drafts';
 
 type Planner<K extends ChangeKind> = (loaded: LoadedProject, change: Change<K>, policy: Policy) => Promise<Plan>;
 
@@ -296,8 +297,13 @@ export class Checkout {
   }
 
   /** Lists the user's open drafts as of the last sync, and what has become of each. */
-  async listOwnDrafts() {
+  async listOwnDrafts(): Promise<readonly OwnDraft[]> {
     return (await import('./own-drafts')).listOwnDrafts(this.loaded);
+  }
+
+  /** Lists the files of those rules that have never been committed on this branch. */
+  async listUncommittedRules(ruleIds: readonly string[]): Promise<string[]> {
+    return (await import('../share-states/uncommitted-rules')).listUncommittedRules(this.loaded.getFolder(), ruleIds);
   }
 
   /** Sends what the project's linked worktrees have queued. Call it before a sync, which then receives those entries. */
@@ -413,3 +419,5 @@ export async function openCheckout(paths: ProjectPaths, options: CheckoutOptions
   const project = await readProjectName(paths, options.env, options.onNotice ?? (() => undefined));
   return new Checkout(new LoadedProject(paths, project, options), policy);
 }
+
+export type { CheckoutOptions, OwnDraft, RuleChange, RuleChangeResult, SendOptions };

@@ -144,7 +144,7 @@ export class LoadedProject {
       return { loaded: this, isCurrent: false };
     const earlierVersions = this.earlierVersions ?? (await this.readVersions());
     const { failure } = await (
-      await import('../cache/try-sync')
+      await import('../cache/catch-up')
     ).attemptSync(this.paths.root, { env, log, signal }, timeoutMs, true);
     return {
       loaded: new LoadedProject(this.paths, this.project, this.options, earlierVersions),

@@ -16,7 +16,7 @@ import {
   usesRules,
 } from '../share-states/project-states';
 import { describeHiddenEntries } from '../share-states/overshared-text';
-import { getComparedText } from '../share-states/state-resolver';
+import { getComparedText, type ProjectItem } from '../share-states/project-item';
 import { isCommittedAfter } from '../share-states/version-base';
 import { listForms } from '../project/legacy-text';
 import { describeUnreadEntryFiles } from '../project/entry-files';
@@ -24,7 +24,6 @@ import { buildVersion } from '../outbox/build-version';
 import type { Change, ImportEvidence, Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 import { toSendingStep, toVersionStep } from './share-rules';
-import type { ProjectItem } from '../share-states/project-item';
 import { wasRetracted } from '../outbox/share-ledger';
 import { SharedTexts } from '../share-states/shared-texts';
 import { planPromotions } from './plan-promotion';

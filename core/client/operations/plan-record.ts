@@ -25,9 +25,9 @@ import { formatPath, isMarkdown, previewRecords, readRecordText, resolveInside }
 import { findTemplateZero, readNeighbors, readTemplate } from './record-neighbors';
 import { getRecordName, listNeighbors, listTakenNames, listTitleNumbers } from '../records/numbering';
 import type { DecisionRecord } from '../../records/record';
-import { isWholeDocument, readRecordInput } from './record-input';
+import { readRecordInput } from './record-input';
+import { isWholeDocument, removeNumber } from '../../records/writing/whole-document';
 import { listEmptyFields, listEmptySections } from '../../records/writing/outline';
-import { removeNumber } from '../../records/writing/whole-document';
 import { classifyStatusText } from '../../text/status';
 import { readAuthorName } from '../../git/config';
 import { chooseSeries, type Series } from '../../records/series';

@@ -5,7 +5,7 @@
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { isRuleEntryId } from '../../entry/rule-id';
-import { getEntryStatus } from '../../entry/status';
+import { getEntryStatus, isSuperseded } from '../../entry/status';
 import { sha256Hex } from '../../machine/files/sha256';
 import { toLf } from '../../markdown/fields';
 import { setStatusField } from '../../text/edit';
@@ -19,7 +19,6 @@ import type { Change, Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 import { assertNotRecord, findRecord } from './mirrored-records';
 import { toSendingStep, toStep } from './share-rules';
-import { isSuperseded } from './superseded-entries';
 import { assertUnambiguous } from './edit-files';
 import { SharedTexts } from '../share-states/shared-texts';
 import { readCommittedFile } from '../../git/committed-files';

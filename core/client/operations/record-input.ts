@@ -3,21 +3,11 @@ import { scanBlocks } from '../../base/blocks';
 import { HubError } from '../../base/errors';
 import { checkCompleteness, cleanDraft, readDraftParts } from '../../markdown/draft';
 import type { Draft } from '../../markdown/model';
-import { type Outline, outlineRecord } from '../../records/writing/outline';
+import { outlineRecord } from '../../records/writing/outline';
 import { findSection } from '../../records/writing/section-roles';
 import { type NewRecord, takeStatus } from '../../records/writing/template';
-import { readOwnTitle } from '../../records/writing/whole-document';
+import { readOwnTitle, hasOwnHead } from '../../records/writing/whole-document';
 import type { Change, NewEntry } from './change';
-
-function hasOwnHead(outline: Outline, isTitleFromText: boolean): boolean {
-  if (outline.fields.some(({ form }) => form === 'front matter')) return true;
-  // Every file starts with a title, so that alone doesn't make it a document.
-  const isMoreThanTitle = outline.sections.length > 0 || (!isTitleFromText && outline.title?.heading.start === 0);
-  return isMoreThanTitle && readOwnTitle(outline) !== undefined;
-}
-
-export const isWholeDocument = (source: NewEntry['source']): boolean =>
-  source !== undefined && hasOwnHead(outlineRecord(source.text), source.hasTitle);
 
 /** @returns undefined if the text needs the template, as a reason or an extra section does */
 function readDocument(input: Draft, source: NewEntry['source']): Draft | undefined {

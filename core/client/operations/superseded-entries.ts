@@ -1,7 +1,7 @@
 /** Finds the entries that another one replaces, and the status that they had before. */
 import type { EntryType, PublishedEntry } from '../../entry/entry';
 import { isRuleEntryId } from '../../entry/rule-id';
-import { getEntryStatus } from '../../entry/status';
+import { getEntryStatus, isRetiredWithoutSuccessor } from '../../entry/status';
 import { readCurrentBranch } from '../../git/default-branch';
 import { getField } from '../../text/parse';
 import { SharedTexts } from '../share-states/shared-texts';
@@ -60,12 +60,6 @@ export function hasLostReplacement(entries: readonly LocalEntry[], content: stri
   const { entry } = entries.find(({ id }) => id === replacement.id) ?? {};
   return entry === undefined || isRetiredWithoutSuccessor(entry);
 }
-
-export const isRetiredWithoutSuccessor = (entry: { readonly type: EntryType; readonly content: string }): boolean =>
-  getEntryStatus(entry) === 'past' && !isSuperseded(entry.content);
-
-export const isSuperseded = (content: string): boolean =>
-  getField(content, 'status')?.startsWith('Superseded') === true;
 
 /** Returns the status that an entry had before it became obsolete. An empty status removes the field. */
 export async function findPreviousStatus(

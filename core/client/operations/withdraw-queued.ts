@@ -3,7 +3,7 @@
  * switching branches, is never dropped.
  */
 import type { PublishedEntry } from '../../entry/entry';
-import { getEntryStatus } from '../../entry/status';
+import { getEntryStatus, isSuperseded } from '../../entry/status';
 import { withLock } from '../../machine/files/file-lock';
 import { sha256Hex } from '../../machine/files/sha256';
 import { removeField, setField } from '../../text/edit';
@@ -11,7 +11,7 @@ import { buildVersion } from '../outbox/build-version';
 import { readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { Outbox } from '../outbox/outbox';
 import type { HubFolder } from '../state/hub-folder';
-import { findPreviousStatus, isSuperseded } from './superseded-entries';
+import { findPreviousStatus } from './superseded-entries';
 import { isSupersededBy } from '../../lifecycle/references';
 
 /** Runs `task` while nothing can be sent, unless there is nothing to send anyway. */

@@ -9,7 +9,7 @@ import { checkText, type RuleIgnore, type RuleViolation } from '../../rules/chec
 import type { AuthoredFiles } from '../../rules/checks/exempt-authors';
 import type { ChangeFindings, FileViolation } from '../../rules/evaluate-change';
 import { MAX_VIOLATIONS } from '../../rules/base/limits';
-import { hasPatterns, type Rule, type RuleProblem, type RuleSeverity } from '../../rules/formats/model';
+import { hasPatterns, type Rule, type RuleProblem, type RuleSeverity, isNamedRule } from '../../rules/formats/model';
 import { getRulesForPath, type RuleSet } from '../../rules/rule-set';
 import { addSkipCounts, type SkipCounts } from '../../rules/patterns/skip';
 import { type BranchEvidence, createBranchHistory } from './branch-evidence';
@@ -23,7 +23,6 @@ import {
   matchFilesToRules,
   selectFilesWithContent,
 } from './match-rules';
-import { isNamedRule } from './named-rules';
 import {
   createPathFilter,
   type FileSelection,

@@ -1,15 +1,11 @@
 /** Limits a check to the rules that the user named. */
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
-import { refersToRule, type Rule } from '../../rules/formats/model';
+import { refersToRule } from '../../rules/formats/model';
 import { getRuleNameFromPath } from '../../rules/formats/rule-file';
 import type { ProjectRules } from './load-rules';
 
 const MAX_REASON_LENGTH = 500;
-
-/** @param names IDs or names, in lowercase. Undefined selects every rule. */
-export const isNamedRule = (rule: Rule, names: readonly string[] | undefined): boolean =>
-  names === undefined || names.some((name) => refersToRule(name, rule));
 
 /** A misspelled name would select no rule, and the check would pass. @throws HubError `usage` */
 export function assertRulesExist(names: readonly string[], projects: readonly ProjectRules[]): void {

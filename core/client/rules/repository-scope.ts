@@ -5,14 +5,13 @@ import { isPartialClone } from '../../git/baselines';
 import { findRepositoryRoot } from '../../git/repository';
 import { createSparseError, listOmittedFiles } from '../../git/sparse-checkout';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { type RuleProblem, RULES_CONFIG_FILE, RULES_DIR } from '../../rules/formats/model';
+import { type RuleProblem, RULES_CONFIG_FILE, RULES_DIR, isNamedRule } from '../../rules/formats/model';
 import { checkRuleExamples } from '../../rules/rule-examples';
 import { listSkippedFileProblems } from '../../rules/formats/rule-folder';
 import { isFolderIgnored } from '../../git/changes';
 import { listRulePaths, loadCommittedRules } from './committed-rules';
 import { hasRuleFiles } from './has-rule-files';
 import { loadProjectRules, type ProjectRules } from './load-rules';
-import { isNamedRule } from './named-rules';
 import {
   createPathFilter,
   type FileSelection,

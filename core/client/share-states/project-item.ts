@@ -3,6 +3,7 @@ import type { NewerVersion, ShareState } from '../../entry/share-state';
 import type { EntryStatus } from '../../text/status';
 import type { EntryVersion } from '../outbox/entry-versions';
 import type { DecisionRecord } from '../../records/record';
+import { getTextAsShared } from '../project/legacy-text';
 
 /** What the files and the ledger say about an entry or rule, before they are compared. */
 export interface ItemFacts {
@@ -72,3 +73,11 @@ export function isOwnBusiness({ state, draft, newerVersion, isColleagues }: Proj
   if (state === 'unmerged') return draft === undefined && isColleagues !== true;
   return state !== 'behind' || newerVersion?.draft === undefined || newerVersion.merged === true;
 }
+
+/** Returns the item's text in the form in which it was shared. */
+export const getComparedText = ({
+  content,
+  legacyContent,
+  versions,
+}: Pick<ItemFacts, 'content' | 'legacyContent' | 'versions'>): string | undefined =>
+  content === undefined ? undefined : getTextAsShared({ content, legacyContent }, versions);

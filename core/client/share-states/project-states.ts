@@ -14,9 +14,8 @@ import type { HubFolder } from '../state/hub-folder';
 import { type ComparedEntry, readEntryStates, type StateQuery } from './entry-states';
 import { findMovedEntries } from './moved-entries';
 import { findOversharedEntries, type OversharedEntry } from './overshared-text';
-import { getComparedText } from './state-resolver';
+import { getComparedText, type ProjectItem } from './project-item';
 import { listVersionIds } from './version-base';
-import type { ProjectItem } from './project-item';
 import { wasRetracted } from '../outbox/share-ledger';
 import { isDerivedId } from '../../markdown/model';
 

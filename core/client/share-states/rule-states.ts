@@ -113,6 +113,10 @@ function listRuleItems({ localRules, chains, errors }: RuleVersions): ItemFacts[
   });
 }
 
+/** Like {@link readRuleStates}, for a caller that has already compiled the project's rules. */
+export const readStatesOfRules = async (folder: HubFolder, rules: ReturnType<typeof loadLocalRules>) =>
+  (await readRuleStates(folder, await readRuleVersions(folder, rules))).items;
+
 function parseSharedRule(content: string): Rule | undefined {
   const ruleEntry = parseRuleEntry(content);
   return ruleEntry && parseRuleFile(ruleEntry.text, { file: '', name: ruleEntry.name }).rule;

@@ -8,14 +8,14 @@ import { type Evidence, getShareState, MERGE_WAIT_MS, type NewerVersion } from '
 import { getEntryStatus } from '../../entry/status';
 import { sha256Hex } from '../../machine/files/sha256';
 import type { EntryVersion } from '../outbox/entry-versions';
-import { getTextAsShared, listForms } from '../project/legacy-text';
+import { listForms } from '../project/legacy-text';
 import { Outbox } from '../outbox/outbox';
 import { isMirrored } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import { EvidenceCache } from './evidence-cache';
 import { type ItemHistory, MergeLocator } from './merge-location';
 import { SharedTexts } from './shared-texts';
-import type { ItemFacts, ProjectItem } from './project-item';
+import { type ItemFacts, type ProjectItem, getComparedText } from './project-item';
 import { isFromOwnFile, removeStaleWarning } from './version-base';
 import { deriveVersionId } from '../outbox/build-version';
 import { wasRetracted } from '../outbox/share-ledger';
@@ -35,14 +35,6 @@ export interface ItemComparer extends ItemHistory {
 }
 
 const IDENTICAL: Evidence = { match: 'newest', isBasedOnNewest: true };
-
-/** Returns the item's text in the form in which it was shared. */
-export const getComparedText = ({
-  content,
-  legacyContent,
-  versions,
-}: Pick<ItemFacts, 'content' | 'legacyContent' | 'versions'>): string | undefined =>
-  content === undefined ? undefined : getTextAsShared({ content, legacyContent }, versions);
 
 /** Whether the item's text is exactly that of its newest version, or there is no such text to compare it with. */
 export function isUnchanged(item: Pick<ItemFacts, 'content' | 'legacyContent' | 'versions'>): boolean {

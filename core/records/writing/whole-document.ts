@@ -132,3 +132,13 @@ export function completeDocument(
     addLinks(outlineRecord(stated), header),
   );
 }
+
+export function hasOwnHead(outline: Outline, isTitleFromText: boolean): boolean {
+  if (outline.fields.some(({ form }) => form === 'front matter')) return true;
+  // Every file starts with a title, so that alone doesn't make it a document.
+  const isMoreThanTitle = outline.sections.length > 0 || (!isTitleFromText && outline.title?.heading.start === 0);
+  return isMoreThanTitle && readOwnTitle(outline) !== undefined;
+}
+
+export const isWholeDocument = (source: { readonly text: string; readonly hasTitle: boolean } | undefined): boolean =>
+  source !== undefined && hasOwnHead(outlineRecord(source.text), source.hasTitle);

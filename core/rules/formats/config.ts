@@ -258,3 +258,10 @@ export function parseRulesConfig(text: string): { readonly config: RulesConfig; 
   const [indexLines = EMPTY_RULES_CONFIG.indexLines] = tryRead(() => readIndexLines(fields?.get('index')));
   return { config: { sources, folders, exceptions, indexLines }, problems };
 }
+
+export function requireSource({ sources }: RulesConfig, name: string): RuleSource {
+  const source = sources.find((candidate) => candidate.name === name.toLowerCase());
+  if (source !== undefined) return source;
+  const followedNames = sources.map((candidate) => candidate.name).join(', ') || 'none';
+  throw new HubError('bad_data', `This project doesn't follow "${toSingleLine(name)}". Its sources: ${followedNames}.`);
+}

@@ -89,3 +89,7 @@ export const isRuleName = (name: string): boolean =>
 /** Exceptions and ignore comments refer to a rule by its ID, or by its name without the source. */
 export const refersToRule = (reference: string, rule: Rule): boolean =>
   reference === rule.id || reference === rule.name;
+
+/** @param names IDs or names, in lowercase. Undefined selects every rule. */
+export const isNamedRule = (rule: Rule, names: readonly string[] | undefined): boolean =>
+  names === undefined || names.some((name) => refersToRule(name, rule));

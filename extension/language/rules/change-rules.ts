@@ -1,8 +1,7 @@
 /** Changes a project's rules the way that the CLI's commands do. */
 import type { FetchContext } from '../../../core/client/follow/hub-source';
 import { PERSON_POLICY } from '../../../core/client/operations/change';
-import type { RuleChange } from '../../../core/client/operations/change-rules';
-import { type Checkout, openCheckout } from '../../../core/client/operations/checkout';
+import { type RuleChange, type Checkout, openCheckout } from '../../../core/client/operations/checkout';
 
 export const openRuleCheckout = ({ paths, env, signal }: FetchContext): Promise<Checkout> =>
   openCheckout(paths, { env, signal, tool: 'vscode' }, PERSON_POLICY);

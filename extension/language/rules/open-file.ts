@@ -8,7 +8,7 @@ import {
   resolveExistingPart,
   resolveInstructionFile,
 } from '../../../core/client/rules/checked-files';
-import { type FileBaseline, readFileBaseline } from '../../../core/client/rules/file-baseline';
+import { type FileBaseline, readFileBaseline } from './file-baseline';
 import { readGitStates } from '../../../core/client/rules/file-git-state';
 import { planFixes } from '../../../core/client/rules/plan-fixes';
 import { isInSkippedFolder, readWorkingTreeFile } from '../../../core/client/rules/working-tree';

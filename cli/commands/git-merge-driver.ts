@@ -2,15 +2,15 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { mergeContext, type MergeLines } from '../../markdown/merge';
-import { parseContext } from '../../markdown/parse';
-import { findDuplicateIds } from './duplicate-ids';
-import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
-import { getTypeInfo } from '../../entry/entry-types';
-import { HubError } from '../../base/errors';
-import { requireGit } from '../../git/process';
-import { mergeByLines } from '../../git/merge-driver';
-import { CONFLICT_EXIT_CODE } from './merge-driver-setup';
+import { mergeContext, type MergeLines } from '../../core/markdown/merge';
+import { parseContext } from '../../core/markdown/parse';
+import { findDuplicateIds } from '../../core/client/project/duplicate-ids';
+import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
+import { getTypeInfo } from '../../core/entry/entry-types';
+import { HubError } from '../../core/base/errors';
+import { requireGit } from '../../core/git/process';
+import { mergeByLines } from '../../core/git/merge-driver';
+import { CONFLICT_EXIT_CODE } from '../../core/client/project/merge-driver-setup';
 
 const readText = (file: string): string => fs.readFileSync(file, 'utf8');
 

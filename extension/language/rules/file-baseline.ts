@@ -2,15 +2,15 @@
 import { isUtf8 } from 'node:buffer';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { CheckedText } from '../../rules/check';
-import { isLfsPointer } from '../../rules/base/lfs';
-import { MAX_CHECKED_FILE_BYTES } from '../../rules/base/limits';
-import { findRepositoryRoot } from '../../git/repository';
-import { decodeCheckedContent } from './checked-files';
-import { findCommittedBlobs, isFolderIgnored, listChangedFiles, readGitBlobs } from '../../git/changes';
-import { readAttributes, readCommittedAttributes } from '../../git/attributes';
-import { isInSkippedFolder } from './working-tree';
-import { toRelativePath } from '../../machine/files/relative-path';
+import type { CheckedText } from '../../../core/rules/check';
+import { isLfsPointer } from '../../../core/rules/base/lfs';
+import { MAX_CHECKED_FILE_BYTES } from '../../../core/rules/base/limits';
+import { findRepositoryRoot } from '../../../core/git/repository';
+import { decodeCheckedContent } from '../../../core/client/rules/checked-files';
+import { findCommittedBlobs, isFolderIgnored, listChangedFiles, readGitBlobs } from '../../../core/git/changes';
+import { readAttributes, readCommittedAttributes } from '../../../core/git/attributes';
+import { isInSkippedFolder } from '../../../core/client/rules/working-tree';
+import { toRelativePath } from '../../../core/machine/files/relative-path';
 
 export type FileBaseline = Pick<CheckedText, 'previousPaths' | 'hasGeneratedAttribute'> & {
   readonly previous: readonly string[];

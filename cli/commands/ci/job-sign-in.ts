@@ -1,9 +1,14 @@
 /** Exchanges a CI job's ID token for a hub token that lasts 15 minutes. */
-import { mintToken } from '../../machine/mint-token';
-import type { AccessString } from '../../protocol/invitation';
-import type { PublicAddress } from '../../protocol/public-address';
-import { JOB_SIGN_IN_PATH, JOB_TOKEN_KINDS, jobSignedInSchema, type JobSignInRequest } from '../../protocol/sign-in';
-import { sendSignInRequest, SIGN_IN_RETRY_MS } from '../transport/sign-in-request';
+import { mintToken } from '../../../core/machine/mint-token';
+import type { AccessString } from '../../../core/protocol/invitation';
+import type { PublicAddress } from '../../../core/protocol/public-address';
+import {
+  JOB_SIGN_IN_PATH,
+  JOB_TOKEN_KINDS,
+  jobSignedInSchema,
+  type JobSignInRequest,
+} from '../../../core/protocol/sign-in';
+import { sendSignInRequest, SIGN_IN_RETRY_MS } from '../../../core/client/transport/sign-in-request';
 
 /** @returns the token, in the same form as one that an operator created @throws HubError */
 export async function exchangeJobToken(

@@ -1,7 +1,7 @@
 /** Loads a project's rules for listing or checking them. */
-import { loadProjectRules, type ProjectRules } from '../rules/load-rules';
-import { projectPaths } from '../project/project-directory';
-import type { Env } from '../../machine/files/platform';
+import { loadProjectRules, type ProjectRules } from '../../../core/client/rules/load-rules';
+import { projectPaths } from '../../../core/client/project/project-directory';
+import type { Env } from '../../../core/machine/files/platform';
 
 /**
  * Loads the rules and adds warnings about retracted rules. The cache is opened only if the project follows another
@@ -10,6 +10,6 @@ import type { Env } from '../../machine/files/platform';
 export async function loadRulesWithWarnings(root: string, env: Env): Promise<ProjectRules> {
   const rules = loadProjectRules(root);
   if (rules.config.sources.every(({ project }) => project === undefined)) return rules;
-  const { readRetractedRules } = await import('./withdrawn-rules');
+  const { readRetractedRules } = await import('../../../core/client/follow/withdrawn-rules');
   return { ...rules, problems: [...rules.problems, ...(await readRetractedRules(projectPaths(root), env))] };
 }

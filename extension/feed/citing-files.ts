@@ -1,16 +1,16 @@
 /** Finds the files in a checkout whose code cites one of its records. */
 import path from 'node:path';
-import { onHubError } from '../../base/errors';
-import { buildSeriesPattern, findCitations, toCitedName } from '../../code-links/citations';
-import { isCode } from '../../code-links/file-links';
-import { createMentionTest } from '../../code-links/mentions';
-import { findRepositoryRoot } from '../../git/repository';
-import { listMatchingFiles } from '../../git/grep';
-import { parseLabel } from '../../records/number';
-import type { EntryView } from '../../view/entry-view';
-import { readCodeText } from '../project/code-file';
-import type { Catalog } from './catalog';
-import { CodeLinks } from './code-links';
+import { onHubError } from '../../core/base/errors';
+import { buildSeriesPattern, findCitations, toCitedName } from '../../core/code-links/citations';
+import { isCode } from '../../core/code-links/file-links';
+import { createMentionTest } from '../../core/code-links/mentions';
+import { findRepositoryRoot } from '../../core/git/repository';
+import { listMatchingFiles } from '../../core/git/grep';
+import { parseLabel } from '../../core/records/number';
+import type { EntryView } from '../../core/view/entry-view';
+import { readCodeText } from '../../core/client/project/code-file';
+import type { Catalog } from '../../core/client/catalog/catalog';
+import { CodeLinks } from '../../core/client/catalog/code-links';
 
 export interface CitingFile {
   /** Relative to the project, with forward slashes. */
