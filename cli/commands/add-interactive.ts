@@ -15,7 +15,8 @@ import { sanitizeLine } from '../common/output';
 import { type AddFlags, HELP_COMMENT_START, parseMarkdownInput } from './add-input';
 import { shellQuote } from '../../core/base/shell-quote';
 
-export type EntryText = Pick<Draft, 'type' | 'title' | 'fields' | 'body' | 'isWholeText'> & Pick<NewEntry, 'source'>;
+export type EditableEntry = Pick<Draft, 'type' | 'title' | 'fields' | 'body' | 'isWholeText'> &
+  Pick<NewEntry, 'source'>;
 
 const QUESTIONS: Readonly<Record<string, string>> = {
   context: 'what led to this?',
@@ -26,7 +27,7 @@ const QUESTIONS: Readonly<Record<string, string>> = {
 };
 
 /** Renders the text in the form that `--file` reads, with an empty field for each missing one. */
-function renderTemplate(entry: EntryText): string {
+function renderTemplate(entry: EditableEntry): string {
   const { type, title, fields, body } = overrideBodyFields(entry);
   const { fields: standardNames, requiredFields } = getTypeInfo(type);
   const bodyKeys = readBodyFields(type, body).map(({ key }) => key);
@@ -41,13 +42,13 @@ function renderTemplate(entry: EntryText): string {
   return `${[`# ${title}`, help, body?.trimEnd() ?? '', ...paragraphs].join('\n\n').trimEnd()}${paragraphs.length > 0 ? ' ' : '\n'}\n`;
 }
 
-const describeDraft = ({ type }: EntryText, file: string): string =>
+const describeDraft = ({ type }: EditableEntry, file: string): string =>
   `Your text is in ${file}. To continue: ctx add ${type} --edit --file ${shellQuote(file)}`;
 
 /** @throws HubError `invalid` if the user cancels */
 export async function addInEditor<T>(
-  entry: EntryText,
-  save: (entry: EntryText) => Promise<T>,
+  entry: EditableEntry,
+  save: (entry: EditableEntry) => Promise<T>,
   flags: AddFlags,
   io: ProgramIo,
   prompter: Prompter | undefined,
@@ -56,7 +57,7 @@ export async function addInEditor<T>(
   const { isWholeDocument } = await import('../../core/records/writing/whole-document');
   // A whole ADR is edited as it is, and the options apply afterward.
   const document = isWholeDocument(source) ? source : undefined;
-  const parse = (text: string): EntryText => ({
+  const parse = (text: string): EditableEntry => ({
     type,
     ...parseMarkdownInput(type, text),
     ...(document && { fields, source: { ...document, text } }),
@@ -87,14 +88,14 @@ export async function addInEditor<T>(
 
 /** Asks for the fields. Without any answer, saving fails as it does outside a terminal. */
 export async function addWithPrompts<T>(
-  entry: EntryText,
-  save: (entry: EntryText) => Promise<T>,
+  entry: EditableEntry,
+  save: (entry: EditableEntry) => Promise<T>,
   io: ProgramIo,
   prompter: Prompter,
 ): Promise<T> {
   io.stderr('One answer is enough. Press Enter to skip a question.\n');
   const answers: Record<string, string> = {};
-  const getEntry = (): EntryText => ({ ...entry, fields: { ...entry.fields, ...answers } });
+  const getEntry = (): EditableEntry => ({ ...entry, fields: { ...entry.fields, ...answers } });
   try {
     for (const name of getTypeInfo(entry.type).requiredFields) {
       const answer = (await prompter.ask(`${capitalize(name)} (${QUESTIONS[name] ?? ''}): `)) ?? '';
@@ -110,7 +111,7 @@ export async function addWithPrompts<T>(
   }
 }
 
-function keepAnswers(entry: EntryText, io: ProgramIo): void {
+function keepAnswers(entry: EditableEntry, io: ProgramIo): void {
   try {
     io.stderr(`${sanitizeLine(describeDraft(entry, writeDraftFile(`${entry.type}.md`, renderTemplate(entry))))}\n`);
   } catch (error) {

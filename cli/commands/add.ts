@@ -21,7 +21,7 @@ import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { ERROR_CODE_INFO, getErrorMessage, onHubError } from '../../core/base/errors';
 import { toTitleLine } from '../../core/entry/untrusted-text';
 import type { ProgramIo } from '../../core/base/program-io';
-import { getEntryStatus } from '../../core/entry/status';
+import { getDeclaredStage } from '../../core/entry/status';
 import {
   addCommand,
   collectValues,
@@ -32,7 +32,7 @@ import {
 } from '../common/output';
 import { createPrompter } from '../common/prompts';
 import { type AddFlags, readEntryInput } from './add-input';
-import { addInEditor, addWithPrompts, type EntryText } from './add-interactive';
+import { addInEditor, addWithPrompts, type EditableEntry } from './add-interactive';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { requireReference } from './own-item';
 import { reportHeld, reportShares, reportSuperseded, shareOutcomeToJson } from './share-report';
@@ -90,7 +90,7 @@ function formatSimilarEntries(similarEntries: readonly EntryView[]): string {
       `  ${label}  ${origin}  ${toTitleLine(title)}\n`,
   );
   const hasCurrentLocalEntry = similarEntries.some(
-    (entry) => entry.source !== 'hub' && getEntryStatus(entry) !== 'past',
+    (entry) => entry.source !== 'hub' && getDeclaredStage(entry) !== 'obsolete',
   );
   const hint = hasCurrentLocalEntry
     ? 'If the new entry replaces one of these: ctx review retire <id> --by <new id>\n'
@@ -105,12 +105,12 @@ const formatTemplateField = (field: string): string => (field === 'body' ? 'a pa
  * Creates the entry from the options. Opens the editor with `--edit`, and prompts if there is only a title.
  * @returns the entry, and the prompter if the user has been asked for anything
  */
-async function createFromInput(input: NewEntry & EntryText, checkout: Checkout, options: AddFlags, io: ProgramIo) {
+async function createFromInput(input: NewEntry & EditableEntry, checkout: Checkout, options: AddFlags, io: ProgramIo) {
   const formatLabel = options.edit === true ? formatTemplateField : formatOption;
   const terminal = createPrompter(options, io);
   const { folder, finish } = await choosePlace(input, checkout, options, io, terminal);
   if (folder === undefined) requireCurrentProject({ io });
-  const save = async (text: EntryText): Promise<ChangeResult> => {
+  const save = async (text: EditableEntry): Promise<ChangeResult> => {
     // The user may have taken a while.
     checkout.reload();
     const addition = { entry: { ...input, ...text }, formatLabel };

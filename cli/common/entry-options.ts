@@ -6,10 +6,11 @@ import { HubError } from '../../core/base/errors';
 import { parseProjectFilter } from '../../core/machine/lookup/typed-names';
 import { type JsonFlag, sanitizeLine } from './output';
 import { parseSinceTime } from './parse-since';
-import { type Stage, STAGES, STAGES_BY_STATUS } from '../../core/entry/stage';
+import { type Stage, STAGES } from '../../core/entry/stage';
 import { classifyStatusText } from '../../core/text/status';
 import type { RuleMode } from '../../core/client/catalog/catalog';
 import type { EntryQuery } from '../../core/view/entry-query';
+import { parseStanding } from '../../core/entry/standing';
 
 export const IDENTIFIER_HELP = 'Entry number (12 for #12), ID, ID prefix or rule name';
 
@@ -71,8 +72,8 @@ export interface FilterOptions {
 /** Accepts the status that people write in their files, and the released values of `standing`, too. */
 function parseStage(text: string): Stage {
   const word = text.trim().toLowerCase();
-  const status = word === 'holds' || word === 'past' ? word : classifyStatusText(word);
-  const stage = STAGES.find((name) => [name, `${name}s`].includes(word)) ?? (status && STAGES_BY_STATUS[status]);
+  const stage =
+    STAGES.find((name) => [name, `${name}s`].includes(word)) ?? parseStanding(word) ?? classifyStatusText(word);
   if (stage !== undefined) return stage;
   throw new HubError('usage', `--status must be one of ${STAGES.join(', ')}, not "${sanitizeLine(text)}".`);
 }

@@ -5,7 +5,7 @@ import { removeQuestions } from '../../core/text/edit';
 import { utf8Length } from '../../core/entry/entry';
 import type { EntryUpdate, StepResult, Verdict } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
-import { isRetiredWithoutSuccessor, getEntryStatus } from '../../core/entry/status';
+import { isRetiredWithoutSuccessor, getDeclaredStage } from '../../core/entry/status';
 import { HubError } from '../../core/base/errors';
 import { escapeLine, wrapInFence, renderFencedEntry, toSingleLine } from '../../core/entry/untrusted-text';
 import type { KnowledgeBase } from './knowledge-base';
@@ -77,7 +77,7 @@ export async function runReviewTool(
       : '';
   const staleNote = onlyWithoutQuestions ? '' : ` ${reasonsById.size} may be stale; the reason appears above each one.`;
   const obsoleteEntries = localEntries.filter(
-    (entry) => getEntryStatus(entry) === 'past' && !reasonsById.has(entry.id),
+    (entry) => getDeclaredStage(entry) === 'obsolete' && !reasonsById.has(entry.id),
   );
   const obsoleteSection =
     onlyWithoutQuestions || skipCount > 0 || obsoleteEntries.length === 0
@@ -155,7 +155,7 @@ async function withdrawDraft(checkout: Checkout, id: string, args: UpdateArgs): 
 async function acceptRecord(checkout: Checkout, id: string, args: UpdateArgs): Promise<string> {
   assertOnlyState(args, 'Accept the ADR');
   const { record, content = '' } = requireMatch(await checkout.findItem(id));
-  if (record === undefined || getEntryStatus({ content }) !== 'proposed')
+  if (record === undefined || getDeclaredStage({ content }) !== 'proposed')
     throw new HubError('usage', 'Only a proposed ADR can be accepted with this tool.');
   const { steps } = await checkout.change({ kind: 'accept', id });
   return steps

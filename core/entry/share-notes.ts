@@ -29,9 +29,9 @@ interface ShareNote {
 export function formatVersionName({
   client,
   sequence,
-  standing,
-}: Pick<NewerVersion, 'client' | 'sequence' | 'standing'>): string {
-  const change = standing === 'past' ? 'retirement' : 'edit';
+  declaredStage,
+}: Pick<NewerVersion, 'client' | 'sequence' | 'declaredStage'>): string {
+  const change = declaredStage === 'obsolete' ? 'retirement' : 'edit';
   if (sequence === undefined) return `a pending ${change}`;
   return `${client === undefined ? 'someone' : toSafeName(getPersonName(client))}'s ${change}`;
 }
@@ -40,14 +40,14 @@ export function formatVersionName({
 function describeChange(version: NewerVersion, type: EntryType | undefined): ShareNote {
   const author = toSafeName(version.client ?? 'someone');
   if (version.draft !== undefined) {
-    const change = version.standing === 'past' ? 'retirement' : 'edit';
+    const change = version.declaredStage === 'obsolete' ? 'retirement' : 'edit';
     return { label: `draft ${change}`, text: `${author} shared a draft ${change} from ${formatBranch(version.draft)}` };
   }
-  if (version.standing === 'past') {
+  if (version.declaredStage === 'obsolete') {
     const verb = type === 'task' ? 'closed' : 'retired';
     return { label: `${verb} elsewhere`, text: `${author} ${verb} this` };
   }
-  const statusSuffix = version.standing === 'proposed' ? ' (proposed)' : '';
+  const statusSuffix = version.declaredStage === 'proposed' ? ' (proposed)' : '';
   const verb = version.sequence === undefined ? 'queued' : 'shared';
   return { label: 'newer version', text: `${author} ${verb} a newer version${statusSuffix}` };
 }
@@ -118,5 +118,5 @@ export function renderNewerVersion({ newer_version: version }: ShareFields, maxB
 /** Whether the team has moved on from the entry, although its own text doesn't say so. */
 export function isLeftBehind({ share_state: state, newer_version: version }: ShareFields): boolean {
   if (version === undefined) return state === 'deleted' || state === 'unmerged';
-  return state !== 'unmerged' && version.standing === 'past' && version.draft === undefined;
+  return state !== 'unmerged' && version.declaredStage === 'obsolete' && version.draft === undefined;
 }

@@ -3,7 +3,7 @@
  * shows the result of {@link getShareState}. docs/internals/write-path.md has the table of states. No I/O.
  */
 import { DAY_MS } from '../base/units';
-import type { EntryStatus } from '../text/status';
+import type { DeclaredStage } from '../text/status';
 
 export type ShareState =
   | 'local'
@@ -29,7 +29,7 @@ export interface NewerVersion {
   readonly received_at?: string | undefined;
   /** The branch, if the version is a draft. Untrusted text. */
   readonly draft?: string | undefined;
-  readonly standing?: EntryStatus | undefined;
+  readonly declaredStage?: DeclaredStage | undefined;
   /** Untrusted text, like `content`. */
   readonly title?: string | undefined;
   readonly content?: string | undefined;

@@ -68,7 +68,7 @@ function describeDraft({ stage, draft, proposed }: LifecycleFields): StageNote |
     const label = stage === 'draft' ? 'draft' : 'shared as a draft';
     return stage === 'obsolete' ? undefined : { label, text: `Draft ${source}. It counts once it is merged.` };
   }
-  const change = proposed.standing === 'past' ? 'retirement' : 'edit';
+  const change = proposed.declaredStage === 'obsolete' ? 'retirement' : 'edit';
   return { label: `draft ${change}`, text: `Draft ${change} ${source}. It counts once it is merged.` };
 }
 

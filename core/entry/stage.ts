@@ -1,7 +1,7 @@
 /** An entry's lifecycle stage. `core/lifecycle/lifecycle.ts` computes these fields, and every surface shows them. No I/O. */
 import type { EntryType } from './entry-types';
-import { getEntryStatus } from './status';
-import type { EntryStatus } from '../text/status';
+import { getDeclaredStage } from './status';
+import type { DeclaredStage } from '../text/status';
 import type { HeldState } from './held-files';
 
 export const STAGES = ['draft', 'proposed', 'current', 'obsolete'] as const;
@@ -35,7 +35,7 @@ export interface RelatedEntry {
 export interface VersionText {
   readonly title: string;
   readonly content: string;
-  readonly standing: EntryStatus;
+  readonly declaredStage: DeclaredStage;
 }
 
 /** Why readers are no longer shown a draft. It still counts if it is merged. */
@@ -93,14 +93,12 @@ export interface LifecycleFields {
   readonly dormant?: true | undefined;
 }
 
-export type StagedEntry = Parameters<typeof getEntryStatus>[0] &
+export type StagedEntry = Parameters<typeof getDeclaredStage>[0] &
   Pick<LifecycleFields, 'stage' | 'archived' | 'rejection'>;
-
-export const STAGES_BY_STATUS = { holds: 'current', proposed: 'proposed', past: 'obsolete' } as const;
 
 /** Returns the stage of a version. An earlier version is obsolete, whatever the stage of its entry. */
 export const getStage = (entry: StagedEntry): Stage =>
-  (entry.superseded_by === undefined ? entry.stage : undefined) ?? STAGES_BY_STATUS[getEntryStatus(entry)];
+  (entry.superseded_by === undefined ? entry.stage : undefined) ?? getDeclaredStage(entry);
 
 /** Returns the words that people and agents read for a stage, or nothing for an entry that applies. */
 export function getStageLabel(entry: StagedEntry): string | undefined {

@@ -1,5 +1,5 @@
 /** The status of an entry, from its text and from what is known beside it. No I/O. */
-import type { EntryStatus } from '../text/status';
+import type { DeclaredStage } from '../text/status';
 import type { EntryType } from './entry-types';
 import { parseEntryText, listWrittenLines, getField } from '../text/parse';
 import { STATUS_MARKER } from '../text/markers';
@@ -11,21 +11,21 @@ interface StatusInputs {
   readonly superseded_by?: string | undefined;
   readonly type?: EntryType | undefined;
   /** The status cached when the entry was received. */
-  readonly standing?: EntryStatus | undefined;
+  readonly declaredStage?: DeclaredStage | undefined;
 }
 
 /** Reads the status in the shared version of a finished task. A decision that is marked "Done" is still current. */
 export const findFinishedState = (content: string): string | undefined =>
   listWrittenLines(content, STATUS_MARKER).find((status) => status === 'Done' || status === 'Skipped');
 
-export function getEntryStatus({ content, superseded_by, type, standing }: StatusInputs): EntryStatus {
-  if (superseded_by !== undefined) return 'past';
-  if (standing !== undefined) return standing;
-  return type === 'task' && findFinishedState(content) !== undefined ? 'past' : parseEntryText(content).getStatus();
+export function getDeclaredStage({ content, superseded_by, type, declaredStage }: StatusInputs): DeclaredStage {
+  if (superseded_by !== undefined) return 'obsolete';
+  if (declaredStage !== undefined) return declaredStage;
+  return type === 'task' && findFinishedState(content) !== undefined ? 'obsolete' : parseEntryText(content).getStage();
 }
 
 export const isRetiredWithoutSuccessor = (entry: { readonly type: EntryType; readonly content: string }): boolean =>
-  getEntryStatus(entry) === 'past' && !isSuperseded(entry.content);
+  getDeclaredStage(entry) === 'obsolete' && !isSuperseded(entry.content);
 
 export const isSuperseded = (content: string): boolean =>
   getField(content, 'status')?.startsWith('Superseded') === true;

@@ -2,8 +2,8 @@
  * Turns "Superseded by" and "Supersedes" in decision records into the references that `--replaces` writes, so
  * that every surface treats them alike. No I/O.
  */
-import { getEntryStatus } from '../entry/status';
-import { classifyStatusText, type EntryStatus } from '../text/status';
+import { getDeclaredStage } from '../entry/status';
+import { classifyStatusText, type DeclaredStage } from '../text/status';
 import { cleanDraft } from '../markdown/draft';
 import type { Draft } from '../markdown/model';
 import { renderDraft } from '../markdown/render';
@@ -24,9 +24,9 @@ interface RecordDraft extends ClaimingRecord {
 type Linked = LinkedRecord<RecordDraft>;
 type Claim = Linked['resolvedClaims'][number];
 
-function getStatus(draft: Draft): EntryStatus {
+function getDraftStage(draft: Draft): DeclaredStage {
   const [, , , , ...lines] = renderDraft(draft).split('\n');
-  return getEntryStatus({ type: draft.type, content: [draft.title, '', ...lines].join('\n') });
+  return getDeclaredStage({ type: draft.type, content: [draft.title, '', ...lines].join('\n') });
 }
 
 /** Matches a line that only says that the record was replaced. */
@@ -64,7 +64,7 @@ function markSuperseded(draft: Draft, successor: Linked, claims: readonly Claim[
   const { fields } = removeClaims(draft, ownClaims);
   const isOutdated = (line: string): boolean =>
     /^[^\p{L}\p{N}]*\p{L}+[^\p{L}\p{N}:]*$/u.test(line) &&
-    ['holds', 'proposed'].includes(classifyStatusText(line) ?? '');
+    ['current', 'proposed'].includes(classifyStatusText(line) ?? '');
   const rest = removeStatusLines(fields['status'] ?? '', isOutdated);
   const leadingClaim = ownClaims.find(({ text }) => text !== '' && rest.toLowerCase().startsWith(text.toLowerCase()));
   const suffix = leadingClaim === undefined ? `\n\n${rest}` : rest.slice(leadingClaim.text.length);
@@ -92,7 +92,7 @@ function markPending(draft: Draft, claims: readonly Claim[]): Draft | undefined 
     body,
     fields: { ...fields, status, 'proposed change': [...movedLines].join('\n') },
   });
-  return getStatus(pending) === 'past' ? undefined : pending;
+  return getDraftStage(pending) === 'obsolete' ? undefined : pending;
 }
 
 function addPredecessors({ draft, resolvedClaims: claims, predecessors }: Linked): Draft {
@@ -141,7 +141,9 @@ export function linkReplacements(drafts: readonly DraftFromSource[]): {
       const { source, draft, number, claims = [] } = sourceDraft;
       if (draft.type !== 'decision' || draft.isWholeText === true) return [];
       const { title, fields } = draft;
-      return [{ source, title, number, claims, status: fields['status'], stage: getStatus(draft), draft, sourceDraft }];
+      return [
+        { source, title, number, claims, status: fields['status'], stage: getDraftStage(draft), draft, sourceDraft },
+      ];
     }),
   );
   const recordsByDraft = new Map(linked.records.map((record) => [record.sourceDraft, record]));

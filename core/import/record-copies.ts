@@ -1,6 +1,6 @@
 /** Gives the copy of a decision record the facts that `core/records` reads from the original. No I/O. */
 import { findFencedCode, splitFence } from '../base/code-fence';
-import { getEntryStatus } from '../entry/status';
+import { getDeclaredStage } from '../entry/status';
 import { renderField } from '../text/labels';
 import { normalizeFieldName } from '../records/formats/field-names';
 import type { ParsedEntries, ParsedEntry } from '../records/formats/parsed-entries';
@@ -18,7 +18,7 @@ function correctStatus(
   const content = [title, body, ...Object.entries(fields).map(([name, value]) => renderField(name, value))]
     .filter(Boolean)
     .join('\n\n');
-  if (getEntryStatus({ content }) === stage) return fields;
+  if (getDeclaredStage({ content }) === stage) return fields;
   const { status: notes, ...otherFields } = fields;
   return { status, ...(notes !== undefined && { 'status notes': notes }), ...otherFields };
 }

@@ -1,7 +1,7 @@
 /** Decides whether an entry is still flagged, from its versions and the marks on them. No I/O. */
 import type { Flag, StoredEntry } from '../entry/entry';
 import { getEntryKind } from '../entry/entry-kind';
-import { getEntryStatus } from '../entry/status';
+import { getDeclaredStage } from '../entry/status';
 import { getField } from '../text/parse';
 import { type Version, isDraft } from './lifecycle';
 
@@ -44,7 +44,8 @@ export function resolveFlag<V extends FlaggedVersion>(
   const isBeforeMark = ({ sequence }: V): boolean => sequence <= mark.sequence;
   const flaggedVersion = countedVersions.findLast(isBeforeMark) ?? versions.findLast(isBeforeMark);
   const getConfirmedDate = (version: V | undefined): string => getField(version?.content ?? '', 'confirmed') ?? '';
-  const isObsolete = (version: V | undefined): boolean => version !== undefined && getEntryStatus(version) === 'past';
+  const isObsolete = (version: V | undefined): boolean =>
+    version !== undefined && getDeclaredStage(version) === 'obsolete';
   const isConfirmed = countedVersions.some(
     (version) => !isBeforeMark(version) && getConfirmedDate(version) > getConfirmedDate(flaggedVersion),
   );

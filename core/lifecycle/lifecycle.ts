@@ -4,16 +4,9 @@
  */
 import { type EntryMeta, type EntryType, getTitle } from '../entry/entry';
 import { isImported } from './imports';
-import {
-  ACCEPT_TOOL,
-  type LifecycleFields,
-  type RelatedEntry,
-  type Stage,
-  STAGES_BY_STATUS,
-  type DraftEnd,
-} from '../entry/stage';
-import { getEntryStatus } from '../entry/status';
-import type { EntryStatus } from '../text/status';
+import { ACCEPT_TOOL, type LifecycleFields, type RelatedEntry, type Stage, type DraftEnd } from '../entry/stage';
+import { getDeclaredStage } from '../entry/status';
+import type { DeclaredStage } from '../text/status';
 import { parseRecordContent } from '../text/record-content';
 import { findReplacedReferences, findSuccessorReference } from './references';
 import type { ProjectReplacement } from '../entry/entry-warnings';
@@ -39,7 +32,7 @@ export interface Version {
   readonly supersedes?: string | undefined;
   readonly meta?: EntryMeta | undefined;
   /** The cached status, if known. */
-  readonly standing?: EntryStatus | undefined;
+  readonly declaredStage?: DeclaredStage | undefined;
   /** Set for the text in the reader's own checkout, whose status applies whatever other entries say. */
   readonly isInFile?: boolean | undefined;
 }
@@ -82,10 +75,10 @@ interface Step {
 
 export const isDraft = ({ meta }: Pick<Version, 'meta'>): boolean => meta?.draft !== undefined;
 const getNewest = (versions: Versions): Version => versions.at(-1) ?? versions[0];
-const hasStatus = (status: EntryStatus) => (version: Version) => getEntryStatus(version) === status;
-const isAccepted = hasStatus('holds');
+const hasStatus = (status: DeclaredStage) => (version: Version) => getDeclaredStage(version) === status;
+const isAccepted = hasStatus('current');
 const isProposed = hasStatus('proposed');
-const isRetired = hasStatus('past');
+const isRetired = hasStatus('obsolete');
 const listFinal = (versions: Versions): Version[] => versions.filter((version) => !isDraft(version));
 
 /** Whether an entry is or was more than a draft or a proposal. One that was turned down never was. */
@@ -120,7 +113,7 @@ function hasDraftText(version: Version, draft: Version): boolean {
     document !== undefined &&
     document === parseRecordContent(version.content)?.document &&
     getTitle(version.content) === getTitle(draft.content) &&
-    getEntryStatus(version) === getEntryStatus(draft) &&
+    getDeclaredStage(version) === getDeclaredStage(draft) &&
     isRemoval(version.content) === isRemoval(draft.content)
   );
 }
@@ -184,7 +177,7 @@ function describePending(newest: Version, shown: Version, isMoot: boolean, end: 
   const draft = { client, ...(meta?.draft !== undefined && { branch: meta.draft, url: findBranchUrl(meta) }), ...end };
   if (newest === shown) return isDraft(newest) ? { draft } : {};
   if (hasDraftText(shown, newest)) return {};
-  const proposed = { title: getTitle(content), content, standing: getEntryStatus(newest) };
+  const proposed = { title: getTitle(content), content, declaredStage: getDeclaredStage(newest) };
   return isMoot && isRetired(newest) ? { proposed } : { draft, proposed };
 }
 
@@ -289,7 +282,7 @@ export class Lifecycles {
   }
 
   private getStage(versions: Versions, shown: Version, isReplaced: boolean, hasWon: boolean): Stage {
-    const declaredStage = STAGES_BY_STATUS[getEntryStatus(shown)];
+    const declaredStage = getDeclaredStage(shown);
     if (shown.isInFile === true) return declaredStage;
     if (isReplaced) return 'obsolete';
     if (declaredStage === 'obsolete' && (hasWon || this.isPremature(shown)))

@@ -55,7 +55,7 @@ export function formatReference({ origin, id, title }: EntryReference): string {
 export function formatSupersededStatus(successor: EntryReference): string {
   const status = SUPERSEDED_BY + formatReference(successor);
   const hasDate = /\d{4}[-‑/.年]\d|\d[./-]\d{4}/.test(successor.title ?? '');
-  return !hasDate && classifyStatusText(status) === 'past' ? status : status.replace(/".*"/, '<!-- $& -->');
+  return !hasDate && classifyStatusText(status) === 'obsolete' ? status : status.replace(/".*"/, '<!-- $& -->');
 }
 
 const parseReferences = (text: string, pattern: RegExp): EntryReference[] =>

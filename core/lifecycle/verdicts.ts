@@ -2,7 +2,7 @@
 import { HubError } from '../base/errors';
 import { shellCommand } from '../base/shell-quote';
 import { toSingleLine } from '../entry/untrusted-text';
-import type { EntryStatus } from '../text/status';
+import type { DeclaredStage } from '../text/status';
 import { getTitle } from '../entry/entry';
 import type { MetadataFields } from '../markdown/metadata-fields';
 import { type EntryReference, formatSupersededStatus } from './references';
@@ -33,9 +33,9 @@ export function buildRetiredFields(today: string, reason = '', replacement?: Ent
 }
 
 /** Reads a changed text back, because a marker in its title or a second field can override the status that was set. */
-export function assertStatus(id: string, content: string, ...expected: readonly EntryStatus[]): void {
-  if (expected.includes(parseEntryText(content).getStatus())) return;
-  const claim = expected.includes('past') ? 'still applies' : "doesn't apply";
+export function assertStatus(id: string, content: string, ...expected: readonly DeclaredStage[]): void {
+  if (expected.includes(parseEntryText(content).getStage())) return;
+  const claim = expected.includes('obsolete') ? 'still applies' : "doesn't apply";
   throw new HubError('bad_data', `The text of "${toSingleLine(getTitle(content))}" says elsewhere that it ${claim}.`, {
     advice: shellCommand`To change that: ctx edit ${id}`,
   });

@@ -1,6 +1,6 @@
 /** Lists an entry's versions with what each of them changed, for `ctx history` and the web UI. No I/O. */
 import { ACCEPT_TOOL, type RelatedEntry } from '../entry/stage';
-import { getEntryStatus } from '../entry/status';
+import { getDeclaredStage } from '../entry/status';
 import { findWritingVersion, isDraft, isMerge, type Lifecycle, type Lifecycles, type Version } from './lifecycle';
 import { getPersonName } from '../entry/entry';
 import { formatBranchSuffix } from '../entry/stage-notes';
@@ -71,11 +71,11 @@ function compareLines(base: string, content: string): Pick<VersionChange, 'remov
 }
 
 function classifyEdit(version: Version, base: Version): Change {
-  const status = getEntryStatus(version);
-  const baseStatus = getEntryStatus(base);
+  const status = getDeclaredStage(version);
+  const baseStatus = getDeclaredStage(base);
   if (status === baseStatus) return 'edited';
-  if (status !== 'holds') return status === 'past' ? 'retired' : 'proposed';
-  return baseStatus === 'past' ? 'restored' : 'accepted';
+  if (status !== 'current') return status === 'obsolete' ? 'retired' : 'proposed';
+  return baseStatus === 'obsolete' ? 'restored' : 'accepted';
 }
 
 /** Lists the version that each one was written on. Another branch's draft never counted, so nothing changed its text. */

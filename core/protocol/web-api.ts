@@ -2,11 +2,11 @@
 import type { EntryKind } from '../entry/entry-kind';
 import type { EntryType } from '../entry/entry-types';
 import type { Role } from './roles';
-import type { EntryStatus } from '../text/status';
 import type { Correction } from '../entry/search-corrections';
 import type { LifecycleFields, RelatedEntry, Stage } from '../entry/stage';
 import type { MirrorInfo } from './mirror';
 import type { HeldState } from '../entry/held-files';
+import type { Standing } from '../entry/standing';
 
 /**
  * The web UI's hostname for browsers on the hub's machine. Browsers send `localhost` cookies to every local server,
@@ -47,7 +47,7 @@ export interface EntryRow extends Omit<EntryLink, 'title'> {
   /** Why the entry was retired, or is about to be. */
   readonly reason?: string | undefined;
   /** The status derived from the entry's text. */
-  readonly standing: EntryStatus;
+  readonly standing: Standing;
   readonly title: HighlightedText;
   /** What was decided, if the passage is another part of the entry. */
   readonly summary?: HighlightedText | undefined;
@@ -230,7 +230,7 @@ export interface EntryDetail extends EntryLink, LifecycleFields, TextTargets, Pi
   /** The last sequence number in the log. */
   readonly last: number;
   /** The status derived from the entry's text. */
-  readonly standing: EntryStatus;
+  readonly standing: Standing;
   /** A decision's status field, such as `Accepted`. */
   readonly status?: string | undefined;
   readonly fields: readonly EntryField[];

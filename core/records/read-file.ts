@@ -95,7 +95,7 @@ function readCorrectedStatus(
   document: string,
 ): StatusFacts & Pick<RecordFacts, 'formerStatus'> {
   const formerStatus = read((text) => text);
-  const notice = formerStatus.stage === 'past' ? undefined : findHeadNotice(document);
+  const notice = formerStatus.stage === 'obsolete' ? undefined : findHeadNotice(document);
   const correct = (text: string): string => [clarifyStatus(text), notice ?? ''].join('\n\n').trim();
   return correct(statusText) === statusText ? formerStatus : { ...read(correct), formerStatus };
 }

@@ -121,13 +121,13 @@ function applyFolderStyle(files: readonly ReadCandidate[]): readonly StyledFacts
 /** Returns the status that follows from the record's own text and from its successors. */
 function resolveStatus(record: LinkedRecord<RecordFacts>, notes: RecordNote[]): string | undefined {
   const { source: path, status, stage, successor } = record;
-  if (successor !== undefined) return stage === 'past' ? status : 'Superseded';
+  if (successor !== undefined) return stage === 'obsolete' ? status : 'Superseded';
   const pendingNotice = /^(?:reject|deprec|withdr|retired)/i.test(status ?? '')
     ? undefined
     : describePendingSuccessor(record);
   if (pendingNotice !== undefined) {
     notes.push({ path, message: `${capitalize(pendingNotice)}.` });
-    return stage === 'past' ? undefined : status;
+    return stage === 'obsolete' ? undefined : status;
   }
   if (status !== undefined && classifyStatusText(status) === undefined)
     notes.push({ path, message: `The status "${status}" was not recognized, so the record counts as current.` });

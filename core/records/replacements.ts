@@ -1,5 +1,5 @@
 /** Works out which records replace each other, from what each of them says. No I/O. */
-import type { EntryStatus } from '../text/status';
+import type { DeclaredStage } from '../text/status';
 import { toSingleLine } from '../entry/untrusted-text';
 import { compareStrings } from '../markdown/fields';
 import { type IndexedRecord, ReferenceIndex } from './reference-index';
@@ -8,7 +8,7 @@ import type { ReplacementClaim } from './replacement-claims';
 export interface ClaimingRecord extends IndexedRecord {
   readonly status: string | undefined;
   /** According to its own text. */
-  readonly stage: EntryStatus;
+  readonly stage: DeclaredStage;
   readonly claims: readonly ReplacementClaim[];
 }
 
@@ -36,7 +36,7 @@ interface LinkNotice {
 
 /** Whether a claim retires its own record. The status decides about a step that was undone, and about prose. */
 const isRetiring = ({ stage }: ClaimingRecord, { direction, isPartial, place }: ReplacementClaim): boolean =>
-  direction === 'successor' && !isPartial && (place === 'metadata' || stage === 'past');
+  direction === 'successor' && !isPartial && (place === 'metadata' || stage === 'obsolete');
 
 export const listRetiringClaims = <R extends ClaimingRecord>(record: LinkedRecord<R>): readonly ResolvedClaim<R>[] =>
   record.resolvedClaims.filter((claim) => claim.place !== 'prose' && isRetiring(record, claim));
@@ -107,7 +107,7 @@ class ReplacementLinker<R extends ClaimingRecord> {
   retirePredecessors(record: LinkedRecord<R>, replacedRecords: ReadonlySet<LinkedRecord<R>>): void {
     const status = record.stage;
     const wasReplaced = replacedRecords.has(record) || /^\W*super/i.test(record.status ?? '');
-    if (status === 'proposed' || (status === 'past' && !wasReplaced)) return;
+    if (status === 'proposed' || (status === 'obsolete' && !wasReplaced)) return;
     for (const predecessor of record.predecessors) {
       const { successor, candidates } = predecessor;
       // The latest record wins, unless the old one names its successor.

@@ -43,7 +43,7 @@ function isUnchosenStatus(statusText: string): boolean {
   const isMenu = (line: string): boolean => {
     const stages = line.split(/[|/]| or /i).map(classifyStatusText);
     const hasAlternatives =
-      stages.includes('proposed') && stages.includes('holds') && !/\[x\]|~~|\*\*|\d{4}-/i.test(line);
+      stages.includes('proposed') && stages.includes('current') && !/\[x\]|~~|\*\*|\d{4}-/i.test(line);
     // An example of a successor would look like a real one.
     return hasAlternatives || isStatusMenu(line.replaceAll(/ by .*/gi, ''));
   };

@@ -1,6 +1,6 @@
 /** Reads a record's status from the statement itself, and not from the remarks around it. No I/O. */
-import { getEntryStatus } from '../entry/status';
-import { classifyStatusText, type EntryStatus, unwrapLines } from '../text/status';
+import { getDeclaredStage } from '../entry/status';
+import { classifyStatusText, type DeclaredStage, unwrapLines } from '../text/status';
 import { capitalize, renderField } from '../text/labels';
 import { isPlaceholder } from '../markdown/fields';
 import { findMissingStatus, type RecordParts } from './formats/decision-record';
@@ -13,12 +13,12 @@ import { splitSentences } from '../text/plain';
 interface RecordStatus {
   /** One short line that `classifyStatusText` reads as the stage. */
   readonly status: string | undefined;
-  readonly stage: EntryStatus;
+  readonly stage: DeclaredStage;
 }
 
 const MAX_SCANNED_LENGTH = 2_000;
 const MAX_LINE_LENGTH = 80;
-const STAGE_WORDS = { holds: 'Accepted', proposed: 'Proposed', past: 'Obsolete' } as const;
+const STAGE_WORDS = { current: 'Accepted', proposed: 'Proposed', obsolete: 'Obsolete' } as const;
 
 /** Matches the rest of a sentence from where it turns to another record, up to where it returns to this one. */
 const ABOUT_OTHERS =
@@ -77,7 +77,7 @@ function listStatementLines(text: string): readonly string[] {
 }
 
 /** Finds the words that state the stage. */
-function describe(stage: EntryStatus, lines: readonly string[]): RecordStatus {
+function describe(stage: DeclaredStage, lines: readonly string[]): RecordStatus {
   const wordings = lines.flatMap((line) =>
     splitSentences(toPlainText(line.slice(0, MAX_SCANNED_LENGTH)).replaceAll('`', '')).flatMap((sentence) => [
       ...sentence.split(/[,;()|[\]→]| [–—-] |: /),
@@ -88,7 +88,7 @@ function describe(stage: EntryStatus, lines: readonly string[]): RecordStatus {
     .filter((text) => text.length <= MAX_LINE_LENGTH)
     .map((text) => text.replaceAll(/^[^\p{L}\p{N}]+|(?: (?:by|and))?[^\p{L}\p{N})]{0,20}$/gu, ''))
     .find((text) => classifyStatusText(text) === stage);
-  const isSuperseded = stage === 'past' && lines.some((line) => /super[sc]eded/i.test(line));
+  const isSuperseded = stage === 'obsolete' && lines.some((line) => /super[sc]eded/i.test(line));
   return {
     stage,
     status: capitalize(
@@ -170,10 +170,10 @@ function readMarkers({ title = '', parts, body }: RecordParts, hasStatus: boolea
       line.slice(0, MAX_SCANNED_LENGTH),
     ),
   );
-  if (isOverruled) return { stage: 'past', status: 'Superseded' };
+  if (isOverruled) return { stage: 'obsolete', status: 'Superseded' };
   for (const line of ['', firstLine, ...notices, ...fields]) {
-    const stage = getEntryStatus({ content: `${title}\n\n${line}` });
-    if (stage !== 'holds') return describe(stage, [line || title]);
+    const stage = getDeclaredStage({ content: `${title}\n\n${line}` });
+    if (stage !== 'current') return describe(stage, [line || title]);
   }
   return undefined;
 }
@@ -186,7 +186,7 @@ function readFolderStatus(file: string): RecordStatus | undefined {
     .slice(-2);
   const word = names.map(getFolderStatus).findLast((name) => name !== undefined);
   const status = capitalize(word?.replace(/^archive$/, 'archived').replace(/s$/, '') ?? '');
-  return word === undefined ? undefined : { status, stage: classifyStatusText(status) ?? 'holds' };
+  return word === undefined ? undefined : { status, stage: classifyStatusText(status) ?? 'current' };
 }
 
 /** @param statusText see {@link findStatusText} */
@@ -201,9 +201,9 @@ export function readStatus(file: string, record: RecordParts, statusText: string
     readMarkers(record, stated !== undefined),
     stated !== undefined && folder?.status === 'Archived' ? undefined : folder,
   ];
-  const known = found.find((status) => status?.stage === 'past') ?? found.find((status) => status !== undefined);
+  const known = found.find((status) => status?.stage === 'obsolete') ?? found.find((status) => status !== undefined);
   const unknown = toPlainText(lines[0] ?? '');
   const isWord =
     /^\p{L}[\p{L} -]{1,40}$/u.test(unknown) && !isPlaceholder(unknown) && classifyStatusText(unknown) === undefined;
-  return known ?? { stage: 'holds', status: isWord ? capitalize(unknown) : undefined };
+  return known ?? { stage: 'current', status: isWord ? capitalize(unknown) : undefined };
 }

@@ -7,7 +7,7 @@ import { DAY_MS } from '../base/units';
 import { getShareNote, isLeftBehind, type ShareFields } from '../entry/share-notes';
 import type { LifecycleFields } from '../entry/stage';
 import { findMissingFiles, type FileHistory, type MissingFile } from './missing-files';
-import { getEntryStatus } from '../entry/status';
+import { getDeclaredStage } from '../entry/status';
 
 interface EntryIdentity {
   readonly id: string;
@@ -117,7 +117,10 @@ export function computeFindings<E extends ReviewedEntry>(
     .map((entry) => {
       // An entry that another has replaced needs review until its own text says so.
       const isInactive =
-        getEntryStatus(entry) === 'past' || entry.state === 'done' || entry.state === 'skipped' || isLeftBehind(entry);
+        getDeclaredStage(entry) === 'obsolete' ||
+        entry.state === 'done' ||
+        entry.state === 'skipped' ||
+        isLeftBehind(entry);
       const reasons = [
         ...(isInactive ? [] : listReasons(entry, context)),
         ...(context.includesShareStates ? listShareReasons(entry) : []),

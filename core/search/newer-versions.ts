@@ -12,9 +12,9 @@ export function searchWithNewerVersions<E extends Searchable>(
 ): Hit<E>[] {
   const originals = new Map<E, E>();
   for (const entry of entries) {
-    const { content, standing, draft } = entry.newer_version ?? {};
+    const { content, declaredStage, draft } = entry.newer_version ?? {};
     if (content !== undefined && content !== entry.content)
-      originals.set({ ...entry, content, standing, ...(draft !== undefined && { stage: 'draft' }) }, entry);
+      originals.set({ ...entry, content, declaredStage, ...(draft !== undefined && { stage: 'draft' }) }, entry);
     if (entry.draft !== undefined && entry.proposed !== undefined)
       originals.set({ ...entry, content: entry.proposed.content, stage: 'draft' }, entry);
   }

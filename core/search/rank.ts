@@ -4,7 +4,7 @@ import { type EntryKind, getEntryKind } from '../entry/entry-kind';
 import { isLeftBehind, type ShareFields } from '../entry/share-notes';
 import { getStage, type LifecycleFields } from '../entry/stage';
 import type { Abridgment } from '../protocol/guide-search';
-import type { EntryStatus } from '../text/status';
+import type { DeclaredStage } from '../text/status';
 import { containsPhrases } from './field-labels';
 import type { Alternative } from './spelling';
 import type { Keyword, TermFinder } from './query';
@@ -26,8 +26,8 @@ export interface Searchable extends ShareFields, LifecycleFields {
   readonly tags?: readonly string[];
   /** The ID of the newest version. */
   readonly superseded_by?: string | undefined;
-  /** The cached status, if known. See `getEntryStatus`. */
-  readonly standing?: EntryStatus | undefined;
+  /** The cached status, if known. See `getDeclaredStage`. */
+  readonly declaredStage?: DeclaredStage | undefined;
   /** Set if a user flagged the entry as outdated or wrong. */
   readonly flag?: Flag | undefined;
 }

@@ -2,7 +2,7 @@
 import { lazy } from '../base/lazy';
 import { type Field, findFields } from './fields';
 import { blankSpans, findLiteralText, type LiteralText } from './literal-text';
-import { type EntryStatus, classifyField, classifyEntry } from './status';
+import { type DeclaredStage, classifyField, classifyEntry } from './status';
 import { findOptionStatuses } from './option-statuses';
 import { SOURCE_MARKER, mayHaveField } from './markers';
 import { parseRecordContent } from './record-content';
@@ -16,7 +16,7 @@ export interface EntryText {
   readonly optionsStart: number | undefined;
   /** Finds a key's fields, of which the first counts. Each ends with its first paragraph, because prose may follow. */
   readonly findAll: (key: string) => readonly Field[];
-  readonly getStatus: () => EntryStatus;
+  readonly getStage: () => DeclaredStage;
 }
 
 /** Matches up to a blank line, a bold line, a heading, a code block, an ID comment or the end of an HTML block. */
@@ -53,7 +53,7 @@ export function readEntryText(raw: string, { spans: skippedBlocks, comments }: L
     fields: keyedFields,
     optionsStart,
     findAll,
-    getStatus: lazy(() => classifyEntry(visibleText, fields, statusField)),
+    getStage: lazy(() => classifyEntry(visibleText, fields, statusField)),
   };
 }
 

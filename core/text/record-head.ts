@@ -60,6 +60,6 @@ export function isStatusMenu(line: string): boolean {
   const choices = menu.split(/[|/,·]| or /);
   if (choices.length < 3 || /[1-9→]|\[x\]|~~|\*\*|\b(?:then|now|later|but|was)\b/i.test(menu)) return false;
   const stages = choices.map(classifyStatusText);
-  const isList = /[|/·]| or /.test(menu) || stages.filter((stage) => stage === 'past').length > 1;
-  return isList && stages.includes('proposed') && stages.includes('past');
+  const isList = /[|/·]| or /.test(menu) || stages.filter((stage) => stage === 'obsolete').length > 1;
+  return isList && stages.includes('proposed') && stages.includes('obsolete');
 }

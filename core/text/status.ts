@@ -14,7 +14,8 @@ import * as words from './status-words';
 import { buildPhrasePattern, foldText } from './status-words';
 import { buildLabelPattern } from './labels';
 
-export type EntryStatus = 'holds' | 'proposed' | 'past';
+/** What a status means. An entry's stage also depends on its other versions and on Git, so it can be a draft. */
+export type DeclaredStage = 'current' | 'proposed' | 'obsolete';
 
 const buildWordPattern = (phrases: string): string => `${buildPhrasePattern(phrases)}(?![a-z'])`;
 /** A lookahead that ensures a status word describes the entry itself, rather than modifying a following noun. */
@@ -22,42 +23,42 @@ const STANDALONE_LOOKAHEAD = String.raw`(?= *$| +(?:[\d#]|(?!only)[a-z]+ly(?![a-
 const buildLeadingStatusPattern = (phrases: string): RegExp =>
   new RegExp(`^${buildWordPattern(phrases)}${STANDALONE_LOOKAHEAD}`);
 
-const getLatinPatterns = lazy((): readonly (readonly [RegExp, EntryStatus])[] => [
+const getLatinPatterns = lazy((): readonly (readonly [RegExp, DeclaredStage])[] => [
   [new RegExp(`^${buildWordPattern(words.NOT_YET_WORDS)}`), 'proposed'],
-  [new RegExp(`^${buildWordPattern(words.NO_LONGER_WORDS)}`), 'past'],
+  [new RegExp(`^${buildWordPattern(words.NO_LONGER_WORDS)}`), 'obsolete'],
   [
     new RegExp(
       `^${buildWordPattern(words.NEGATION_WORDS)} *${buildWordPattern(words.CURRENT_WORDS)}${STANDALONE_LOOKAHEAD}`,
     ),
-    'past',
+    'obsolete',
   ],
   [
     new RegExp(
       `^${buildWordPattern(words.NEGATION_WORDS)} *${buildWordPattern(words.OBSOLETE_WORDS)}${STANDALONE_LOOKAHEAD}`,
     ),
-    'holds',
+    'current',
   ],
-  [buildLeadingStatusPattern(words.OBSOLETE_WORDS), 'past'],
+  [buildLeadingStatusPattern(words.OBSOLETE_WORDS), 'obsolete'],
   [buildLeadingStatusPattern(words.PROPOSED_WORDS), 'proposed'],
-  [buildLeadingStatusPattern(words.CURRENT_WORDS), 'holds'],
+  [buildLeadingStatusPattern(words.CURRENT_WORDS), 'current'],
   // German and Dutch put the participle last: "durch 12 ersetzt".
-  [new RegExp(`^(?:durch|von|door) [^,]{1,60} ${buildWordPattern(words.OBSOLETE_WORDS)} *$`), 'past'],
+  [new RegExp(`^(?:durch|von|door) [^,]{1,60} ${buildWordPattern(words.OBSOLETE_WORDS)} *$`), 'obsolete'],
   [
     new RegExp(
       `^no longer (?:${buildWordPattern(words.CURRENT_WORDS)}|appl|hold|exist|do(?:es|ne)? (?:this|it)|the case)`,
     ),
-    'past',
+    'obsolete',
   ],
   [
     /^(?:we|this|it|not|do|gilt|geldt|wird|wordt).* (?:any ?more|any longer|nicht (?:mehr|langer)|niet (?:meer|langer))$/u,
-    'past',
+    'obsolete',
   ],
-  [/^(?:see|use) (?:adr|rfc)?[- #]*\d+ instead/, 'past'],
-  [/^.{1,40} (?:supersedes|replaces|obsoletes) (?:this|it)(?![a-z])/, 'past'],
+  [/^(?:see|use) (?:adr|rfc)?[- #]*\d+ instead/, 'obsolete'],
+  [/^.{1,40} (?:supersedes|replaces|obsoletes) (?:this|it)(?![a-z])/, 'obsolete'],
 ]);
 const LEADING_WORD = new RegExp(`^(?:${buildWordPattern(words.LEADING_WORDS)}|l'|[\\d.]+(?= )) *`);
 
-function classifyLatinClause(clause: string): EntryStatus | undefined {
+function classifyLatinClause(clause: string): DeclaredStage | undefined {
   for (let remainingText = clause; remainingText !== '';) {
     const match = getLatinPatterns().find(([pattern]) => pattern.test(remainingText));
     if (match !== undefined) return match[1];
@@ -80,17 +81,17 @@ const buildCjkPattern = (phrases: string): RegExp =>
     'u',
   );
 
-const CJK_PATTERNS: readonly (readonly [RegExp, EntryStatus])[] = [
+const CJK_PATTERNS: readonly (readonly [RegExp, DeclaredStage])[] = [
   [buildCjkPattern(words.PROPOSED_WORDS_CJK), 'proposed'],
-  [buildCjkPattern(words.OBSOLETE_WORDS_CJK), 'past'],
+  [buildCjkPattern(words.OBSOLETE_WORDS_CJK), 'obsolete'],
   // If the verb has no object, it is read as passive, as in "replaced by 12".
-  [/^(?:已|[^被由]*[被由].*)?(?:取代|替代|替换|替換|代替|覆盖)(?:了|(?:为|為) ?\S+)?$/u, 'past'],
-  [buildCjkPattern(words.CURRENT_WORDS_CJK), 'holds'],
+  [/^(?:已|[^被由]*[被由].*)?(?:取代|替代|替换|替換|代替|覆盖)(?:了|(?:为|為) ?\S+)?$/u, 'obsolete'],
+  [buildCjkPattern(words.CURRENT_WORDS_CJK), 'current'],
 ];
 
 const CJK_CHARACTER = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}]/u;
 
-function classifyClause(clause: string): EntryStatus | undefined {
+function classifyClause(clause: string): DeclaredStage | undefined {
   const [trimmedClause = ''] = /[\p{L}\p{N}](?:.*[\p{L}\p{N}])?/su.exec(clause) ?? [];
   return CJK_CHARACTER.test(trimmedClause)
     ? CJK_PATTERNS.find(([pattern]) => pattern.test(trimmedClause))?.[1]
@@ -108,7 +109,7 @@ const REMOVAL_TITLE =
   /^\W*(?:drop|remove|retire|replace|delete|stop|disable|deprecate|abandon|avoid|migrate|move|upgrade|phase out|get rid)(?!\p{L})/iu;
 
 /** Classifies one status stage. The last status word wins, except that "proposed" never overrides another status. */
-function classifyStage(stage: string): EntryStatus | undefined {
+function classifyStage(stage: string): DeclaredStage | undefined {
   for (const part of stage.split(/[::](?=\s)/)) {
     const statuses = part.split(CLAUSE_SEPARATOR).flatMap((clause) => classifyClause(clause) ?? []);
     // Any text after a colon is the reason for the status.
@@ -132,13 +133,13 @@ function parseStatusStep(line: string) {
   // An unfilled template lists every possible status.
   const isTemplate = stages.length === 1 && /[|/].*[|/]/.test(line) && !/\d/.test(line);
   const listedStatuses = isTemplate ? new Set(line.split(/[|/]/).map(classifyClause)) : undefined;
-  return status === undefined || (listedStatuses?.has('proposed') === true && listedStatuses.has('past'))
+  return status === undefined || (listedStatuses?.has('proposed') === true && listedStatuses.has('obsolete'))
     ? []
     : [{ day, status }];
 }
 
-const EMOJI_PATTERNS: readonly (readonly [RegExp, EntryStatus])[] = [
-  [/[❌🚫⛔🗑🪦☠✖🔴👎]/u, 'past'],
+const EMOJI_PATTERNS: readonly (readonly [RegExp, DeclaredStage])[] = [
+  [/[❌🚫⛔🗑🪦☠✖🔴👎]/u, 'obsolete'],
   [/[🚧📝🤔💬⏳⌛🟡✏🗳❓]/u, 'proposed'],
 ];
 
@@ -162,7 +163,7 @@ const classifyWords = memoize((text) =>
 const readStatusCached = memoize(readStatus);
 
 /** Classifies free-form status text, such as a dated list. @returns `undefined` if no status word is recognized */
-export const classifyStatusText = (statusText: string): EntryStatus | undefined =>
+export const classifyStatusText = (statusText: string): DeclaredStage | undefined =>
   readStatusCached(statusText.slice(0, MAX_SCAN_LENGTH));
 
 const STRIKETHROUGH = /~~([^~]+)~~|<(?:del|s|strike)>([^<]+)<\/(?:del|s|strike)>/g;
@@ -212,14 +213,14 @@ function removeRemarks(lines: readonly string[]): readonly string[] {
   );
 }
 
-function readStatus(statusText: string): EntryStatus | undefined {
+function readStatus(statusText: string): DeclaredStage | undefined {
   // Fast path for the status that ctx itself writes. The patterns for other status words are slow to compile.
-  if (statusText === 'Accepted') return 'holds';
+  if (statusText === 'Accepted') return 'current';
   const textWithoutBadges = statusText.replaceAll(BADGE, (_, badgeText: string) => badgeText.replaceAll('%20', ' '));
   const visibleText = textWithoutBadges.replaceAll(/<!--[\s\S]*?(?:-->|$)/g, ' ').replaceAll(UNRELATED_LINE, '');
   const unstruckText = visibleText.replaceAll(STRIKETHROUGH, ' ');
   if (unstruckText !== visibleText && !/[\p{L}\p{N}]/u.test(unstruckText))
-    return classifyClause(foldText(visibleText)) === 'past' ? 'holds' : 'past';
+    return classifyClause(foldText(visibleText)) === 'obsolete' ? 'current' : 'obsolete';
   const selectedText = /\[x\]/i.test(unstruckText)
     ? [...unstruckText.matchAll(/\[x\]([^[\n]*)/gi)].map(([, text = '']) => text).join('\n')
     : unstruckText;
@@ -240,11 +241,11 @@ function readStatus(statusText: string): EntryStatus | undefined {
     pattern.test(visibleText) ? [stepStatus] : [],
   );
   const isCurrentStatusStruck = [...visibleText.matchAll(STRIKETHROUGH)].some(
-    ([, markdownText, htmlText]) => classifyWords(markdownText ?? htmlText ?? '') === 'holds',
+    ([, markdownText, htmlText]) => classifyWords(markdownText ?? htmlText ?? '') === 'current',
   );
   return (
-    (['past', 'holds', 'proposed'] as const).find((candidate) => statuses.includes(candidate)) ??
-    (lines.some(isAmendment) ? 'holds' : isCurrentStatusStruck ? 'past' : emojiStatus)
+    (['obsolete', 'current', 'proposed'] as const).find((candidate) => statuses.includes(candidate)) ??
+    (lines.some(isAmendment) ? 'current' : isCurrentStatusStruck ? 'obsolete' : emojiStatus)
   );
 }
 
@@ -284,12 +285,12 @@ const markLimits = (status: string): string =>
     ? markReplacementLimits(status)
     : status;
 
-export const classifyField = (text: string, field: Field): EntryStatus | undefined =>
+export const classifyField = (text: string, field: Field): DeclaredStage | undefined =>
   classifyStatusText(markLimits(getTextBeforeOptions(getProse(text, field))));
 
 const isSuccessorField = (text: string, field: Field): boolean =>
   SUCCESSOR_FIELD_NAME.test(field.name) &&
-  classifyWords(field.name) === 'past' &&
+  classifyWords(field.name) === 'obsolete' &&
   namesSuccessor(getProse(text, field).split('\n', 1)[0] ?? '');
 
 /** Matches rules such as "We do not use it any more", which shouldn't be mistaken for obsolescence notices. */
@@ -300,12 +301,12 @@ const MAX_TITLE_LENGTH = 500;
 const MAX_NOTICE_LENGTH = 100;
 
 /** Classifies title markers: `[Superseded] Use moment.js`, `Deprecated: …`, `… (obsolete)`, `~~Use moment.js~~`. */
-function classifyTitle(title: string): EntryStatus | undefined {
+function classifyTitle(title: string): DeclaredStage | undefined {
   if (title.length > MAX_TITLE_LENGTH) return undefined;
-  if (/^\W*~~[^~]+~~\W*$/u.test(title)) return 'past';
+  if (/^\W*~~[^~]+~~\W*$/u.test(title)) return 'obsolete';
   const markerPatterns = RULE_PHRASE.test(title) ? BRACKET_MARKERS : [...BRACKET_MARKERS, COLON_MARKER];
   const statuses = markerPatterns.flatMap((pattern) => classifyWords(pattern.exec(title)?.[1] ?? '') ?? []);
-  return statuses.find((status) => status !== 'holds');
+  return statuses.find((status) => status !== 'current');
 }
 
 const NOTICE_LABEL =
@@ -330,15 +331,19 @@ function isObsoleteNotice(line: string, title: string): boolean {
     .replaceAll(/[*_`]+/g, '')
     .replace(NOTICE_LABEL, '')
     .split(CLAUSE_SEPARATOR, 1);
-  return classifyClause(foldText(firstClause)) === 'past' && !isPartialReplacement(line.slice(0, MAX_TITLE_LENGTH));
+  return classifyClause(foldText(firstClause)) === 'obsolete' && !isPartialReplacement(line.slice(0, MAX_TITLE_LENGTH));
 }
 
-export function classifyEntry(content: string, fields: readonly Field[], statusField: Field | undefined): EntryStatus {
-  if (fields.some((field) => isSuccessorField(content, field))) return 'past';
+export function classifyEntry(
+  content: string,
+  fields: readonly Field[],
+  statusField: Field | undefined,
+): DeclaredStage {
+  if (fields.some((field) => isSuccessorField(content, field))) return 'obsolete';
   const [, title = '', firstBodyLine] = /^([^\n]*)\s*([^\n]+)?/.exec(content) ?? [];
   const fieldStatus = statusField && classifyField(content, statusField);
-  const markerStatus = fieldStatus === 'past' ? fieldStatus : classifyTitle(title);
-  return markerStatus === 'past' || (firstBodyLine !== undefined && isObsoleteNotice(firstBodyLine, title))
-    ? 'past'
-    : (fieldStatus ?? markerStatus ?? 'holds');
+  const markerStatus = fieldStatus === 'obsolete' ? fieldStatus : classifyTitle(title);
+  return markerStatus === 'obsolete' || (firstBodyLine !== undefined && isObsoleteNotice(firstBodyLine, title))
+    ? 'obsolete'
+    : (fieldStatus ?? markerStatus ?? 'current');
 }

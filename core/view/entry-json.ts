@@ -3,9 +3,11 @@
  * fields, so a new field of `EntryView` becomes public only when it is added here. No I/O.
  */
 import type { LifecycleFields, StagedEntry, VersionText } from '../entry/stage';
-import { getEntryStatus } from '../entry/status';
+import { getDeclaredStage } from '../entry/status';
 import type { EntryView, ReceivedView } from './entry-view';
 import { parseRecordContent } from '../text/record-content';
+import { type Standing, toStanding } from '../entry/standing';
+import type { NewerVersion } from '../entry/share-state';
 
 export function pickLifecycleFields(entry: LifecycleFields): LifecycleFields {
   const { stage, number, first_id, author, imported, edited, merged, draft, successor, conflicts_with } = entry;
@@ -30,17 +32,35 @@ export function pickLifecycleFields(entry: LifecycleFields): LifecycleFields {
   };
 }
 
+interface ReleasedText extends Omit<VersionText, 'declaredStage'> {
+  readonly standing: Standing;
+}
+
+const toTextJson = ({ title, content, declaredStage }: VersionText): ReleasedText => ({
+  title,
+  content,
+  standing: toStanding(declaredStage),
+});
+
+/** Serializes `newer_version`. */
+export function toNewerVersionJson(version: NewerVersion | undefined): object | undefined {
+  if (version === undefined) return undefined;
+  const { id, sequence, client, received_at, merged, draft, declaredStage, title, content } = version;
+  const standing = declaredStage && toStanding(declaredStage);
+  return { id, sequence, client, received_at, merged, draft, standing, title, content };
+}
+
 /**
  * Inside ctx, an entry has the text that counts. Released fields hold the newest version's text, so the text that
  * counts gets a field of its own. In a mirrored project, a draft changes no field, and has one of its own instead.
  */
 export function toReleasedText(
   entry: StagedEntry & Pick<LifecycleFields, 'proposed' | 'mirrored'> & { readonly title: string },
-): VersionText & { readonly counted?: VersionText; readonly proposed?: VersionText } {
-  const text = { title: entry.title, content: entry.content, standing: getEntryStatus(entry) };
-  const { proposed, mirrored } = entry;
-  if (proposed === undefined) return text;
-  return mirrored === true ? { ...text, proposed } : { ...proposed, counted: text };
+): ReleasedText & { readonly counted?: ReleasedText; readonly proposed?: ReleasedText } {
+  const text = toTextJson({ title: entry.title, content: entry.content, declaredStage: getDeclaredStage(entry) });
+  if (entry.proposed === undefined) return text;
+  const proposed = toTextJson(entry.proposed);
+  return entry.mirrored === true ? { ...text, proposed } : { ...proposed, counted: text };
 }
 
 function toRecordJson({ label, path, authors, content }: EntryView): object {
@@ -59,7 +79,7 @@ export function toEntryJson(entry: EntryView): object {
       flag,
       replaced_for,
       share_state,
-      newer_version,
+      newer_version: toNewerVersionJson(newer_version),
       changed_source: entry.changed_source,
       ...pickLifecycleFields(entry),
     },

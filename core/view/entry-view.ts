@@ -8,9 +8,9 @@ import type { ProjectReplacement } from '../entry/entry-warnings';
 import { type ArrivedEntry, type News, toArrivedEntry } from '../entry/read-mark';
 import { type ShareFields, isLeftBehind } from '../entry/share-notes';
 import type { ShareState, NewerVersion } from '../entry/share-state';
-import { type LifecycleFields, type Stage, STAGES_BY_STATUS, getStage } from '../entry/stage';
-import { getEntryStatus } from '../entry/status';
-import type { EntryStatus } from '../text/status';
+import { type LifecycleFields, type Stage, getStage } from '../entry/stage';
+import { getDeclaredStage } from '../entry/status';
+import type { DeclaredStage } from '../text/status';
 import { parseRecordContent } from '../text/record-content';
 import { getSourcePath } from '../text/parse';
 import { type Replacement, type Lifecycle, type Version, toProjectReplacements } from '../lifecycle/lifecycle';
@@ -34,8 +34,8 @@ export interface FileEntry {
   readonly type: EntryType;
   readonly title: string;
   readonly content: string;
-  /** The status declared in the text. See `getEntryStatus`. */
-  readonly standing: EntryStatus;
+  /** The status declared in the text. See `getDeclaredStage`. */
+  readonly declaredStage: DeclaredStage;
   /** The date as it is written. */
   readonly date: string | undefined;
   readonly tags: readonly string[];
@@ -140,8 +140,8 @@ export const listNumberedVersions = (versions: ShareFacts['versions'] = []) =>
   versions.flatMap(({ id, sequence = 0, redacted }) => (sequence > 0 ? { id, sequence, redacted } : []));
 
 /** Presents a file's text to `Lifecycles`, as the only version of an entry that isn't shared. */
-export function toFileVersion({ id, type, content, standing, date = '' }: FileEntry, origin: string): Version {
-  return { origin, id, type, content, standing, timestamp: date, sequence: Infinity, isInFile: true };
+export function toFileVersion({ id, type, content, declaredStage, date = '' }: FileEntry, origin: string): Version {
+  return { origin, id, type, content, declaredStage, timestamp: date, sequence: Infinity, isInFile: true };
 }
 
 /** A date in a file names no time zone, so the time that its readers have keeps `--since` the same everywhere. */
@@ -155,12 +155,12 @@ function findCreationTime({ id, date }: FileEntry, shared: Lifecycle | undefined
 
 /** In its own checkout, a file's text and status apply. The hub adds who wrote it, and whether it counts. */
 function describeFile({ file, lifecycle, shared, share }: FileFacts) {
-  const { id, type, title, content, standing, date, tags, section, state, line, rule, origin } = file;
+  const { id, type, title, content, declaredStage, date, tags, section, state, line, rule, origin } = file;
   const { author, imported, edited, draft, proposed, successor: sharedSuccessor } = shared?.fields ?? {};
   const hasNewestText = share?.state === 'shared';
   // A shared entry can replace this one without changing its text.
   const isReplaced = hasNewestText && sharedSuccessor !== undefined && (draft ?? proposed) === undefined;
-  const stage = isReplaced || (state ?? 'open') !== 'open' ? 'obsolete' : STAGES_BY_STATUS[standing];
+  const stage = isReplaced || (state ?? 'open') !== 'open' ? 'obsolete' : declaredStage;
   const numberedVersions = listNumberedVersions(share?.versions);
   const first = numberedVersions.find(({ redacted }) => redacted !== true);
   const createdAt = findCreationTime(file, shared);
@@ -173,7 +173,7 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
       kind: rule === undefined ? type : 'rule',
       stage: file.isDraft === true && stage !== 'obsolete' ? 'draft' : stage,
     } as const),
-    ...{ id, type, title, content, standing, date, tags, section, state, file: file.file, line, rule, origin },
+    ...{ id, type, title, content, declaredStage, date, tags, section, state, file: file.file, line, rule, origin },
     ...{ number: first?.sequence, first_id: first?.id, author, imported, edited },
     ...{ mirrored, record: shared?.fields.record },
     createdAt,
@@ -184,7 +184,8 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
     // In a mirrored project, a file with the merged text is up to date, whatever drafts follow it.
     proposed: hasNewestText && share.isMirrored && proposed?.content !== content ? proposed : undefined,
     successor:
-      (standing === 'past' ? lifecycle.fields.successor : undefined) ?? (isReplaced ? sharedSuccessor : undefined),
+      (declaredStage === 'obsolete' ? lifecycle.fields.successor : undefined) ??
+      (isReplaced ? sharedSuccessor : undefined),
   };
 }
 
@@ -206,7 +207,7 @@ function describeReceived({ version, lifecycle, location, inCheckout }: VersionF
     ...(inCheckout && { isRecord: true }),
     ...findFutureSkew(version),
     ...(isNewest ? fields : { stage, author, imported, superseded_by: newestId }),
-    ...{ type: version.type, title: getTitle(content), content, standing: getEntryStatus(text) },
+    ...{ type: version.type, title: getTitle(content), content, declaredStage: getDeclaredStage(text) },
     ...{ number, first_id: firstId, date: timestamp.slice(0, 'YYYY-MM-DD'.length), tags: [] },
   };
 }
@@ -241,7 +242,7 @@ export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
   return {
     ...entry,
     ...(held && { held }),
-    ...(isMergedRecord && { stage: STAGES_BY_STATUS[entry.standing], draft: undefined }),
+    ...(isMergedRecord && { stage: entry.declaredStage, draft: undefined }),
     ...describeRecord(entry),
     ...describeStatus(entry, lifecycle.replacements),
     ...(isProjectArchived === true && !isRuleInEffect && { archived: true as const }),

@@ -30,7 +30,7 @@ function parseReason(statusText: string, successorId?: string): string | undefin
   const [paragraph = ''] = statusText.slice(0, MAX_STATUS_LENGTH).split('\n\n', 1);
   const status = toPlainText(removeSuccessor(paragraph, successorId) ?? '');
   const separator = SEPARATOR.exec(status);
-  if (separator === null || classifyStatusText(status.slice(0, separator.index)) !== 'past') return undefined;
+  if (separator === null || classifyStatusText(status.slice(0, separator.index)) !== 'obsolete') return undefined;
   const reason = status.slice(separator.index + separator[0].length);
   // A date isn't a reason.
   return /\p{L}/u.test(reason) ? toSingleLine(reason, MAX_REASON_LENGTH) : undefined;
@@ -50,5 +50,5 @@ function readReason(content: string): string | undefined {
 export function findRetirementReason(entry: StagedEntry & LifecycleFields): string | undefined {
   const { content, draft, proposed } = entry;
   if (getStage(entry) === 'obsolete') return readReason(content);
-  return draft !== undefined && proposed?.standing === 'past' ? readReason(proposed.content) : undefined;
+  return draft !== undefined && proposed?.declaredStage === 'obsolete' ? readReason(proposed.content) : undefined;
 }

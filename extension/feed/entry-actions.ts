@@ -103,7 +103,7 @@ export function listStageActions(
     accept: canAcceptDraft || (stage === 'proposed' && canChangeFile),
     restore: stage === 'obsolete' && canChangeFile,
     replace: stage === 'current' && canChangeFile && kind !== 'convention',
-    retire: stage !== 'obsolete' && canChangeFile && fields.proposed?.standing !== 'past',
+    retire: stage !== 'obsolete' && canChangeFile && fields.proposed?.declaredStage !== 'obsolete',
   };
   const names = kind === 'task' ? (['retire'] as const) : (['accept', 'restore', 'replace', 'retire'] as const);
   return names.filter((action) => actions[action]);

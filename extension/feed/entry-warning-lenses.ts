@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { getLocalId } from '../../core/client/project/local-entries';
 import type { EntryName } from '../../core/entry/entry';
 import { type EntryWarning, formatWarning, getWarnings } from '../../core/entry/entry-warnings';
-import { getEntryStatus } from '../../core/entry/status';
+import { getDeclaredStage } from '../../core/entry/status';
 import { getField } from '../../core/text/parse';
 import { parseContext } from '../../core/markdown/parse';
 import { withoutIcons } from '../common/safe-text';
@@ -37,7 +37,7 @@ function findWarnings(projects: WorkspaceProjects, document: vscode.TextDocument
     const { range } = document.lineAt(document.positionAt(localEntry.span.start));
     // As in `ctx review`, confirming or retiring an entry dismisses earlier replacements.
     const confirmedDate = getField(localEntry.content, 'confirmed') ?? '';
-    const isObsolete = getEntryStatus(localEntry) === 'past';
+    const isObsolete = getDeclaredStage(localEntry) === 'obsolete';
     const warnings = getWarnings({
       flag,
       replaced_for: replacements.filter(({ date }) => !isObsolete && date > confirmedDate),

@@ -11,7 +11,7 @@ import type { UnsharedEntry } from '../share/unshared-entries';
 import { ATTENTION_COLOR, createOpenCommand, toRowLabel } from './entry-item';
 import type { SourceId } from './entry-actions';
 import { formatBranchSuffix, formatDraftState } from '../../core/entry/stage-notes';
-import { getEntryStatus } from '../../core/entry/status';
+import { getDeclaredStage } from '../../core/entry/status';
 
 export interface UnsharedRow extends Pick<UnsharedEntry, 'state' | 'isUnfinished'> {
   readonly kind: 'unshared';
@@ -37,7 +37,7 @@ export interface SummaryRow {
 const MAX_SIMILAR_ROWS = 3;
 
 function canRetire({ records }: Project, { record, content = '' }: UnsharedEntry): boolean {
-  if (record === undefined) return getEntryStatus({ content }) !== 'past';
+  if (record === undefined) return getDeclaredStage({ content }) !== 'obsolete';
   return records.all.some(({ path, actions }) => path === record.path && actions.includes('retire'));
 }
 

@@ -29,7 +29,7 @@ import { getLocalId } from '../../core/client/project/local-entries';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { buildConfirmedFields, buildRetiredFields } from '../../core/lifecycle/verdicts';
 import { findSecrets } from '../../core/protocol/secret-scanner';
-import { getEntryStatus } from '../../core/entry/status';
+import { getDeclaredStage } from '../../core/entry/status';
 import { FOOTER_NOTICE } from '../../core/markdown/entry-bounds';
 import type { ContextDocument, ContextEntry, Problem, ProblemCode } from '../../core/markdown/model';
 import { QUESTIONS_PROMPT } from '../common/field-prompts';
@@ -191,7 +191,7 @@ export function getReviewActions(
   today: string,
 ): CodeAction[] {
   const entry = findEntryAt(document, textDocument.offsetAt(range.start));
-  if (entry === undefined || getEntryStatus(entry) === 'past') return [];
+  if (entry === undefined || getDeclaredStage(entry) === 'obsolete') return [];
   const createAction = (title: string, fields: MetadataFields): CodeAction => {
     const splices = setMetadataFields(textDocument.getText(), entry, fields);
     return createQuickFix(

@@ -28,7 +28,11 @@ export interface ProjectRecords {
 
 export const NO_RECORDS: ProjectRecords = { all: [], warnings: [] };
 
-const ACTIONS_BY_STATUS = { proposed: ['accept', 'retire'], holds: ['replace', 'retire'], past: ['restore'] } as const;
+const ACTIONS_BY_STATUS = {
+  proposed: ['accept', 'retire'],
+  current: ['replace', 'retire'],
+  obsolete: ['restore'],
+} as const;
 
 /** These edit the file, so they follow its status. */
 function listStatusActions({ path, key, status = '', replacedBy }: DecisionRecord): readonly RecordAction[] {
@@ -36,8 +40,8 @@ function listStatusActions({ path, key, status = '', replacedBy }: DecisionRecor
   if (key !== '' || !/\.(?:mdx?|markdown)$/i.test(path)) return [];
   // No status line can undo a folder such as `superseded`.
   const folderStatus = getFolderStatus(getName(getParent(path))) ?? '';
-  if (!folderStatus.startsWith('archive') && classifyStatusText(folderStatus) === 'past') return [];
-  return ACTIONS_BY_STATUS[replacedBy.length > 0 ? 'past' : (classifyStatusText(status) ?? 'holds')];
+  if (!folderStatus.startsWith('archive') && classifyStatusText(folderStatus) === 'obsolete') return [];
+  return ACTIONS_BY_STATUS[replacedBy.length > 0 ? 'obsolete' : (classifyStatusText(status) ?? 'current')];
 }
 
 /** The team may have another status than the file: a retirement is still a draft, or the file is yet to be pulled. */

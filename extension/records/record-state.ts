@@ -47,7 +47,7 @@ export function describeRecordState(record: ProjectRecord, shared: LifecycleFiel
   const place = draft.branch === '' ? '' : ` on ${toSingleLine(draft.branch, MAX_NAME_LENGTH)}`;
   if (proposed === undefined) return { text: `Draft${place}`, action: 'copyLink' };
   return {
-    text: `${published} · Draft ${proposed.standing === 'past' ? 'retirement' : 'edit'}${place}`,
+    text: `${published} · Draft ${proposed.declaredStage === 'obsolete' ? 'retirement' : 'edit'}${place}`,
     action: 'copyLink',
   };
 }

@@ -50,10 +50,10 @@ export const listTabStops = ({ type, fields }: ContextEntry, gap: EntryGap): Spa
     .filter(({ start }) => start > gap.span.end),
 ];
 
-type EntryText = Pick<ContextEntry, 'type' | 'content'>;
+type TypedContent = Pick<ContextEntry, 'type' | 'content'>;
 
 /** Looks only at the template's fields. An imported record stays as it was written. */
-function listPlaceholderFields({ type, content }: EntryText): string[] {
+function listPlaceholderFields({ type, content }: TypedContent): string[] {
   const { fields } = parseContent(type, content);
   const names = fields['source'] === undefined ? FIELD_STEPS[type].map(([name]) => name) : [];
   const keys = omitGroupLabels(type, readBodyFields(type, content)).map(({ key }) => key);
@@ -61,7 +61,7 @@ function listPlaceholderFields({ type, content }: EntryText): string[] {
 }
 
 /** Whether an entry can't be shared as it is. */
-export function isUnfinished(entry: EntryText): boolean {
+export function isUnfinished(entry: TypedContent): boolean {
   const parts = { type: entry.type, ...parseContent(entry.type, entry.content) };
   return isPlaceholder(parts.title) || !hasExplanation(parts) || listPlaceholderFields(entry).length > 0;
 }

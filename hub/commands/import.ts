@@ -20,7 +20,7 @@ import {
   type ImportLine,
   LegacyEntryConverter,
   readImport,
-  readWithdrawals,
+  readWithheldEntries,
 } from '../store/import';
 import {
   addHubCommand,
@@ -79,10 +79,10 @@ async function importAll(
 ): Promise<void> {
   let batch: ImportLine[] = [];
   let batchChars = 0;
-  const withdrawnEntries = await readWithdrawals(file);
+  const withheld = await readWithheldEntries(file);
   for await (const line of readImport(file, converter, onRead)) {
     if ('reason' in line) tally.rejectLine(line);
-    else if (withdrawnEntries.has(entryKey(line.entry))) {
+    else if (withheld.has(entryKey(line.entry))) {
       tally.rejectLine({ lineNumber: line.lineNumber, reason: 'a later line redacts or hides it' });
     } else {
       const entryChars = line.entry.content.length;

@@ -15,7 +15,7 @@ import { prepareDataDirectory } from '../data-dir/data-directory';
 import { asIoError, nodeDisk } from '../data-dir/disk';
 import { readDatabaseMarker } from '../data-dir/database-marker';
 import { replayMarks } from '../engine/replay-marks';
-import { type Withdrawals, readWithdrawals } from '../store/import';
+import { type WithheldEntries, readWithheldEntries } from '../store/import';
 import type { RedoItem } from '../store/replay/redo';
 import { planRestore, applyRestore, type RestorePlan } from '../store/restore';
 import { addHubCommand, type HubCommandContext, type CommandFlags, type CommandRun } from './command-helpers';
@@ -46,21 +46,21 @@ async function requireConsent(
 }
 
 /** Reapplies any redactions and hiding that happened after the backup, so that the affected entries don't reappear. */
-async function reapplyWithdrawals(
+async function withholdAgain(
   { io, dataDir, withEngine }: RestoreRun,
   { history }: RestorePlan,
 ): Promise<readonly RedoItem[]> {
-  // Collect withdrawn entries from the log that this restore replaced, and from any logs that were replaced by earlier,
+  // Collect withheld entries from the log that this restore replaced, and from any logs that were replaced by earlier,
   // interrupted restores.
-  let withdrawals: Withdrawals = new Map();
+  let withheld: WithheldEntries = new Map();
   for (const name of (await nodeDisk.list(dataDir))
     .filter((fileName) => fileName.startsWith('before-restore-'))
     .sort()) {
     const logFile = path.join(dataDir, name, 'entries.jsonl');
-    if ((await nodeDisk.stat(logFile)) !== undefined) withdrawals = await readWithdrawals(logFile, withdrawals);
+    if ((await nodeDisk.stat(logFile)) !== undefined) withheld = await readWithheldEntries(logFile, withheld);
   }
-  if (withdrawals.size === 0 && history.lines.length === 0) return [];
-  const { count, redoItems } = await withEngine((engine) => replayMarks(engine, withdrawals, history));
+  if (withheld.size === 0 && history.lines.length === 0) return [];
+  const { count, redoItems } = await withEngine((engine) => replayMarks(engine, withheld, history));
   if (count > 0) io.stderr(`Redacted or hid ${pluralize(count, 'entry', 'entries')} again.\n`);
   return redoItems;
 }
@@ -113,7 +113,7 @@ async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
       io.stderr(`ctx: warning: ${warning} add them when you start it.\n`);
     }
     const { sequence } = plan.end;
-    const redoItems = [...plan.redoItems, ...(await reapplyWithdrawals(run, plan))];
+    const redoItems = [...plan.redoItems, ...(await withholdAgain(run, plan))];
     const text = `Restored ${pluralize(sequence, 'entry', 'entries')} to ${dataDir}. Start the hub: ${formatStartCommand(dataDir)}\n`;
     printResult(
       'hub_restored',

@@ -25,7 +25,7 @@ import { isRuleName } from '../../core/rules/formats/model';
 import { getQuoteKeys } from '../../core/lifecycle/references';
 import type { MarkedEntry, MarkReport } from '../../core/protocol/responses';
 import { createUnknownEntryError } from '../state/hub-state';
-import type { Withdrawals } from '../store/import';
+import type { WithheldEntries } from '../store/import';
 import { type LogLine, readPages, StoredLine, parseLineTail, parseStoredEntry } from '../store/log-reader';
 import { executeCommand, type LogEngine } from './log-engine';
 import { LogSummary } from './log-summary';
@@ -341,11 +341,11 @@ function createNoEntriesError({ origin, id, person }: Selection): HubError {
 }
 
 /** After a restore, reapplies the marks from the replaced log. @returns the number of marked entries */
-export async function reapplyWithdrawals(engine: LogEngine, withdrawals: Withdrawals): Promise<number> {
+export async function withholdAgain(engine: LogEngine, withheld: WithheldEntries): Promise<number> {
   const entries = (await scanEntries(engine, {})).filter(({ isRedacted }) => !isRedacted);
   let count = 0;
   for (const mark of ['redacted', 'hidden'] as const) {
-    const unmarkedEntries = entries.filter((entry) => withdrawals.get(entryKey(entry)) === mark);
+    const unmarkedEntries = entries.filter((entry) => withheld.get(entryKey(entry)) === mark);
     const request = { mark, reason: 'Reapplied after a restore', of: {} };
     // A writer may have erased them, so these lines don't hold back rules.
     if (mark === 'redacted') await rememberLines(engine, unmarkedEntries, 'writer');

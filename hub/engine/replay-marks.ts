@@ -5,14 +5,14 @@ import { onHubError } from '../../core/base/errors';
 import { markRequestFields } from '../../core/protocol/requests';
 import type { AuditLine } from '../../core/protocol/responses';
 import { MARK_STATE } from '../monitoring/audit-log';
-import type { Withdrawals } from '../store/import';
+import type { WithheldEntries } from '../store/import';
 import { parseLineTail } from '../store/log-reader';
 import { type AuditHistory, getTextField } from '../store/replay/audit-history';
 import { type MarkRecord, toMarkRecord } from '../store/mark-record';
 import type { RedoItem } from '../store/replay/redo';
 import { HiddenEntries } from './hidden-entries';
 import type { LogEngine } from './log-engine';
-import { markEntries, OPERATOR, reapplyWithdrawals } from './mark-entries';
+import { markEntries, OPERATOR, withholdAgain } from './mark-entries';
 
 const markRequestSchema = z.object(markRequestFields);
 const recordSchema = z.object({
@@ -28,19 +28,19 @@ const recordSchema = z.object({
 
 const COMMANDS = { redacted: 'redact', hidden: 'hide' } as const;
 
-function foldMarks(marks: readonly MarkRecord[]): Withdrawals {
+function foldMarks(marks: readonly MarkRecord[]): WithheldEntries {
   const uniqueMarks = [...new Map(marks.map((mark) => [mark.id, mark])).values()];
   // Sort by time. Sequence numbers are reused after a restore, so they serve only as a tiebreaker.
   uniqueMarks.sort((a, b) => Date.parse(a.received_at) - Date.parse(b.received_at) || a.sequence - b.sequence);
-  const withdrawals = new Map<string, 'redacted' | 'hidden'>();
+  const withheld = new Map<string, 'redacted' | 'hidden'>();
   for (const { kind, origin, ids } of uniqueMarks) {
     for (const key of ids.map((id) => entryKey({ origin, id }))) {
-      if (withdrawals.get(key) === 'redacted') continue;
-      if (kind === 'shown') withdrawals.delete(key);
-      else withdrawals.set(key, kind);
+      if (withheld.get(key) === 'redacted') continue;
+      if (kind === 'shown') withheld.delete(key);
+      else withheld.set(key, kind);
     }
   }
-  return withdrawals;
+  return withheld;
 }
 
 /** Returns the time that the last log line was received, or '' if the log is empty. */
@@ -92,24 +92,24 @@ async function replayEvent(
 
 /**
  * Replays the marks.
- * @param replacedWithdrawals the entries that were redacted or hidden in the logs that the restore replaced
+ * @param replacedWithheldEntries the entries that were redacted or hidden in the logs that the restore replaced
  * @returns `count`, the number of newly marked entries
  */
 export async function replayMarks(
   engine: LogEngine,
-  replacedWithdrawals: Withdrawals,
+  replacedWithheldEntries: WithheldEntries,
   { lines, corruptLines }: Pick<AuditHistory, 'lines' | 'corruptLines'>,
 ): Promise<{ readonly count: number; readonly redoItems: readonly RedoItem[] }> {
   const backupEndTime = await getLastReceivedAt(engine);
   const backupMarks = (await engine.marks()).flatMap((line) => toMarkRecord(line) ?? []);
   const auditMarks = lines.flatMap((line) => recordSchema.safeParse(line).data ?? []);
-  const withdrawals = new Map(foldMarks([...auditMarks.filter(({ hub }) => hub === engine.hubId), ...backupMarks]));
-  for (const [key, mark] of replacedWithdrawals) if (withdrawals.get(key) !== 'redacted') withdrawals.set(key, mark);
-  for (const [key, mark] of foldMarks(backupMarks)) if (withdrawals.get(key) === mark) withdrawals.delete(key);
-  const count = withdrawals.size === 0 ? 0 : await reapplyWithdrawals(engine, withdrawals);
+  const withheld = new Map(foldMarks([...auditMarks.filter(({ hub }) => hub === engine.hubId), ...backupMarks]));
+  for (const [key, mark] of replacedWithheldEntries) if (withheld.get(key) !== 'redacted') withheld.set(key, mark);
+  for (const [key, mark] of foldMarks(backupMarks)) if (withheld.get(key) === mark) withheld.delete(key);
+  const count = withheld.size === 0 ? 0 : await withholdAgain(engine, withheld);
 
   const redoItems: RedoItem[] = [];
-  for (const [key, mark] of withdrawals) {
+  for (const [key, mark] of withheld) {
     const [origin = '', id = ''] = key.split('/');
     if ((await engine.find({ origin, id })) === undefined) redoItems.push(createRedoItem(mark, key));
   }

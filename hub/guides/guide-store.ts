@@ -28,7 +28,7 @@ export class GuideStore {
   /** The guides that are held back for an operator, as of each project's last pass. */
   private readonly waitingPaths = new Map<string, Set<string>>();
 
-  private readonly withdrawals = new Set<Promise<unknown>>();
+  private readonly removals = new Set<Promise<unknown>>();
 
   constructor(
     dataDir: string,
@@ -106,7 +106,7 @@ export class GuideStore {
    * @returns whether the guide was stored
    */
   withdraw(project: string, guidePath: string): Promise<boolean> {
-    const withdrawal = this.enqueue(project, async () => {
+    const removal = this.enqueue(project, async () => {
       if (!this.publishers.has(project)) return false;
       this.waitingPaths.get(project)?.delete(guidePath);
       const indexed = await this.worker.call('describe', project);
@@ -116,8 +116,8 @@ export class GuideStore {
       await this.worker.call('apply', project, { changed: [], removed: [guidePath] });
       return true;
     });
-    this.withdrawals.add(withdrawal);
-    return withdrawal.finally(() => this.withdrawals.delete(withdrawal));
+    this.removals.add(removal);
+    return removal.finally(() => this.removals.delete(removal));
   }
 
   /** Deletes a project's index, which then counts as unsearched. */
@@ -128,9 +128,9 @@ export class GuideStore {
     });
   }
 
-  /** Resolves when the guides that have been withdrawn so far are gone. */
-  async awaitWithdrawals(): Promise<void> {
-    if (this.withdrawals.size > 0) await Promise.allSettled(this.withdrawals);
+  /** Resolves when the guides that have been removed so far are gone. */
+  async awaitRemovals(): Promise<void> {
+    if (this.removals.size > 0) await Promise.allSettled(this.removals);
   }
 
   close(): Promise<void> {

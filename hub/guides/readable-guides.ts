@@ -37,7 +37,7 @@ export class ReadableGuides {
   }
 
   async search(request: GuideSearchRequest): Promise<FoundGuides> {
-    await this.store.awaitWithdrawals();
+    await this.store.awaitRemovals();
     const requested = request.projects && new Set(request.projects);
     const listRequested = (): string[] => this.listProjects().filter((project) => requested?.has(project) !== false);
     const projects = listRequested();
@@ -61,7 +61,7 @@ export class ReadableGuides {
 
   /** @param project without it, the guides of all projects on this node are listed */
   async listRecent(project: string | undefined, limit: number): Promise<readonly RecentGuide[]> {
-    await this.store.awaitWithdrawals();
+    await this.store.awaitRemovals();
     const here = this.listProjects().filter((name) => name === (project ?? name) && this.store.isPublished(name));
     const guides = here.length === 0 ? [] : await this.store.worker.call('listRecent', here, limit);
     return this.areStillReadable(here) ? guides : [];
@@ -77,7 +77,7 @@ export class ReadableGuides {
     project: string,
     query: () => Promise<T | undefined>,
   ): Promise<GuideCoverage & { readonly result?: T }> {
-    await this.store.awaitWithdrawals();
+    await this.store.awaitRemovals();
     if (!this.listProjects().includes(project)) return { unsearched: [] };
     const result = this.store.isPublished(project) ? await query() : undefined;
     if (result === undefined) return { unsearched: [project] };

@@ -8,7 +8,11 @@ import type { HashGroup } from '../state/erased-lines';
 import type { GuideHold, GuideMark, HoldDetails } from '../state/guide-holds';
 import { listErasedLines } from '../withholding/comparable-lines';
 import { encloseHashes, hashAll, toGuideErasureId, toKeptLine } from '../withholding/erased-hashes';
-import type { PublishedGuides } from './published-guides';
+
+interface GuideReader {
+  listPaths(project: string): Promise<readonly string[] | undefined>;
+  read(project: string, path: string): Promise<Pick<GuideView, 'content'> | undefined>;
+}
 
 export interface RememberedGuide {
   readonly details: HoldDetails;
@@ -55,7 +59,7 @@ export async function rememberGuide(
 /** Finds the published guides that have any of these lines, and lets each keep those even if the index is lost. */
 export async function keepGuideLines(
   engine: LogEngine,
-  guides: PublishedGuides,
+  guides: GuideReader,
   project: string,
   lines: ReadonlySet<string>,
   by: HashGroup['by'],

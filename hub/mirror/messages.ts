@@ -49,10 +49,13 @@ export interface FileProblem {
   readonly message: string;
 }
 
+/** Why text is held if it repeats something that was retracted, redacted or hidden. The value is the released one. */
+export const WITHHELD = 'withdrawn';
+
 export interface HeldEntry {
   readonly id: string;
   readonly file: string;
-  readonly reason: 'secret' | 'withdrawn';
+  readonly reason: 'secret' | typeof WITHHELD;
   readonly message: string;
   /** Identifies this text, and the retractions that it is held back for. */
   readonly key: string;

@@ -38,7 +38,7 @@ export class PublishedGuides {
   /** As of each project's last pass. */
   private readonly chapters = new Map<string, readonly Chapter[]>();
   /**
-   * The commit that each project's guides were last read from, or none if they were withdrawn since. It is missing until
+   * The commit that each project's guides were last read from, or none if they were removed since. It is missing until
    * a pass on this node has dealt with them.
    */
   readonly sources = new Map<string, GuideSource>();

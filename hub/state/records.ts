@@ -47,7 +47,7 @@ const identitySchema = accountSchema.extend({
 
 /** Part of a pass's record if its runner shares its settings. Other nodes may then serve the guides, and take over. */
 export const sharedPassSchema = z.object({
-  /** The commit whose guides are published. Missing if there are none, or they are withdrawn. */
+  /** The commit whose guides are published. Missing if there are none, or they were removed. */
   guide_commit: z.string().optional(),
   /** Whether the runner has found that no item of `excludeGuides` has stopped matching in that commit. */
   exclusions_intact: z.literal(true).optional(),

@@ -83,28 +83,27 @@ export async function* readImport(
   }
 }
 
-export type Withdrawals = ReadonlyMap<string, 'redacted' | 'hidden'>;
+export type WithheldEntries = ReadonlyMap<string, 'redacted' | 'hidden'>;
 
 /**
  * Finds the entries that a log or journal marks as redacted or hidden. The file may still contain their content.
- * @param previousWithdrawals the result for older logs
+ * @param previousWithheldEntries the result for older logs
  */
-export async function readWithdrawals(
+export async function readWithheldEntries(
   file: string,
-  previousWithdrawals: Withdrawals = new Map(),
-): Promise<Withdrawals> {
-  const withdrawals = new Map(previousWithdrawals);
+  previousWithheldEntries: WithheldEntries = new Map(),
+): Promise<WithheldEntries> {
+  const withheld = new Map(previousWithheldEntries);
   for await (const { bytes } of readFileChunks(nodeDisk, await fs.realpath(file))) {
     for (const { kind, origin, ids } of parseMarks(bytes)) {
       for (const key of ids.map((id) => entryKey({ origin, id }))) {
         // Redaction is permanent, even if the entry is later hidden or unhidden.
-        if (kind === 'redacted' || (kind === 'hidden' && withdrawals.get(key) !== 'redacted'))
-          withdrawals.set(key, kind);
-        else if (kind === 'shown' && withdrawals.get(key) === 'hidden') withdrawals.delete(key);
+        if (kind === 'redacted' || (kind === 'hidden' && withheld.get(key) !== 'redacted')) withheld.set(key, kind);
+        else if (kind === 'shown' && withheld.get(key) === 'hidden') withheld.delete(key);
       }
     }
   }
-  return withdrawals;
+  return withheld;
 }
 
 /** The client name used for entries from the original hub, which didn't record client names. */

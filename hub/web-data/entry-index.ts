@@ -227,7 +227,6 @@ function createRowBuilder(
     const isRelated = hit?.via === 'meaning';
     const excerpts = hit && findExcerpts(hit, hits.indexOf(hit));
     const [first = '', second] = excerpts === undefined ? [extractSummary(content)] : toBriefLines(excerpts);
-    const status = toReleasedText(entry).standing;
     const warnings = toWarningRows(view.sql, entry, view.reader);
     const corrections = listCorrections(hit === undefined ? [] : [hit]);
     return {
@@ -236,7 +235,7 @@ function createRowBuilder(
       news_at: entry.news?.at,
       news_sequence: entry.news?.sequence,
       reason: findRetirementReason(entry),
-      standing: status,
+      standing: toReleasedText(entry).standing,
       stage: getStage(entry),
       warnings,
       title: highlight(link.title),

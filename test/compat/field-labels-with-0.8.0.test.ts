@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import fc from 'fast-check';
-import { getEntryStatus } from '../../core/entry/status';
+import { getDeclaredStage } from '../../core/entry/status';
 import { buildRetiredFields, isRemoval, REMOVED_STATUS } from '../../core/lifecycle/verdicts';
 import { parseText } from '../../core/markdown/add-drafts';
 import type { MetadataFields } from '../../core/markdown/metadata-fields';
@@ -14,6 +14,7 @@ import { removeTempDirs } from '../support/processes';
 import { newProject, succeeded } from '../support/projects';
 import { unpackReleasedProgram } from '../support/released';
 import { runCommand } from '../support/run-command';
+import { toStanding } from '../../core/entry/standing';
 
 const listSpellings = (name: string): string[] => [
   `**${name}**: `,
@@ -85,7 +86,7 @@ describe('a change to a field', () => {
           const sharedText =
             standing === 'past' ? setStatusField(oldContent, status) : setField(oldContent, 'status', status);
           for (const result of [content, sharedText])
-            assert.equal(getEntryStatus({ content: result }), standing, result);
+            assert.equal(toStanding(getDeclaredStage({ content: result })), standing, result);
           files[layout.type] += text;
           files.decision += `## [2026-03-04] Shared ${sharedText}\n\n`;
           expected.set(title, standing).set(`Shared ${title}`, standing);
@@ -121,7 +122,7 @@ describe('a change to a field', () => {
   it('marks shared text as removed, even with a second status or an unclosed code block', () => {
     for (const body of ['**State**: Accepted\n\n**Status**: Accepted', '**Status**: Accepted\n\n```\npoll()']) {
       const content = setStatusField(`Poll\n\n${body}`, REMOVED_STATUS);
-      assert.deepEqual([getEntryStatus({ content }), isRemoval(content)], ['past', true], content);
+      assert.deepEqual([getDeclaredStage({ content }), isRemoval(content)], ['obsolete', true], content);
     }
   });
 

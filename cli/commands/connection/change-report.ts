@@ -8,7 +8,7 @@ import type { PublishedEntry } from '../../../core/entry/entry';
 import { getEntryKind } from '../../../core/entry/entry-kind';
 import { getShareNote } from '../../../core/entry/share-notes';
 import { getStaleNote } from '../../../core/text/parse';
-import { findFinishedState, getEntryStatus } from '../../../core/entry/status';
+import { findFinishedState, getDeclaredStage } from '../../../core/entry/status';
 import { formatStaleSource, type StaleSource } from '../../../core/import/stale-source';
 import { pluralize, sanitizeLine } from '../../common/output';
 import { formatUnmergedAnswers } from '../../common/unmerged-answers';
@@ -16,6 +16,7 @@ import type { OwnDraft } from '../../../core/client/operations/checkout';
 import { formatBranchSuffix, formatDraftState } from '../../../core/entry/stage-notes';
 import { getFirstNumber, isOwnRetraction } from '../../../core/entry/shared-versions';
 import { groupBy } from '../../../core/base/group-by';
+import { toNewerVersionJson } from '../../../core/view/entry-json';
 
 /** The length of a shortened ID. Every command accepts an ID prefix of this length. */
 const SHORT_ID_LENGTH = 13;
@@ -33,9 +34,9 @@ type ListedEntry = Pick<ProjectItem, 'id' | 'type' | 'title'> & {
 
 /** Returns a status suffix such as ` (done)`, or an empty string if the entry is current. */
 export function formatEntryState(
-  entry: Pick<PublishedEntry, 'id' | 'type' | 'content'> & Pick<ProjectItem, 'standing'>,
+  entry: Pick<PublishedEntry, 'id' | 'type' | 'content'> & Pick<ProjectItem, 'declaredStage'>,
 ): string {
-  if (getEntryStatus(entry) === 'past') {
+  if (getDeclaredStage(entry) === 'obsolete') {
     if (getEntryKind(entry) === 'rule') return ' (deleted)';
     return ` (${findFinishedState(entry.content)?.toLowerCase() ?? 'retired'})`;
   }
@@ -43,14 +44,14 @@ export function formatEntryState(
 }
 
 /** Lists an entry with the status that sharing would give it. */
-export const toEditRow = ({ id, type, title, content, versions, standing }: ProjectItem): ListedEntry => ({
+export const toEditRow = ({ id, type, title, content, versions, declaredStage }: ProjectItem): ListedEntry => ({
   id,
   versions,
   type,
   title,
   // A status is slow to work out, and only the first rows are shown.
   get suffix(): string {
-    return content === undefined ? ' (deleted)' : formatEntryState({ id, type, content, standing });
+    return content === undefined ? ' (deleted)' : formatEntryState({ id, type, content, declaredStage });
   },
 });
 
@@ -248,5 +249,5 @@ export const statesToJson = ({ items, blockedItems }: ProjectStates): object[] =
       type,
       title,
       share_state: state,
-      newer_version: newerVersion,
+      newer_version: toNewerVersionJson(newerVersion),
     }));

@@ -17,7 +17,7 @@ import { ensureHubFolder, type HubFolder } from '../../../core/client/state/hub-
 import { parseEntryLines, isEntryId, isEntryType, type PublishedEntry, getTitle } from '../../../core/entry/entry';
 import type { EntryKind } from '../../../core/entry/entry-kind';
 import { isRuleEntryId, RULE_ID_PREFIX } from '../../../core/entry/rule-id';
-import { getEntryStatus } from '../../../core/entry/status';
+import { getDeclaredStage } from '../../../core/entry/status';
 import { formatStaleSource } from '../../../core/import/stale-source';
 import { rethrowFileError } from '../../../core/machine/files/file-errors';
 import { showProgress } from '../../../core/machine/terminal/process-io';
@@ -59,6 +59,7 @@ import {
 import { summarizeUnshared, type UnsharedSummary } from './unshared-summary';
 import { SUMMARIES } from '../summaries';
 import { parseRecordReferences } from '../../../core/view/record-reference';
+import { toStanding } from '../../../core/entry/standing';
 
 interface ShareFlags extends InputFlags {
   readonly pending?: boolean;
@@ -239,7 +240,11 @@ async function shareMergedBranch(context: ShareContext): Promise<number> {
   const exitCode = plan.skipped.conflicts.length > 0 ? ERROR_CODE_INFO.bad_data.exit : 0;
   if (flags.dryRun !== true) return (await sendAndPrintTotals(plan, context, { skippedCount })) || exitCode;
   const entries = plan.steps.flatMap(({ version }) => version ?? []);
-  const jsonEntries = entries.map((entry) => ({ id: entry.id, type: entry.type, standing: getEntryStatus(entry) }));
+  const jsonEntries = entries.map((entry) => ({
+    id: entry.id,
+    type: entry.type,
+    standing: toStanding(getDeclaredStage(entry)),
+  }));
   const lines = entries.map((entry) => `${formatPreviewLine(entry)}${formatEntryState(entry)}\n`);
   printResult(flags, io, 'shared', { entries: jsonEntries, skipped: skippedCount }, lines.join(''));
   return exitCode;

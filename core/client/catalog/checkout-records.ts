@@ -147,7 +147,7 @@ export function describeTwin(
   const { newest } = files.twins?.get(record) ?? {};
   if (newest === undefined) return undefined;
   const twin = reader.describe(newest, ambiguousIds, { inCheckout: {} });
-  const hasSameStatus = twin.standing === record.standing;
+  const hasSameStatus = twin.declaredStage === record.declaredStage;
   if (files.isMirrored !== true)
     return hasSameStatus && twin.stage !== 'draft' && hasSameText(record, twin.content) ? twin : undefined;
   const versions = reader.shared.loadVersions(newest) ?? [];

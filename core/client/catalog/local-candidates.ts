@@ -134,7 +134,8 @@ class Selection {
   private rank(postings: readonly Postings[], positions: Iterable<number> = this.lengths.keys()): number[] {
     const { scores } = scoreEntries(postings, this.lengths, EMPTY_CORPUS_STATS);
     const getScore = (position: number): number =>
-      (scores[position] ?? 0) * (this.snapshot.localEntries[position]?.standing === 'holds' ? 1 : OBSOLETE_DISCOUNT);
+      (scores[position] ?? 0) *
+      (this.snapshot.localEntries[position]?.declaredStage === 'current' ? 1 : OBSOLETE_DISCOUNT);
     return [...new Set(positions)].sort((a, b) => getScore(b) - getScore(a) || a - b);
   }
 

@@ -2,7 +2,7 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { groupBy } from '../../base/group-by';
 import { type EntryKind, ENTRY_KINDS, getEntryKind } from '../../entry/entry-kind';
-import { type Stage, STAGES_BY_STATUS } from '../../entry/stage';
+import type { Stage } from '../../entry/stage';
 import type { Versions } from '../../lifecycle/lifecycle';
 import { type EntrySummary, selectEntrySummaries } from '../../machine/cache-db/project-totals';
 import { CachedVersions } from '../../machine/cache-db/version-source';
@@ -23,7 +23,9 @@ const getLastSequence = (versions: Versions): number => versions.at(-1)?.sequenc
 /** Only the entries whose status doesn't tell their stage are parsed. */
 function categorize(sql: Sqlite, summaries: readonly EntrySummary[], claimedSequences: ReadonlySet<number>) {
   const source = new CachedVersions(sql, { nowMs: Date.now() });
-  const unclear = summaries.filter(({ status, sequence }) => status === null || claimedSequences.has(sequence));
+  const unclear = summaries.filter(
+    ({ declaredStage, sequence }) => declaredStage === undefined || claimedSequences.has(sequence),
+  );
   const lifecycles = new Map(
     source
       .loadBySequence(unclear.map(({ sequence }) => sequence))
@@ -31,7 +33,7 @@ function categorize(sql: Sqlite, summaries: readonly EntrySummary[], claimedSequ
   );
   return summaries.map((summary) => {
     const { fields, versions } = lifecycles.get(summary.sequence) ?? {};
-    const stage = fields?.stage ?? STAGES_BY_STATUS[summary.status ?? 'holds'];
+    const stage = fields?.stage ?? summary.declaredStage ?? 'current';
     return {
       ...summary,
       isListed: fields?.dormant !== true,

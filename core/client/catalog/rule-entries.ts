@@ -39,7 +39,7 @@ function toEntry(rule: Rule, origin: string | undefined): FileEntry {
   return {
     id,
     type: 'convention',
-    standing: 'holds',
+    declaredStage: 'current',
     title,
     content: [title, body, scopeLine].filter((part) => part !== '').join('\n\n'),
     date: undefined,

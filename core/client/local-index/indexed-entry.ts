@@ -2,7 +2,7 @@
 import { getLineNumberAt, createLineCounter } from '../../base/blocks';
 import { onHubError } from '../../base/errors';
 import type { EntryType } from '../../entry/entry-types';
-import { getEntryStatus } from '../../entry/status';
+import { getDeclaredStage } from '../../entry/status';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
 import { findHiddenTextProblems } from '../../markdown/diagnose';
@@ -92,12 +92,12 @@ export async function readIndexedFile(
       legacySha256: forms.legacyContent === undefined ? undefined : sha256Hex(forms.legacyContent),
       isIdDerived: entry.id === undefined || undefined,
       mayReplace: content.includes(REPLACES_MARKER) || undefined,
-      standing: 'holds',
+      declaredStage: 'current',
     } as const;
     const knownEntry = knownEntries.get(getTextKey(unclassified));
-    const standing = knownEntry?.standing ?? getEntryStatus({ type, content });
+    const declaredStage = knownEntry?.declaredStage ?? getDeclaredStage({ type, content });
     const { label, path } = knownEntry ?? describeRecord({ type, content }) ?? {};
-    return { ...unclassified, standing, label, path };
+    return { ...unclassified, declaredStage, label, path };
   });
   const conflict = describeConflict(file, contextFile.text, contextFile.document.conflicts)?.message;
   return { ...name, sha256: sha256Hex(contextFile.text), warning: describeHiddenText(contextFile), conflict, entries };

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { groupBy } from '../../base/group-by';
 import { getTitle } from '../../entry/entry';
-import { getEntryStatus } from '../../entry/status';
+import { getDeclaredStage } from '../../entry/status';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
 import type { DecisionRecord } from '../../records/record';
@@ -27,7 +27,7 @@ function toIndexedRecord(record: DecisionRecord, root: string): IndexedRecord {
     ...{ sha256: sha256Hex(content), length: content.length, readText: () => content },
     type: 'decision',
     mayReplace: replaces.length > 0 || undefined,
-    standing: getEntryStatus({ type: 'decision', content }),
+    declaredStage: getDeclaredStage({ type: 'decision', content }),
   };
 }
 

@@ -12,7 +12,7 @@
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { EntryName, EntryType, FlagChange } from '../../entry/entry';
-import { getEntryStatus } from '../../entry/status';
+import { getDeclaredStage } from '../../entry/status';
 import { findRepositoryRoot } from '../../git/repository';
 import type { ProjectItem } from '../share-states/project-item';
 import type { LocalEntry } from '../project/local-entries';
@@ -269,7 +269,7 @@ export class Checkout {
     await this.dropUnsent(steps);
     const merged = steps.flatMap(({ title, version, outcome }) =>
       version !== undefined && outcome?.kind === 'shared'
-        ? { title, isRetired: getEntryStatus(version) === 'past' }
+        ? { title, isRetired: getDeclaredStage(version) === 'obsolete' }
         : [],
     );
     if (merged.length > 0) await this.receive();

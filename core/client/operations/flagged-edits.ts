@@ -1,5 +1,5 @@
 /** Finds the entries that are still flagged after a new version of them was shared. For the CLI and the editor. */
-import { getEntryStatus } from '../../entry/status';
+import { getDeclaredStage } from '../../entry/status';
 import { readVersions } from '../outbox/entry-versions';
 import type { ShareOutcome } from './queue-and-send';
 import { ensureHubFolder } from '../state/hub-folder';
@@ -21,7 +21,9 @@ export async function findFlaggedEdits(
   const versions = await readVersions(ensureHubFolder(catalog.paths, catalog.options.env));
   const edits = outcomes.filter(({ id, kind }) => {
     const { supersedes, entry } = versions.get(id)?.at(-1) ?? {};
-    return kind !== 'refused' && supersedes !== undefined && entry !== undefined && getEntryStatus(entry) !== 'past';
+    return (
+      kind !== 'refused' && supersedes !== undefined && entry !== undefined && getDeclaredStage(entry) !== 'obsolete'
+    );
   });
   if (edits.length === 0) return [];
   const outcomesByChain = new Map(edits.map((outcome) => [versions.get(outcome.id), outcome]));

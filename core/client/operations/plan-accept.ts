@@ -2,9 +2,9 @@
 import { HubError } from '../../base/errors';
 import { getPersonName, getTitle, type PublishedEntry } from '../../entry/entry';
 import { isRuleEntryId } from '../../entry/rule-id';
-import { ACCEPT_TOOL, type Stage, STAGES_BY_STATUS } from '../../entry/stage';
+import { ACCEPT_TOOL, type Stage } from '../../entry/stage';
 import { formatBranch } from '../../entry/stage-notes';
-import { getEntryStatus } from '../../entry/status';
+import { getDeclaredStage } from '../../entry/status';
 import { toSafeName, toSingleLine } from '../../entry/untrusted-text';
 import { removeFormatting } from '../../markdown/formatting';
 import { findReplacedReferences, findSuccessorReference, isSupersededBy } from '../../lifecycle/references';
@@ -56,20 +56,22 @@ async function findRivals(loaded: LoadedProject, { id, content = '' }: ProjectIt
       ...claimants.map((claimant) => claimant.id),
     ];
   };
-  const isCurrent = getEntryStatus({ type: 'decision', content }) === 'holds';
+  const isCurrent = getDeclaredStage({ type: 'decision', content }) === 'current';
   const chain = new Set([id, ...listReplaced(content)]);
   // The set grows during this loop. Two entries that are already current may have split a predecessor on purpose.
   for (const member of chain)
     if (!isCurrent || !listReplaced(content).includes(member))
       for (const successor of listSuccessors(member)) chain.add(successor);
-  return entries.filter((entry) => entry.id !== id && chain.has(entry.id) && getEntryStatus(entry.entry) === 'holds');
+  return entries.filter(
+    (entry) => entry.id !== id && chain.has(entry.id) && getDeclaredStage(entry.entry) === 'current',
+  );
 }
 
 async function findReplacedRecords(loaded: LoadedProject, { content = '' }: ProjectItem): Promise<ProjectItem[]> {
   const references = findReplacedReferences(content).filter(({ origin }) => origin === undefined);
   const items = await Promise.all(references.map(({ id }) => loaded.findItem(id)));
   return items.flatMap((item) =>
-    item?.record && getEntryStatus({ content: item.content ?? '' }) === 'holds' ? item : [],
+    item?.record && getDeclaredStage({ content: item.content ?? '' }) === 'current' ? item : [],
   );
 }
 
@@ -113,15 +115,15 @@ async function planCounting(
 /** A draft counts together with the draft retirements of the entries that it replaces. */
 async function planDraft(loaded: LoadedProject, item: ProjectItem, draft: SharedText): Promise<readonly Step[]> {
   const step = await planCounting(loaded, item, draft, () => {
-    const status = getEntryStatus(draft);
-    return status === 'past'
+    const status = getDeclaredStage(draft);
+    return status === 'obsolete'
       ? undefined
       : status === 'proposed'
         ? setField(draft.content, 'status', getAcceptedStatus(item))
         : draft.content;
   });
   if (step?.version === undefined) return [];
-  assertStatus(item.id, step.version.content, 'holds');
+  assertStatus(item.id, step.version.content, 'current');
   const ids = [item.id, ...item.versions.map(({ id }) => id)];
   const steps = [step];
   for (const { origin, id } of findReplacedReferences(step.version.content)) {
@@ -142,7 +144,7 @@ function describeDraft(item: ProjectItem, draft: SharedText): string | undefined
   const author = toSafeName(getPersonName(draft.client ?? ''));
   const branch = formatBranch(draft.meta?.draft ?? '');
   const source = `Your files don't have the accepted text, which ${author} shared from ${branch}.`;
-  return getEntryStatus(draft) === 'proposed'
+  return getDeclaredStage(draft) === 'proposed'
     ? `${source} The file there still says that it is proposed, so accept it again after the merge.`
     : source;
 }
@@ -192,8 +194,8 @@ export async function planAcceptance(
     throw new HubError('usage', `${name} is a task.`, { advice: `To reopen it: ctx task reopen ${id}` });
   if (item.record === undefined) await assertNotRecord(loaded, item, 'change status');
   const isMirrored = await loaded.isMirrored();
-  const status = content === undefined ? undefined : getEntryStatus({ type, content });
-  const draft = status === 'proposed' || status === 'past' ? undefined : await findDraft(loaded, item);
+  const status = content === undefined ? undefined : getDeclaredStage({ type, content });
+  const draft = status === 'proposed' || status === 'obsolete' ? undefined : await findDraft(loaded, item);
   const draftSteps = draft === undefined ? [] : await planDraft(loaded, item, draft);
   const accepted = draftSteps[0]?.version?.content;
   if (isMirrored && accepted !== undefined) {
@@ -216,12 +218,12 @@ export async function planAcceptance(
   if (item.record !== undefined)
     return {
       steps: await planRecordSteps(loaded, item, item.record, policy),
-      was: STAGES_BY_STATUS[status],
+      was: status,
       id,
       title,
     };
 
-  const acceptance: EntryUpdate[] = status === 'holds' ? [] : [{ id, fields: { status: getAcceptedStatus(item) } }];
+  const acceptance: EntryUpdate[] = status === 'current' ? [] : [{ id, fields: { status: getAcceptedStatus(item) } }];
   const rivals = [...(await findRivals(loaded, item)), ...(await findReplacedRecords(loaded, item))];
   const retirements = rivals.map((rival): EntryUpdate => ({
     id: rival.id,
@@ -234,12 +236,12 @@ export async function planAcceptance(
   );
   assertNoRefusal(steps);
   const ownStep = steps.find((step) => step.id === id);
-  if (ownStep?.contents !== undefined) assertStatus(id, ownStep.contents.after, 'holds');
+  if (ownStep?.contents !== undefined) assertStatus(id, ownStep.contents.after, 'current');
   const isCurrentForReaders = item.versions.length > 0 && (ownStep?.version ?? ownStep?.held) === undefined;
   const awaitedId = isCurrentForReaders ? undefined : id;
   return {
     steps: steps.map((step) => (step.id === id ? step : { ...step, awaitedId })),
-    was: STAGES_BY_STATUS[status],
+    was: status,
     id,
     title,
   };

@@ -9,7 +9,7 @@ import { type EntryReference, formatReference } from '../../lifecycle/references
 import { getLayout } from '../project/context-file';
 import type { Change, EntryUpdate, NewEntry, Plan, Policy, Step } from './change';
 import type { LoadedProject } from './loaded-project';
-import { getEntryStatus } from '../../entry/status';
+import { getDeclaredStage } from '../../entry/status';
 import { renderDraft } from '../../markdown/render';
 import { shellCommand } from '../../base/shell-quote';
 
@@ -38,7 +38,7 @@ export async function planAddition(
   const addition: Step = { id, type, title, edit: { kind: 'add', draft } };
   const replacedEntries: EntryReference[] = [];
   // A proposal replaces nothing until it is accepted.
-  const isProposal = getEntryStatus({ type, content: renderDraft(draft) }) === 'proposed';
+  const isProposal = getDeclaredStage({ type, content: renderDraft(draft) }) === 'proposed';
   for (const reference of isProposal ? [] : replaces) {
     // Another project's entry still applies there, and a rule or an entry that has no file here can't be marked.
     const item = reference.origin === undefined ? await loaded.findItem(reference.id) : undefined;

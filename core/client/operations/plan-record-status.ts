@@ -2,8 +2,8 @@
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { shellQuote } from '../../base/shell-quote';
-import { getEntryStatus } from '../../entry/status';
-import { classifyStatusText, type EntryStatus } from '../../text/status';
+import { getDeclaredStage } from '../../entry/status';
+import { classifyStatusText, type DeclaredStage } from '../../text/status';
 import type { EntryReference } from '../../lifecycle/references';
 import { toRelativePath } from '../../machine/files/relative-path';
 import type { DecisionRecord } from '../../records/record';
@@ -35,9 +35,9 @@ export interface StatusChange {
   readonly reason?: string | undefined;
 }
 
-const getOwnStatus = ({ status = '' }: DecisionRecord): EntryStatus => classifyStatusText(status) ?? 'holds';
-export const getRecordStatus = (record: DecisionRecord): EntryStatus =>
-  record.replacedBy.length > 0 ? 'past' : getOwnStatus(record);
+const getOwnStatus = ({ status = '' }: DecisionRecord): DeclaredStage => classifyStatusText(status) ?? 'current';
+export const getRecordStatus = (record: DecisionRecord): DeclaredStage =>
+  record.replacedBy.length > 0 ? 'obsolete' : getOwnStatus(record);
 
 /** A link's text is the record's heading, as in adr-tools. */
 export const toTarget = ({ path: file, key, label, title }: DecisionRecord, id: string, text: string): Target => ({
@@ -139,7 +139,7 @@ export async function planStatusChanges(
   const steps: Step[] = [];
   for (const { record, kind, successor, edit } of planned) {
     const after = preview.find((candidate) => candidate.path === record.path);
-    if (after === undefined || getRecordStatus(after) !== (kind === 'accepted' ? 'holds' : 'past'))
+    if (after === undefined || getRecordStatus(after) !== (kind === 'accepted' ? 'current' : 'obsolete'))
       throw createStatusError(record, `wouldn't read as ${kind}, because another line or record contradicts that`);
     const item = await loaded.requireItem(items.getId(record));
     const awaitedId = successor?.id;
@@ -198,7 +198,7 @@ export async function planRecordRetirement(
   const kind = successor ? 'superseded' : status === 'proposed' ? 'rejected' : 'deprecated';
   const [step] = await planStatusChanges(
     loaded,
-    status === 'past' && !successor ? [] : [{ record, kind, successor, reason }],
+    status === 'obsolete' && !successor ? [] : [{ record, kind, successor, reason }],
   );
   return (
     step ?? {
@@ -216,17 +216,17 @@ export async function planRecordAcceptance(
   record: DecisionRecord,
 ): Promise<Step[]> {
   const items = await loaded.readRecords();
-  const status = getEntryStatus({ content });
+  const status = getDeclaredStage({ content });
   const find = (locations: DecisionRecord['replaces']): DecisionRecord[] =>
     locations.flatMap((location) => items.find(items.getId(location)) ?? []);
-  const rivals = new Set(status === 'holds' ? [] : find([...record.replaces, ...record.replacedBy]));
+  const rivals = new Set(status === 'current' ? [] : find([...record.replaces, ...record.replacedBy]));
   // The set grows during this loop.
   for (const rival of rivals) for (const next of find(rival.replacedBy)) if (next !== record) rivals.add(next);
   const successor = await findTarget(loaded, { id });
   const retirements = [...rivals]
-    .filter((rival) => getRecordStatus(rival) !== 'past')
+    .filter((rival) => getRecordStatus(rival) !== 'obsolete')
     .map((rival): StatusChange => ({ record: rival, kind: 'superseded', successor }));
-  return planStatusChanges(loaded, status === 'holds' ? [] : [{ record, kind: 'accepted' }, ...retirements]);
+  return planStatusChanges(loaded, status === 'current' ? [] : [{ record, kind: 'accepted' }, ...retirements]);
 }
 
 /** Lists the current entries in `.context` that a record says it supersedes. */
@@ -238,6 +238,6 @@ export async function listReplacedEntryIds(loaded: LoadedProject, record: Decisi
   return (await loaded.readEntries()).flatMap(({ id, file, entry }) => {
     const { markdown } = toMention({ title: entry.title, path: toRelativePath(loaded.paths.root, file) }, record.path);
     const isNamed = [markdown, JSON.stringify(markdown).slice(1, -1)].some((text) => claims.includes(text));
-    return isNamed && getEntryStatus(entry) === 'holds' ? id : [];
+    return isNamed && getDeclaredStage(entry) === 'current' ? id : [];
   });
 }

@@ -172,12 +172,12 @@ export async function planRecord(loaded: LoadedProject, change: Addition, policy
   const { title, label } = record;
   if (
     !input.isDocument &&
-    getRecordStatus(record) === 'past' &&
-    classifyStatusText(input.fields['status'] ?? '') !== 'past'
+    getRecordStatus(record) === 'obsolete' &&
+    classifyStatusText(input.fields['status'] ?? '') !== 'obsolete'
   )
     throw new HubError('invalid', 'The title or text would mark the new record itself as obsolete. Reword it.');
   // A proposal replaces nothing until it is accepted.
-  const isCurrent = getRecordStatus(record) === 'holds';
+  const isCurrent = getRecordStatus(record) === 'current';
   const retirements = isCurrent
     ? await planRetirements(loaded, targets, { ...toTarget(record, id, edit.text), id }, edit, policy)
     : [];

@@ -5,7 +5,7 @@
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { isRuleEntryId } from '../../entry/rule-id';
-import { getEntryStatus, isSuperseded } from '../../entry/status';
+import { getDeclaredStage, isSuperseded } from '../../entry/status';
 import { sha256Hex } from '../../machine/files/sha256';
 import { toLf } from '../../markdown/fields';
 import { setStatusField } from '../../text/edit';
@@ -69,7 +69,7 @@ export async function isCurrentOnHub(loaded: LoadedProject, item: ProjectItem): 
   if (newest === undefined || newest.redacted === true) return false;
   if (isRuleEntryId(id)) return newest.sha256 !== sha256Hex(formatDeletedRuleEntry(id));
   const content = await loaded.getHistory().readNewestText(await listThroughShown(loaded, item));
-  return content === undefined || getEntryStatus({ type: newest.type, content }) !== 'past';
+  return content === undefined || getDeclaredStage({ type: newest.type, content }) !== 'obsolete';
 }
 
 export async function planDeletion(loaded: LoadedProject, { id }: Change<'delete'>): Promise<DeletionPlan> {
@@ -135,7 +135,7 @@ export async function planRetirement(loaded: LoadedProject, item: ProjectItem, s
   const content = isRuleEntryId(id)
     ? formatDeletedRuleEntry(id)
     : setStatusField(await requireNewestText(loaded, { ...item, versions: shownVersions }), status);
-  assertStatus(id, content, 'past');
+  assertStatus(id, content, 'obsolete');
   // Only a file can have a draft.
   const hasDraft = shownVersions.length < versions.length;
   const hasFile = location !== undefined || versions.some(isFromOwnFile) || state === 'deleted' || hasDraft;

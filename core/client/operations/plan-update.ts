@@ -3,7 +3,7 @@ import { HubError, onHubError } from '../../base/errors';
 import { isWrittenBy } from '../../entry/read-mark';
 import { isRuleEntryId } from '../../entry/rule-id';
 import { getStaleNote, getField } from '../../text/parse';
-import { getEntryStatus } from '../../entry/status';
+import { getDeclaredStage } from '../../entry/status';
 import { formatAuthor, toSingleLine } from '../../entry/untrusted-text';
 import { formatLocalDay } from '../../markdown/draft';
 import type { MetadataFields } from '../../markdown/metadata-fields';
@@ -48,7 +48,7 @@ async function buildVerdictFields(
   if (verdict.kind === 'retire')
     return buildRetiredFields(getToday(), verdict.reason, verdict.by && (await loaded.addTitle(verdict.by)));
   const fields = buildConfirmedFields(getToday());
-  if ((state ?? correction) !== undefined || getEntryStatus({ type, content }) !== 'past') return fields;
+  if ((state ?? correction) !== undefined || getDeclaredStage({ type, content }) !== 'obsolete') return fields;
   const wasRetired = getField(content, 'status')?.startsWith('Retired on ') === true;
   if (wasRetired || hasLostReplacement(await loaded.readEntries(), content))
     return { ...fields, status: await findPreviousStatus(loaded.getFolder(), type, versions) };
@@ -87,9 +87,9 @@ async function planInFile(
   const original = (await loaded.indexEntries()).get(item.id);
   if (original === undefined) throw new Error('expected an entry in a file');
   const { entry, source } = updateEntry(original, edit);
-  if (verdict?.kind === 'retire') assertStatus(item.id, entry.content, 'past');
+  if (verdict?.kind === 'retire') assertStatus(item.id, entry.content, 'obsolete');
   else if (verdict !== undefined && fields.status !== undefined)
-    assertStatus(item.id, entry.content, 'holds', 'proposed');
+    assertStatus(item.id, entry.content, 'current', 'proposed');
   const after = { id: getLocalId(entry, loaded.project), ...getTextForms(entry) };
   const isChanged = source.text !== original.source.text;
 
@@ -183,7 +183,7 @@ async function planInRecord(
   if ((state ?? correction ?? fields) !== undefined) await assertNotRecord(loaded, item, 'edit');
   if (verdict?.kind === 'retire')
     return (await import('./plan-record-status')).planRecordRetirement(loaded, item, record, verdict);
-  if (getEntryStatus({ content: item.content ?? '' }) === 'past') throw createObsoleteError(item);
+  if (getDeclaredStage({ content: item.content ?? '' }) === 'obsolete') throw createObsoleteError(item);
   const step = await planWithoutFile(loaded, item, verdict);
   const held = `An ADR has no date of confirmation, so ${toSingleLine(record.path, 300)} is unchanged.`;
   return step.clearsFlag === undefined ? { ...step, held } : step;

@@ -7,7 +7,7 @@
 import { shellCommand } from '../../base/shell-quote';
 import { getTitle, type PublishedEntry } from '../../entry/entry';
 import { isRuleEntryId } from '../../entry/rule-id';
-import { getEntryStatus } from '../../entry/status';
+import { getDeclaredStage } from '../../entry/status';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { removeFormatting } from '../../markdown/formatting';
 import type { MetadataFields } from '../../markdown/metadata-fields';
@@ -175,7 +175,8 @@ export async function planOwnChange(
   };
   if (lacksNewestVersion(item)) {
     // A retirement that waited for its replacement may be all that differs, unless the newest version is one too.
-    const isWaiting = item.awaitedId !== undefined && getEntryStatus({ type, content: newestText ?? '' }) !== 'past';
+    const isWaiting =
+      item.awaitedId !== undefined && getDeclaredStage({ type, content: newestText ?? '' }) !== 'obsolete';
     return differsApartFrom(isWaiting ? ['status'] : [])
       ? { ...step, refusal: await describeConflict(loaded, item) }
       : sendingStep;

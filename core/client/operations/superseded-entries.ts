@@ -1,7 +1,7 @@
 /** Finds the entries that another one replaces, and the status that they had before. */
 import type { EntryType, PublishedEntry } from '../../entry/entry';
 import { isRuleEntryId } from '../../entry/rule-id';
-import { getEntryStatus, isRetiredWithoutSuccessor } from '../../entry/status';
+import { getDeclaredStage, isRetiredWithoutSuccessor } from '../../entry/status';
 import { readCurrentBranch } from '../../git/default-branch';
 import { getField } from '../../text/parse';
 import { SharedTexts } from '../share-states/shared-texts';
@@ -17,7 +17,7 @@ type Text = Pick<PublishedEntry, 'type' | 'content'>;
 
 /** Lists the IDs in this project that a text replaces. A proposal replaces nothing until it is accepted. */
 export const listReplacedIds = (text: Text): string[] =>
-  text.content.includes(REPLACES_MARKER) && getEntryStatus(text) === 'holds'
+  text.content.includes(REPLACES_MARKER) && getDeclaredStage(text) === 'current'
     ? findReplacedReferences(text.content).flatMap(({ origin, id }) => (origin === undefined ? id : []))
     : [];
 
@@ -42,7 +42,7 @@ export async function listRetirements(
       // Entries that replace each other must not all become obsolete.
       let successorId: string | undefined = replacement.id;
       while (successorId !== undefined && successorId !== id) successorId = successorIds.get(successorId);
-      if (successorId === undefined && getEntryStatus({ type, content }) === 'holds')
+      if (successorId === undefined && getDeclaredStage({ type, content }) === 'current')
         successorIds.set(id, replacement.id);
     }
   }
@@ -70,7 +70,7 @@ export async function findPreviousStatus(
   const texts = await SharedTexts.load(folder, versions);
   const activeTexts = versions
     .flatMap((version) => texts.get(version) ?? [])
-    .filter(({ content }) => getEntryStatus({ type, content }) !== 'past');
+    .filter(({ content }) => getDeclaredStage({ type, content }) !== 'obsolete');
   const hasDrafts = activeTexts.some(({ meta }) => meta?.draft !== undefined);
   const branch = (hasDrafts ? await readCurrentBranch(folder.project.root) : undefined) ?? '';
   // Another branch's draft has no say, unless the entry has never counted.

@@ -3,7 +3,7 @@
  * switching branches, is never dropped.
  */
 import type { PublishedEntry } from '../../entry/entry';
-import { getEntryStatus, isSuperseded } from '../../entry/status';
+import { getDeclaredStage, isSuperseded } from '../../entry/status';
 import { withLock } from '../../machine/files/file-lock';
 import { sha256Hex } from '../../machine/files/sha256';
 import { removeField, setField } from '../../text/edit';
@@ -64,7 +64,7 @@ export async function withdrawDeleted(folder: HubFolder, id: string): Promise<vo
     const newestEntry = entries.at(-1);
     // Readers who have the entry must still learn that it was retired.
     const isNeeded =
-      entries.length < chain.length && newestEntry !== undefined && getEntryStatus(newestEntry) === 'past';
+      entries.length < chain.length && newestEntry !== undefined && getDeclaredStage(newestEntry) === 'obsolete';
     if (!isNeeded) await outbox.withdraw(entries);
     // If it was replaced in turn, the entries before it stay obsolete.
     if (isSuperseded(newestEntry?.content ?? '')) return;

@@ -12,7 +12,7 @@ import { ERROR_CODE_INFO, type ErrorCode, HubError } from '../../base/errors';
 import { MAX_OUTBOX_BYTES, MAX_OUTBOX_ENTRIES } from '../../base/limits';
 import { buildVersionChains } from '../../entry/version-chains';
 import { pluralize } from '../../base/units';
-import { getEntryStatus } from '../../entry/status';
+import { getDeclaredStage } from '../../entry/status';
 import { removeField } from '../../text/edit';
 import type { RejectedResult, SharedResult } from '../../sync/outbox-batches';
 import { appendLines } from '../../machine/files/append-file';
@@ -113,8 +113,8 @@ const LOCK_TIMEOUT_MS = 4_000;
 const LEDGER_SLACK_LINES = 256;
 
 const onlyRetiresProposal = (entry: PublishedEntry, old: PublishedEntry): boolean =>
-  getEntryStatus(old) === 'proposed' &&
-  getEntryStatus(entry) === 'past' &&
+  getDeclaredStage(old) === 'proposed' &&
+  getDeclaredStage(entry) === 'obsolete' &&
   removeField(entry.content, 'status') === removeField(old.content, 'status');
 
 export class Outbox {

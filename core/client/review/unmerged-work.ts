@@ -20,7 +20,7 @@ function describeDisagreement(entry: EntryView, newest: StoredEntry | undefined)
   if (state !== 'behind' || newerVersion?.merged === true || newest === undefined) return [];
   if (newest.meta?.draft !== undefined || getProvenance(newest).source !== 'no file') return [];
   const followCommand =
-    newerVersion?.standing === 'past' ? shellCommand`ctx delete ${number}` : shellCommand`ctx edit ${number}`;
+    newerVersion?.declaredStage === 'obsolete' ? shellCommand`ctx delete ${number}` : shellCommand`ctx edit ${number}`;
   const why = [
     `${getShareNote(entry)?.summary ?? ''}, but no branch has that change.`,
     `To make the same change in the file: ${followCommand}`,

@@ -10,7 +10,7 @@ import type { PublishedEntry } from '../../entry/entry';
 import { parseRecordContent } from '../../text/record-content';
 import { getField } from '../../text/parse';
 import { removeField } from '../../text/edit';
-import { getEntryStatus } from '../../entry/status';
+import { getDeclaredStage } from '../../entry/status';
 import { readGitBlobs } from '../../git/changes';
 import { listFileVersions } from '../../git/file-history';
 import { convertSources, parseSource } from '../../import/convert-sources';
@@ -64,13 +64,13 @@ async function createSourceTest(root: string, source: string, text: string, copy
   return (content: string): boolean => {
     if (isRemoval(content)) return false;
     const shared = parseRecordContent(content);
-    const status = getEntryStatus({ content });
+    const status = getDeclaredStage({ content });
     if (shared !== undefined)
       return records.some(
         (record) =>
           removeFormatting(record.document) === removeFormatting(removeFrontMatterComments(shared.document)) &&
           [formatRecordContent(record, () => ''), copy.content].some(
-            (other) => getEntryStatus({ content: other }) === status,
+            (other) => getDeclaredStage({ content: other }) === status,
           ),
       );
     const keptFields = LINKED_FIELDS.filter((name) => getField(content, name) === getField(copy.content, name));

@@ -1,7 +1,7 @@
 /** Determines the share state of a project's entries. Edits are only detected here, never shared automatically. */
 import { lazy } from '../../base/lazy';
 import { type EntryType, getTitle } from '../../entry/entry';
-import { getEntryStatus } from '../../entry/status';
+import { getDeclaredStage } from '../../entry/status';
 import { removeFormatting } from '../../markdown/formatting';
 import { isDerivedId, type TaskState } from '../../markdown/model';
 import { getSharedContent } from '../../markdown/parse';
@@ -204,7 +204,7 @@ export async function readEntryStates(query: StateQuery): Promise<readonly Proje
     const [counted] = resolver.texts.dropLastDrafts(versions).slice(-1);
     const shownContent = counted && !isRemoval(content) ? resolver.texts.getContent(counted) : content;
     const isObsolete = [content, shownContent].every(
-      (text) => text !== undefined && getEntryStatus({ type: item.type, content: text }) === 'past',
+      (text) => text !== undefined && getDeclaredStage({ type: item.type, content: text }) === 'obsolete',
     );
     if (isObsolete && !mayBeRenamed) continue;
     const state = await resolver.resolve({ ...item, title, versions });

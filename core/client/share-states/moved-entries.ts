@@ -3,7 +3,7 @@ import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import type { EntryType } from '../../entry/entry';
-import { getEntryStatus } from '../../entry/status';
+import { getDeclaredStage } from '../../entry/status';
 import { rethrowFileError } from '../../machine/files/file-errors';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { isDerivedId } from '../../markdown/model';
@@ -53,7 +53,7 @@ export async function findMovedEntries<E extends MissingEntry>(
     const isInContext = file.startsWith(paths.contextDir + path.sep);
     for (const entry of [...types].flatMap((type) => parseContext(type, text).entries)) {
       const missingEntry = missingById.get(getLocalId(entry, project));
-      if (missingEntry?.type !== entry.type || getEntryStatus(entry) === 'past') continue;
+      if (missingEntry?.type !== entry.type || getDeclaredStage(entry) === 'obsolete') continue;
       // Any document may have a list item with the same words.
       if (entry.id === undefined && !isInContext && !hasHeadingEntries(entry.type)) continue;
       moveMessages.set(

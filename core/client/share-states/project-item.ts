@@ -1,6 +1,6 @@
 import type { EntryType } from '../../entry/entry';
 import type { NewerVersion, ShareState } from '../../entry/share-state';
-import type { EntryStatus } from '../../text/status';
+import type { DeclaredStage } from '../../text/status';
 import type { EntryVersion } from '../outbox/entry-versions';
 import type { DecisionRecord } from '../../records/record';
 import { getTextAsShared } from '../project/legacy-text';
@@ -47,7 +47,7 @@ export interface ProjectItem extends ItemFacts {
   /** Set for a decision record in the working tree, such as an ADR. */
   readonly record?: DecisionRecord | undefined;
   /** The status of an unshared entry's text, if the index has it. */
-  readonly standing?: EntryStatus | undefined;
+  readonly declaredStage?: DeclaredStage | undefined;
   /** Undefined if no file has the item. */
   readonly location?: ItemLocation | undefined;
   /** Why it can't be shared: its file has a merge conflict, or another entry has its ID. */

@@ -3,7 +3,7 @@
  * rule engine is loaded only if the project uses rules.
  */
 import { ENTRY_TYPES } from '../../entry/entry';
-import { getEntryStatus } from '../../entry/status';
+import { getDeclaredStage } from '../../entry/status';
 import { findSuccessorReference, findUntitledReferences, isSupersededBy } from '../../lifecycle/references';
 import { sha256Hex } from '../../machine/files/sha256';
 import { comesFromRuleFiles, readVersions, type VersionIndex } from '../outbox/entry-versions';
@@ -28,7 +28,7 @@ export interface ProjectStates {
   readonly overshared?: readonly OversharedEntry[] | undefined;
 }
 
-type EntryFacts = ComparedEntry & Pick<ProjectItem, 'location' | 'blocker' | 'standing'>;
+type EntryFacts = ComparedEntry & Pick<ProjectItem, 'location' | 'blocker' | 'declaredStage'>;
 
 /** Whether the project has rule files or has ever shared a rule or an adoption entry. */
 export async function usesRules(folder: HubFolder): Promise<boolean> {
@@ -42,7 +42,7 @@ export const isCorrectedAfterRetraction = (item: ProjectItem): boolean =>
 
 /** Whether an entry has never been shared, and is neither obsolete nor a finished task. */
 export const isNewAndCurrent = ({ type, content, versions }: ProjectItem): boolean =>
-  versions.length === 0 && content !== undefined && getEntryStatus({ type, content }) !== 'past';
+  versions.length === 0 && content !== undefined && getDeclaredStage({ type, content }) !== 'obsolete';
 
 /** Finds the unshared entry at the end of an entry's replacements. */
 function findAwaitedId(item: ProjectItem, itemsById: ReadonlyMap<string, ProjectItem>): string | undefined {
@@ -86,8 +86,8 @@ function addFileFacts(
   const itemsById = new Map([...newRecords, ...states].map((item) => [item.id, item]));
   return states.map((item, index) => {
     if (item.record !== undefined) return item.awaitedId === undefined ? item : { ...item, hasUnsharedEdit: false };
-    const { location, blocker, standing } = entries[index] ?? {};
-    if (item.versions.length === 0) return { ...item, location, blocker, standing };
+    const { location, blocker, declaredStage } = entries[index] ?? {};
+    if (item.versions.length === 0) return { ...item, location, blocker, declaredStage };
     const isUnsent = !['shared', 'pending', 'retracted'].includes(item.state);
     const awaitedId = isUnsent ? findAwaitedId(item, itemsById) : undefined;
     return { ...item, location, blocker, ...(awaitedId && { awaitedId, hasUnsharedEdit: false }) };

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { getTitle } from '../../entry/entry';
 import { parseRecordContent } from '../../text/record-content';
 import { findRecordPath } from '../../entry/record-source';
-import { getEntryStatus } from '../../entry/status';
+import { getDeclaredStage } from '../../entry/status';
 import { isRemoval } from '../../lifecycle/verdicts';
 import type { Env } from '../../machine/files/platform';
 import { readSmallFileBytes } from '../../machine/files/regular-file';
@@ -41,7 +41,7 @@ export function toSharedForm(record: DecisionRecord, getId: RecordItems['getId']
     return [
       title,
       file,
-      getEntryStatus({ content: text }),
+      getDeclaredStage({ content: text }),
       isRemoval(text),
       removeFormatting(removeFrontMatterComments(document)),
     ].join('\n');
@@ -126,7 +126,7 @@ export class RecordItems {
     const { versions = [], contents = [] } = this.getChain(record) ?? {};
     const file = path.join(this.root, record.path);
     const location = { file, line: 1, text: decodeTextFile(readSmallFileBytes(file)) ?? '' };
-    const isCurrentForReaders = contents.slice(-1).some((content) => getEntryStatus({ content }) !== 'past');
+    const isCurrentForReaders = contents.slice(-1).some((content) => getDeclaredStage({ content }) !== 'obsolete');
     const awaitedId = isCurrentForReaders && successor && !this.getChain(successor) ? this.getId(successor) : undefined;
     return {
       id: this.getId(record),

@@ -5,7 +5,7 @@
 import { onHubError } from '../../base/errors';
 import { getPersonName, getTitle, type PublishedEntry, type StoredEntry } from '../../entry/entry';
 import { type Evidence, getShareState, MERGE_WAIT_MS, type NewerVersion } from '../../entry/share-state';
-import { getEntryStatus } from '../../entry/status';
+import { getDeclaredStage } from '../../entry/status';
 import { sha256Hex } from '../../machine/files/sha256';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { listForms } from '../project/legacy-text';
@@ -293,7 +293,7 @@ function toNewerVersion(
   return {
     ...version,
     ...(meta?.draft !== undefined && { draft: meta.draft }),
-    standing: getEntryStatus({ type, content }),
+    declaredStage: getDeclaredStage({ type, content }),
     title: getTitle(content),
     content,
   };

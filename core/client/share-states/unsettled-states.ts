@@ -57,7 +57,7 @@ export async function readUnsettledStates(folder: HubFolder, project: string): P
     ...toFileEntry(entry),
     blocker: blockers.get(entry),
     // The index classifies a task without its checkbox.
-    standing: entry.state === undefined ? entry.standing : undefined,
+    declaredStage: entry.state === undefined ? entry.declaredStage : undefined,
   }));
   const states = await compareEntries({ folder, project, versions, settledIds }, entries);
   return addRuleStates(folder, { ...states, overshared: await readOvershared(index, project, versions) });

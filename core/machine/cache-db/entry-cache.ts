@@ -8,7 +8,7 @@ import { groupBy } from '../../base/group-by';
 import { changesFlag, entryKey, type StoredEntry, getTitle } from '../../entry/entry';
 import type { Cursor } from '../../protocol/log-line';
 import { buildVersionChains, selectFairShare } from '../../entry/version-chains';
-import { getEntryStatus } from '../../entry/status';
+import { getDeclaredStage } from '../../entry/status';
 import { markToFlag, type EntryFlags, replacesFlag } from '../../sync/entry-flags';
 import type { SequencedMark } from '../../sync/validate-incoming';
 import { Database } from '../database/database';
@@ -20,6 +20,7 @@ import { getUtcTimestamp } from '../../entry/entry-time';
 import { parseStoredEntry, serializeEntry } from './stored-line';
 import { updateTermCounts } from './term-counts';
 import type { HeldFiles } from '../../entry/held-files';
+import { toStanding } from '../../entry/standing';
 
 /** The cache's position in the hub's log, and the range that was requested. */
 export interface SyncProgress {
@@ -165,7 +166,7 @@ function insertEntry(sql: Sqlite, receivedEntry: StoredEntry): boolean {
     supersedes ?? null,
     null,
     line,
-    getEntryStatus(entry),
+    toStanding(getDeclaredStage(entry)),
   ];
   sql.run('insert into entries values (?, ?, ?, ?, ?, ?, ?, ?, ?)', ...values);
   sql.run(UPDATE_TOTALS, 1, entry.content.length);

@@ -190,7 +190,7 @@ export class EntryReader {
 
   private findRow(entry: StoredEntry): CachedEntry {
     const row = this.sql && selectVersion(this.sql, entry);
-    return { newestId: undefined, status: undefined, ...row, entry };
+    return { newestId: undefined, declaredStage: undefined, ...row, entry };
   }
 
   private findLifecycle(row: CachedEntry, source: CachedVersions): Lifecycle {

@@ -1,7 +1,7 @@
 /** Reads the current flags from the cache. Marks are stored per version, and combined per entry here. */
 import { groupBy } from '../../base/group-by';
 import { entryKey, type Flag, type StoredEntry } from '../../entry/entry';
-import { getEntryStatus } from '../../entry/status';
+import { getDeclaredStage } from '../../entry/status';
 import { removeField } from '../../text/edit';
 import { getPersonName } from '../../protocol/roles';
 import type { EntryFlags } from '../../sync/entry-flags';
@@ -157,7 +157,7 @@ function findAnswer(
   const unchangedAnswer = answeringVersion === undefined ? 'cleared' : 'confirmed';
   const counted = versions.findLast((version) => !isDraft(version)) ?? entry;
   const currentAnswer = getWording(counted) === getWording(flaggedVersion) ? unchangedAnswer : 'corrected';
-  const answer = getEntryStatus(counted) === 'past' ? 'retired' : currentAnswer;
+  const answer = getDeclaredStage(counted) === 'obsolete' ? 'retired' : currentAnswer;
   return { entry, flag: kind, answer, client: event.client ?? '', sequence: event.sequence, at: event.at ?? '' };
 }
 

@@ -1,9 +1,10 @@
 /** Keeps the full-text index and the statuses in step with the cached entries, whichever version of ctx stored them. */
 import type { StoredEntry } from '../../entry/entry';
-import { getEntryStatus } from '../../entry/status';
+import { getDeclaredStage } from '../../entry/status';
 import type { Sqlite, SqlRow } from '../database/sqlite';
 import { buildBasicIndexText, buildExtraIndexText } from './full-text-index';
 import { CHECKED_COUNT_SCHEMA, CHECKED_STATUSES_SCHEMA, EXTRA_TERMS_SCHEMA } from './schema';
+import { toStanding } from '../../entry/standing';
 
 /** Increase this number when the extra terms, the term counts or the rules for statuses change, to reindex caches. */
 export const INDEX_VERSION = 5;
@@ -61,8 +62,8 @@ function updateStatuses(sql: Sqlite, totalCount: number): boolean {
   const batch = selectStaleBatch(sql, 'checked_statuses');
   for (const { line, standing } of batch) {
     const entry = JSON.parse(String(line)) as StoredEntry;
-    const status = getEntryStatus(entry);
-    if (status !== standing) sql.run('update entries set standing = ? where sequence = ?', status, entry.sequence);
+    const checked = toStanding(getDeclaredStage(entry));
+    if (checked !== standing) sql.run('update entries set standing = ? where sequence = ?', checked, entry.sequence);
     markStatusChecked(sql, entry.sequence);
   }
   return batch.length === 0;

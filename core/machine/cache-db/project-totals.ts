@@ -1,10 +1,11 @@
 /** Counts and lists the cached entries and rules of each project, without parsing them. */
 import type { EntryType } from '../../entry/entry';
-import type { EntryStatus } from '../../text/status';
+import type { DeclaredStage } from '../../text/status';
 import type { Sqlite } from '../database/sqlite';
 import { selectSyncProgress } from './entry-cache';
 import { RULE_SEQUENCES } from './queries';
 import { WAS_NEVER_RECORD } from './feed-queries';
+import { parseStanding } from '../../entry/standing';
 
 export interface ProjectTotals {
   readonly name: string;
@@ -51,14 +52,16 @@ export interface EntrySummary {
   readonly type: EntryType;
   readonly written: string;
   /** Null if the entry has other versions, is a draft or names a successor, so that its status doesn't tell its stage. */
-  readonly status: EntryStatus | null;
+  readonly declaredStage: DeclaredStage | undefined;
 }
 
 /** Selects the newest versions of a project's entries, in log order. */
 export function selectEntrySummaries(sql: Sqlite, origin: string, afterSequence: number, limit: number) {
   const isPlain = `supersedes is null and not instr(line, '"draft":') and not instr(line, 'Superseded by')`;
-  const query = `select sequence, id, type, written, case when ${isPlain} then standing end status
+  const query = `select sequence, id, type, written, case when ${isPlain} then standing end standing
     from entries indexed by by_origin where origin = ? and sequence > ? and newest is null and not ${WAS_NEVER_RECORD}
     order by sequence limit ?`;
-  return sql.all(query, origin, afterSequence, limit) as unknown as readonly EntrySummary[];
+  return sql
+    .all(query, origin, afterSequence, limit)
+    .map(({ standing, ...row }) => ({ ...row, declaredStage: parseStanding(standing) }) as EntrySummary);
 }

@@ -2,7 +2,7 @@
 import { type EntryType, type StoredEntry, getTitle } from '../../entry/entry';
 import type { EntryKind } from '../../entry/entry-kind';
 import type { Cursor } from '../../protocol/log-line';
-import type { EntryStatus } from '../../text/status';
+import type { DeclaredStage } from '../../text/status';
 import { containsPhrases, STANDARD_LABELS } from '../../search/field-labels';
 import { hasRecordNumber, listPaddings } from '../../records/number';
 import type { SearchFilter, CorpusStats, Query } from '../../search/search';
@@ -18,12 +18,13 @@ import { mapEntryTypes } from '../../entry/entry-types';
 import { parseStoredEntry } from './stored-line';
 import { toTitleKey } from '../../search/query';
 import { MAX_PROJECT_SHARE } from '../../search/rank';
+import { parseStanding } from '../../entry/standing';
 
 export interface CachedEntry {
   readonly entry: StoredEntry;
   /** The ID of the entry's newest version. */
   readonly newestId: string | undefined;
-  readonly status: EntryStatus | undefined;
+  readonly declaredStage: DeclaredStage | undefined;
 }
 
 export const CACHED_ENTRY_COLUMNS = 'line, newest, standing';
@@ -64,10 +65,10 @@ const getViewValues = ({ localSequences, types }: CacheView): readonly SqlValue[
   ...types,
 ];
 
-export const toCachedEntry = ({ line, newest, standing: status }: SqlRow): CachedEntry => ({
+export const toCachedEntry = ({ line, newest, standing }: SqlRow): CachedEntry => ({
   entry: parseStoredEntry(line),
   newestId: (newest as string | null) ?? undefined,
-  status: (status as EntryStatus | null) ?? undefined,
+  declaredStage: parseStanding(standing),
 });
 
 /** Selects the newest entries of each type, which are the entries included in the export. */

@@ -34,10 +34,10 @@ interface SourceOptions {
   readonly nowMs?: number;
 }
 
-const toVersion = ({ entry, status }: CachedEntry): Version => ({
+const toVersion = ({ entry, declaredStage }: CachedEntry): Version => ({
   ...entry,
   timestamp: getUtcTimestamp(entry),
-  standing: status,
+  declaredStage,
 });
 
 /** Valid for one transaction. */

@@ -250,7 +250,7 @@ export function convertRecordToDecision(record: RecordParts, pathNames: readonly
   const isTitleRepeated =
     titlePart !== undefined && (!hasTitle || normalizeFieldName(title).includes(normalizeFieldName(titlePart.text)));
   const status = findMissingStatus(record);
-  const isCurrent = classifyStatusText(status ?? '') === 'holds';
+  const isCurrent = classifyStatusText(status ?? '') === 'current';
   const fields = buildFields([
     ...(status === undefined || isCurrent ? [] : [{ name: 'Status', text: status }]),
     ...parts.filter(

@@ -41,7 +41,7 @@ function isReplaceable(field: Field, { text }: Outline): boolean {
   if (!/\p{L}/u.test(status) || /^[[!|>{<]|~~|→|->|^see\b/i.test(status)) return false;
   const stage = classifyStatusText(status);
   // A link is wrapped, or says what replaces only a part.
-  if (status.includes('[') && !status.includes('[^') && (stage !== 'past' || !status.includes(']'))) return false;
+  if (status.includes('[') && !status.includes('[^') && (stage !== 'obsolete' || !status.includes(']'))) return false;
   const isWrapped = remarks === '' && /^\r?\n[ \t]*[\p{Ll}[(]/u.test(text.slice(field.end));
   if (field.form === 'section' && isWrapped) return false;
   const wordCount = status.replace(/\[.*/, '').match(/\p{L}+/gu)?.length ?? 0;
@@ -64,7 +64,7 @@ function formatStatus(
   // A date or a reason belongs to the old status. Other remarks may still apply.
   const isOutdated = /^(?:\P{L}|and|implemented)*$/iu.test(remarks)
     ? remarks !== '.'
-    : remarks.startsWith(':') && classifyStatusText(status) === 'past';
+    : remarks.startsWith(':') && classifyStatusText(status) === 'obsolete';
   const closing = isClosed || isOutdated ? opening : '';
   const keptRemarks = isOutdated ? '' : remarks;
   const explanation = keptRemarks.startsWith('.') ? reason?.replace(/\.$/, '') : reason;

@@ -100,7 +100,7 @@ export function wordStatus(kind: StatusKind, neighbors: readonly Outline[], fiel
     // "Implemented" and "Done" claim more than the user has said.
     (kind === 'accepted' &&
       /^(?:approved|adopted|decided|agreed|active|angenommen|\P{Script=Latin}+)$/u.test(words) &&
-      classifyStatusText(words) === 'holds');
+      classifyStatusText(words) === 'current');
   const phrase = findMostCommon(phrases.filter((candidate) => fits(getWords(candidate)))) ?? wording[kind];
   const ownPhrase = (field && readPhrase(field)) ?? '';
   const model = ownPhrase || (findMostCommon(phrases) ?? phrase);

@@ -189,7 +189,7 @@ function renderUnknownField(field: Field, header: RecordHeader, style: RecordSty
   ];
   // A later change of the status wouldn't reach a copy of it.
   const status =
-    /^\p{L}+$/u.test(header.status) && classifyStatusText(header.status) === 'holds' ? header.status : undefined;
+    /^\p{L}+$/u.test(header.status) && classifyStatusText(header.status) === 'current' ? header.status : undefined;
   const shared = findSharedValue(field, { stem: header.stem, digits: header.digits, status }, style);
   if (shared !== undefined) return withValue(shared);
   const list = form === 'front matter' ? formatList(name, [], [...neighbors, model]) : undefined;

@@ -4,7 +4,7 @@ import { encodeJsonString, hashContent } from '../../../core/protocol/log-line';
 import { describeFindings } from '../../withholding/describe-findings';
 import { findHolds } from '../../withholding/find-holds';
 import type { WithheldText } from '../../withholding/withheld-text';
-import type { HeldEntry } from '../messages';
+import { type HeldEntry, WITHHELD } from '../messages';
 import type { Chain, LoggedVersion, ProjectChains, TipItem } from './tip';
 
 export interface HoldInput {
@@ -68,7 +68,7 @@ export function createHoldFinder(input: HoldInput): (item: TipItem, chain: Chain
       id,
       file,
       key: sha256Hex([...withheldIds, ...withheldParts, content].join('\n')).slice(0, 32),
-      reason: notes.length > 0 || findings.some(({ cause }) => cause !== 'secret') ? 'withdrawn' : 'secret',
+      reason: notes.length > 0 || findings.some(({ cause }) => cause !== 'secret') ? WITHHELD : 'secret',
       message: [...notes, describeFindings(findings)].join(' ').trim(),
     };
   };

@@ -12,7 +12,7 @@ import { type Remembered, toKeptLine } from '../../withholding/erased-hashes';
 import { type Finding, findHolds } from '../../withholding/find-holds';
 import { isReleasedHold, toPathReleaseKey, toReleaseKey } from '../../withholding/guide-releases';
 import { addReleaseAdvice } from '../../withholding/release-command';
-import type { GuideRequest, HeldGuide } from '../messages';
+import { type GuideRequest, type HeldGuide, WITHHELD } from '../messages';
 import type { PassFacts } from './guide-sources';
 import { tryRead } from './tip-files';
 
@@ -96,7 +96,7 @@ export async function findGuideHold(
   const file = guide.path;
   const text = getText(guide);
   if (isUncleaned(changed, facts))
-    return { file, reason: 'withdrawn', message: 'It was redacted. Once it is cleaned, an operator can release it.' };
+    return { file, reason: WITHHELD, message: 'It was redacted. Once it is cleaned, an operator can release it.' };
   const findings = findHolds({ kind: 'guide', text, readFile: () => decodeSource(bytes) }, withheld);
   if (findings.length === 0 && redactions.length === 0) return undefined;
 
@@ -119,7 +119,7 @@ export async function findGuideHold(
   if (open.length + redactionKeys.length === 0) return undefined;
 
   const isRedacted = redactionKeys.length > 0;
-  const reason = isRedacted || open.some(({ cause }) => cause !== 'secret') ? 'withdrawn' : 'secret';
+  const reason = isRedacted || open.some(({ cause }) => cause !== 'secret') ? WITHHELD : 'secret';
   const redactionNote = isUnknown
     ? "It was redacted, and the hub can't tell whether it was cleaned."
     : 'It was redacted.';

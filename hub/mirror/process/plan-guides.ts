@@ -11,7 +11,15 @@ import { explainReason } from '../../../core/guides/reasons';
 import { parseGuide } from '../../../core/guides/parse-guide';
 import { sha256Hex } from '../../../core/machine/files/sha256';
 import type { GuideHold } from '../../state/guide-holds';
-import type { FileProblem, GuideCheck, GuideReport, GuideRequest, GuideUpdate, HeldGuide } from '../messages';
+import {
+  type FileProblem,
+  type GuideCheck,
+  type GuideReport,
+  type GuideRequest,
+  type GuideUpdate,
+  type HeldGuide,
+  WITHHELD,
+} from '../messages';
 import type { Remembered } from '../../withholding/erased-hashes';
 import { chooseGuides, type ChosenGuides, createRecordGuard } from './choose-guides';
 import { listChapters, type PassFacts, traceGuides } from './guide-sources';
@@ -122,14 +130,14 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
   const isIndexed = (file: string): boolean => known.hashes.get(file) === getHash(file);
   const changedPaths = paths.filter((file) => !isIndexed(file));
   const { active, sources } = await traceGuides(facts, paths, new Set(changedPaths), known);
-  const withdrawn = [...active].flatMap(([file, holds]): HeldGuide | [] => {
+  const withheld = [...active].flatMap(([file, holds]): HeldGuide | [] => {
     const hold = holds.findLast(({ cause }) => cause !== 'redacted');
-    return hold === undefined ? [] : { file, reason: 'withdrawn', message: describeHold(hold) };
+    return hold === undefined ? [] : { file, reason: WITHHELD, message: describeHold(hold) };
   });
-  const withdrawnFiles = new Set(withdrawn.map(({ file }) => file));
+  const withheldFiles = new Set(withheld.map(({ file }) => file));
   // A redacted guide may have been cleaned and released, which every pass checks.
   const needsReading = (file: string): boolean => !isIndexed(file) || active.has(file);
-  const openPaths = paths.filter((file) => !withdrawnFiles.has(file));
+  const openPaths = paths.filter((file) => !withheldFiles.has(file));
   const { guides, held, skipped, kept } = await readChanged(facts, openPaths.filter(needsReading), active, known);
   const published = new Set([...openPaths.filter((file) => !needsReading(file)), ...guides.map(({ path }) => path)]);
   const changed = guides.filter(({ path }) => !isIndexed(path));
@@ -139,7 +147,7 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
       count: published.size,
       folders: countByFolder([...published]),
       indexedCount: changed.length,
-      held: [...held, ...withdrawn],
+      held: [...held, ...withheld],
       skipped: [...skipped, ...listRefusals(chosen, pages)],
       notes: chosen.notes,
     },

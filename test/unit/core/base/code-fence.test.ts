@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { getTextBeforeFence, removeFenceLines } from '../../../../core/base/code-fence';
 import { lexEntry } from '../../../../core/entry/entry-tokens';
 import { getStaleNote, getSourcePath } from '../../../../core/text/parse';
-import { getEntryStatus } from '../../../../core/entry/status';
+import { getDeclaredStage } from '../../../../core/entry/status';
 import { findRecordPath } from '../../../../core/entry/record-source';
 import { findLinkedPaths } from '../../../../core/markdown/linked-paths';
 import { findMisplacedSetting } from '../../../../core/rules/formats/unknown-settings';
@@ -24,8 +24,8 @@ describe('fenced code', () => {
 
     it(`is an example, and the text after it is not: ${name}`, () => {
       const readers: [string, (text: string) => boolean][] = [
-        ['**Status**: Superseded', (content) => getEntryStatus({ content }) === 'past'],
-        ['**Status**: Done', (content) => getEntryStatus({ content, type: 'task' }) === 'past'],
+        ['**Status**: Superseded', (content) => getDeclaredStage({ content }) === 'obsolete'],
+        ['**Status**: Done', (content) => getDeclaredStage({ content, type: 'task' }) === 'obsolete'],
         ['**Not confirmed**: gone', (content) => getStaleNote(content) !== undefined],
         ['**Source**: docs/a.md', (content) => getSourcePath(content) !== undefined],
         ['**Source**: docs/a.md', (content) => findRecordPath({ type: 'decision', content }) !== undefined],
@@ -35,14 +35,14 @@ describe('fenced code', () => {
       ];
       for (const [line, isRead] of readers)
         assert.deepEqual([isRead(quote(line)), isRead(quote('code') + line)], [false, true], line);
-      assert.equal(getEntryStatus({ content: `${quote('## Options')}**Status**: Rejected\n\n## End` }), 'past');
+      assert.equal(getDeclaredStage({ content: `${quote('## Options')}**Status**: Rejected\n\n## End` }), 'obsolete');
       assert.equal(getTextBeforeFence(quote('code')).trim(), 'A title\n\nAn example:');
     });
   }
 
   it('does not start at a code span of three backticks', () => {
     const text = 'A title\n\n```a``` is a span\n\n**Status**: Superseded';
-    assert.equal(getEntryStatus({ content: text }), 'past');
+    assert.equal(getDeclaredStage({ content: text }), 'obsolete');
     assert.deepEqual([getTextBeforeFence(text), removeFenceLines(text)], [text, text]);
   });
 

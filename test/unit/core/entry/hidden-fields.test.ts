@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { getEntryStatus } from '../../../../core/entry/status';
+import { getDeclaredStage } from '../../../../core/entry/status';
 import { setField } from '../../../../core/text/edit';
 import { getField } from '../../../../core/text/parse';
 
@@ -20,11 +20,11 @@ describe('text that an entry hides from its readers', () => {
     it(`doesn't count, and stays as it is: ${JSON.stringify(hidden)}`, () => {
       const layouts = [`Mail\n\n${hidden}\n\n**Status**: Proposed`, `Mail\n\n**Status**: Proposed\n\n${hidden}`];
       for (const content of layouts) {
-        assert.equal(getEntryStatus({ content }), 'proposed');
+        assert.equal(getDeclaredStage({ content }), 'proposed');
         assert.equal(getField(content, 'replaces'), undefined);
         assert.equal(setField(content, 'status', 'Accepted'), content.replace('Proposed', 'Accepted'));
       }
-      assert.equal(getEntryStatus({ content: `Mail\n\n${hidden}` }), 'holds');
+      assert.equal(getDeclaredStage({ content: `Mail\n\n${hidden}` }), 'current');
     });
   }
 
@@ -36,7 +36,7 @@ describe('text that an entry hides from its readers', () => {
   });
 
   it("doesn't mark a title", () => {
-    assert.equal(getEntryStatus({ content: 'Mail <!-- [Superseded] -->' }), 'holds');
+    assert.equal(getDeclaredStage({ content: 'Mail <!-- [Superseded] -->' }), 'current');
   });
 
   const VISIBLE = [
@@ -47,6 +47,6 @@ describe('text that an entry hides from its readers', () => {
   ];
   for (const content of VISIBLE)
     it(`doesn't hide the status in ${JSON.stringify(content)}`, () => {
-      assert.equal(getEntryStatus({ content }), 'past');
+      assert.equal(getDeclaredStage({ content }), 'obsolete');
     });
 });

@@ -1,6 +1,6 @@
 /** A `**Status**` below an option's heading describes that option, not the entry. */
 import assert from 'node:assert/strict';
-import { getEntryStatus } from '../../../../core/entry/status';
+import { getDeclaredStage } from '../../../../core/entry/status';
 import { applySplices } from '../../../../core/markdown/insert';
 import { setMetadataFields } from '../../../../core/markdown/metadata-fields';
 import { getField } from '../../../../core/text/parse';
@@ -12,21 +12,21 @@ const RETIRED = 'Retired on 2026-03-20';
 
 describe("an option's status", () => {
   for (const [expected, body] of [
-    ['holds', OPTIONS],
-    ['holds', '### Option 1\n\n**Status:** Proposed\n\n### Option 2\n\n**Status:** Rejected'],
-    ['holds', '### Alternatives considered\n\n#### Kafka\n\n**Status**: Rejected\n\n### Outcome\n\nSQS'],
-    ['holds', '**Status**: Accepted\n\n### Option A\n\nRejected, because it is slow.'],
+    ['current', OPTIONS],
+    ['current', '### Option 1\n\n**Status:** Proposed\n\n### Option 2\n\n**Status:** Rejected'],
+    ['current', '### Alternatives considered\n\n#### Kafka\n\n**Status**: Rejected\n\n### Outcome\n\nSQS'],
+    ['current', '**Status**: Accepted\n\n### Option A\n\nRejected, because it is slow.'],
     ['proposed', `**Status**: Proposed\n\n${OPTIONS}`],
-    ['past', `${OPTIONS}\n\n**Status**: Deprecated`],
-    ['past', `${OPTIONS}\n\n### Outcome\n\n**Status**: Rejected`],
+    ['obsolete', `${OPTIONS}\n\n**Status**: Deprecated`],
+    ['obsolete', `${OPTIONS}\n\n### Outcome\n\n**Status**: Rejected`],
     // ctx adds the entry's fields below its text.
-    ['past', '### Option A\n\nKafka\n\n### Option B\n\nSQS\n\n**Status**: Rejected'],
-    ['past', `### Option A\n\n**Status**: ${RETIRED}\n\n### Notes`],
-    ['past', '### Update\n\n**Status**: Deprecated\n\n### Notes'],
-    ['past', '```\n### Option A\n```\n\n**Status**: Deprecated\n\n### Notes'],
+    ['obsolete', '### Option A\n\nKafka\n\n### Option B\n\nSQS\n\n**Status**: Rejected'],
+    ['obsolete', `### Option A\n\n**Status**: ${RETIRED}\n\n### Notes`],
+    ['obsolete', '### Update\n\n**Status**: Deprecated\n\n### Notes'],
+    ['obsolete', '```\n### Option A\n```\n\n**Status**: Deprecated\n\n### Notes'],
   ] as const)
     it(`${expected}: ${JSON.stringify(body)}`, () =>
-      assert.equal(getEntryStatus({ content: `Pick a queue\n\n${body}` }), expected));
+      assert.equal(getDeclaredStage({ content: `Pick a queue\n\n${body}` }), expected));
 
   for (const lineEnding of ['\n', '\r\n'])
     it(`survives retiring and restoring the entry, with ${JSON.stringify(lineEnding)}`, () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import { getEntryStatus } from '../../../../core/entry/status';
+import { getDeclaredStage } from '../../../../core/entry/status';
 
 const linesOf = (name: string): readonly string[] =>
   fs.readFileSync(`test/support/fixtures/${name}`, 'utf8').trim().split('\n');
@@ -10,7 +10,7 @@ const withStatus = (status: string): string => `Store dates in UTC\n\n**Status**
 /** Returns the cases whose status differs from the expected one. */
 const misread = (cases: readonly (readonly [wanted: string, content: string])[]): readonly string[] =>
   cases.flatMap(([wanted, content]) => {
-    const found = getEntryStatus({ content });
+    const found = getDeclaredStage({ content });
     return found === wanted ? [] : [`${found}, not ${wanted}: ${content}`];
   });
 
@@ -50,15 +50,18 @@ describe('entry status', () => {
       'Accepted for now\nSuperseded by 9',
       'accepted by the whole architecture board after a long meeting\nsuperseded by 9',
     ];
-    const cases = [...remarks.map((text) => ['holds', text] as const), ...steps.map((text) => ['past', text] as const)];
+    const cases = [
+      ...remarks.map((text) => ['current', text] as const),
+      ...steps.map((text) => ['obsolete', text] as const),
+    ];
     assert.deepEqual(misread(cases.map(([wanted, text]) => [wanted, withStatus(`Accepted\n\n${text}`)])), []);
-    assert.equal(getEntryStatus({ content: withStatus('Draft\n* Deciders:\n  * Ada') }), 'proposed');
+    assert.equal(getDeclaredStage({ content: withStatus('Draft\n* Deciders:\n  * Ada') }), 'proposed');
   });
 
   it('is unaffected by status words in the body text', () => {
     const places = [withStatus, (text: string) => text, (text: string) => `A title\n\n${text}`];
     const cases = linesOf('status-mentions.txt').flatMap((text) =>
-      places.map((place) => ['holds', place(text)] as const),
+      places.map((place) => ['current', place(text)] as const),
     );
     assert.deepEqual(misread(cases), []);
   });
@@ -67,29 +70,29 @@ describe('entry status', () => {
     const fence = '```';
     assert.deepEqual(
       misread([
-        ['past', 'Use moment.js\n\n**Status**: Accepted\n\n**Superseded by**: 12'],
-        ['past', 'Use moment.js\n\n**Deprecated**: 2024-05-05'],
-        ['holds', 'Use moment.js\n\n**Deprecated**: no'],
-        ['holds', 'Use moment.js\n\n**Supersedes**: 12'],
-        ['holds', 'Use moment.js\n\n**Rejected because**:\n- **It is old** and large'],
-        ['holds', 'Use moment.js\n\n**Negative:**\n\n- **Size**: it is large'],
-        ['past', '~~Use moment.js~~'],
-        ['past', '[Superseded] Use moment.js'],
-        ['past', 'DEPRECATED: Use moment.js'],
-        ['past', 'Use moment.js (obsolete)'],
-        ['past', 'moment.js を使う【廃止】'],
+        ['obsolete', 'Use moment.js\n\n**Status**: Accepted\n\n**Superseded by**: 12'],
+        ['obsolete', 'Use moment.js\n\n**Deprecated**: 2024-05-05'],
+        ['current', 'Use moment.js\n\n**Deprecated**: no'],
+        ['current', 'Use moment.js\n\n**Supersedes**: 12'],
+        ['current', 'Use moment.js\n\n**Rejected because**:\n- **It is old** and large'],
+        ['current', 'Use moment.js\n\n**Negative:**\n\n- **Size**: it is large'],
+        ['obsolete', '~~Use moment.js~~'],
+        ['obsolete', '[Superseded] Use moment.js'],
+        ['obsolete', 'DEPRECATED: Use moment.js'],
+        ['obsolete', 'Use moment.js (obsolete)'],
+        ['obsolete', 'moment.js を使う【廃止】'],
         ['proposed', '[Draft] Use moment.js'],
-        ['past', 'Use moment.js\n\n> ⚠️ **Superseded** by [12](12.md)'],
-        ['past', 'Use moment.js\n\nNote: this decision was replaced by 12.'],
-        ['holds', `How we write statuses\n\n${fence}\n**Status**: Superseded by 12\n${fence}`],
-        ['holds', 'Use moment.js\n\n**Status**: Proposed | Accepted | Rejected | Superseded'],
-        ['holds', 'Use moment.js'],
+        ['obsolete', 'Use moment.js\n\n> ⚠️ **Superseded** by [12](12.md)'],
+        ['obsolete', 'Use moment.js\n\nNote: this decision was replaced by 12.'],
+        ['current', `How we write statuses\n\n${fence}\n**Status**: Superseded by 12\n${fence}`],
+        ['current', 'Use moment.js\n\n**Status**: Proposed | Accepted | Rejected | Superseded'],
+        ['current', 'Use moment.js'],
       ]),
       [],
     );
   });
 
   it('is obsolete for every entry that has a newer version', () => {
-    assert.equal(getEntryStatus({ content: withStatus('Accepted'), superseded_by: 'b' }), 'past');
+    assert.equal(getDeclaredStage({ content: withStatus('Accepted'), superseded_by: 'b' }), 'obsolete');
   });
 });

@@ -1,6 +1,6 @@
 /** Tests importing records and rules whose titles, headings, locations or front matter are irregular. */
 import assert from 'node:assert/strict';
-import { getEntryStatus } from '../../../../core/entry/status';
+import { getDeclaredStage } from '../../../../core/entry/status';
 import { classifyFieldName } from '../../../../core/records/formats/field-names';
 import { parseImportFile } from '../../../../core/import/parse-file';
 import type { ParsedEntry } from '../../../../core/records/formats/parsed-entries';
@@ -48,12 +48,12 @@ describe('Russian and Korean records', () => {
 
   it('have a status', () => {
     const statuses = {
-      past: ['Отклонено', 'Заменён на ADR-12', 'Устаревшее', 'Не принято', 'Принято → отменено', '폐기됨'],
+      obsolete: ['Отклонено', 'Заменён на ADR-12', 'Устаревшее', 'Не принято', 'Принято → отменено', '폐기됨'],
       proposed: ['Черновик', 'На рассмотрении', '제안됨'],
-      holds: ['Принято', 'Отклонённые запросы повторяем', '승인됨'],
+      current: ['Принято', 'Отклонённые запросы повторяем', '승인됨'],
     };
     for (const [expected, texts] of Object.entries(statuses))
-      for (const text of texts) assert.equal(getEntryStatus({ content: `R\n\n**Status**: ${text}` }), expected, text);
+      for (const text of texts) assert.equal(getDeclaredStage({ content: `R\n\n**Status**: ${text}` }), expected, text);
   });
 });
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { createImportRecord } from '../../../../core/client/project/import-history';
 import { keepUnchangedCopies } from '../../../../core/client/project/unchanged-copies';
-import { getEntryStatus } from '../../../../core/entry/status';
+import { getDeclaredStage } from '../../../../core/entry/status';
 import { convertSources, type DraftFromSource, parseSource } from '../../../../core/import/convert-sources';
 import { predictContent } from '../../../../core/import/match-entries';
 import { suggestImports } from '../../../../core/import/suggested-imports';
@@ -25,7 +25,7 @@ describe("a record's copy", () => {
       convert(`${adr('30 Day refunds', 'Accepted\n\n### Negative\n\nCosts.')}\n## Applies To\n\n- src/pay/\n`),
     );
     assert.match(content, /^30 Day refunds\n[^]*Costs[^]*\*\*About\*\*: `src\/pay\/`/);
-    assert.equal(getEntryStatus({ content }), 'holds');
+    assert.equal(getDeclaredStage({ content }), 'current');
   });
 
   it('is one entry, even without sections or with a loose fence', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { getEntryStatus } from '../../../../core/entry/status';
+import { getDeclaredStage } from '../../../../core/entry/status';
 import { parseImportFile } from '../../../../core/import/parse-file';
 
 const readRecords = (file: string, text: string) => parseImportFile(`docs/adr/${file}`, `# Use UTC\n\n${text}`).entries;
@@ -59,8 +59,13 @@ describe('a decision record', () => {
 
   it('stays current if a table in its status section names no successor', () => {
     const readStatus = (cell: string) =>
-      getEntryStatus({ content: `A\n\n**Status**:\n| Status | Accepted |\n|-|-|\n| Superseded by |${cell}` });
-    assert.deepEqual([' N/A |', ' |', ' none', ' ADR-7'].map(readStatus), ['holds', 'holds', 'holds', 'past']);
+      getDeclaredStage({ content: `A\n\n**Status**:\n| Status | Accepted |\n|-|-|\n| Superseded by |${cell}` });
+    assert.deepEqual([' N/A |', ' |', ' none', ' ADR-7'].map(readStatus), [
+      'current',
+      'current',
+      'current',
+      'obsolete',
+    ]);
   });
 
   it('keeps both sections that map to one field', () => {

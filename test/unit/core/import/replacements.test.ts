@@ -1,7 +1,7 @@
 /** Replacements between imported decision records, and the statuses that they are read from. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { getEntryStatus } from '../../../../core/entry/status';
+import { getDeclaredStage } from '../../../../core/entry/status';
 import { convertSources, parseSource } from '../../../../core/import/convert-sources';
 import { linkReplacements } from '../../../../core/import/link-replacements';
 import { sha256 } from '../../../../core/machine/files/sha256';
@@ -19,7 +19,7 @@ function convert(files: Readonly<Record<string, string>>) {
     return {
       content,
       statusText: draft.fields['status']?.replace(/h1-\w+/, 'id'),
-      status: getEntryStatus({ content }),
+      status: getDeclaredStage({ content }),
       successor: titlesById.get(findSuccessorReference(content)?.id ?? ''),
       replaces: findReplacedReferences(content).flatMap(({ id }) => titlesById.get(id) ?? []),
     };
@@ -151,7 +151,7 @@ describe('replacements between imported records', () => {
       ],
       [],
     );
-    assert.deepEqual(convertPair('Proposed; amended in part by ADR 2').summary, ['proposed', 'holds']);
+    assert.deepEqual(convertPair('Proposed; amended in part by ADR 2').summary, ['proposed', 'current']);
     assert.deepEqual(convertPair('Superseded by ADR 2, partly because it was slow').summary, LINKED);
   });
 
@@ -164,17 +164,17 @@ describe('replacements between imported records', () => {
         `## Related\n\n- **Supersedes** ${TO_OLD} — the jobs\n- ${TO_NEW} — stays`,
       ),
     });
-    assert.deepEqual(summary, ['past Events', 'holds', 'holds replaces Cron']);
+    assert.deepEqual(summary, ['past Events', 'current', 'holds replaces Cron']);
   });
 
   it('believe an old record that says it was only replaced in part, and report the disagreement', () => {
     const { summary, notes } = convertPair('Superseded in part by ADR 2', 'Accepted\n\nSupersedes ADR 1');
-    assert.deepEqual(summary, ['holds', 'holds']);
+    assert.deepEqual(summary, ['current', 'current']);
     assert.match(notes.join(), /replaces adr\/0001-use-cron\.md, but that record says that it still applies/);
   });
 
   it('wait while the new record is a proposal, and never happen if it was rejected', () => {
-    const waiting = ['holds', 'proposed replaces Cron'];
+    const waiting = ['current', 'proposed replaces Cron'];
     assert.deepEqual(convertPair('Accepted', 'Proposed\n\nSupersedes ADR 1').summary, waiting);
     for (const text of [
       `Superseded by ${TO_NEW}`,
@@ -186,8 +186,8 @@ describe('replacements between imported records', () => {
       assert.match(notes.join(), /only proposed, so the record counts as current/);
       assert.match(records[0]?.content ?? '', /\*\*Proposed change\*\*: .*2/);
     }
-    assert.equal(convertPair('Deprecated\n\nSuperseded by ADR 2', 'Proposed').summary[0], 'past');
-    assert.equal(convertPair('Accepted', 'Rejected\n\nSupersedes ADR 1').summary[0], 'holds');
+    assert.equal(convertPair('Deprecated\n\nSuperseded by ADR 2', 'Proposed').summary[0], 'obsolete');
+    assert.equal(convertPair('Accepted', 'Rejected\n\nSupersedes ADR 1').summary[0], 'current');
   });
 
   it('keep dates and reasons, and say nothing twice', () => {
@@ -230,16 +230,16 @@ describe('replacements between imported records', () => {
     assert.deepEqual(convertAll('Superseded by 2 and 3', 'Accepted', 'Accepted').summary, [
       'past B',
       'holds replaces A',
-      'holds',
+      'current',
     ]);
     for (const list of ['ADR 1 (partially), ADR 2', 'ADR 2 and ADR 1 (section 3)'])
       assert.deepEqual(convertAll('Accepted', 'Accepted', `Supersedes ${list}`).summary, [
-        'holds',
+        'current',
         'past C',
         'holds replaces B',
       ]);
     const cycle = convertAll('Supersedes 2', 'Supersedes 1');
-    assert.deepEqual(cycle.summary, ['holds', 'holds']);
+    assert.deepEqual(cycle.summary, ['current', 'current']);
     assert.match(cycle.notes.join(), /replace each other/);
   });
 
@@ -250,7 +250,7 @@ describe('replacements between imported records', () => {
     );
     for (const reference of references) {
       const { summary, notes, records } = convertPair(`Superseded by ${reference}`);
-      assert.deepEqual(summary, ['past', 'holds'], reference);
+      assert.deepEqual(summary, ['obsolete', 'current'], reference);
       assert.match(notes.join(), /matches no other record/, reference);
       assert.ok(records[0]?.content.includes(/\w[\w ]+/.exec(reference)?.[0] ?? '?'), reference);
     }
@@ -259,7 +259,7 @@ describe('replacements between imported records', () => {
       'adr/0001-b.md': adr('B'),
       'adr/0002-c.md': adr('C', 'Accepted\n\nSupersedes ADR 1'),
     });
-    assert.deepEqual(summary, ['holds', 'holds', 'holds']);
+    assert.deepEqual(summary, ['current', 'current', 'current']);
     assert.match(notes.join(), /"ADR 1" matches several records, such as adr\/0001-a\.md and adr\/0001-b\.md/);
   });
 
@@ -273,7 +273,7 @@ describe('replacements between imported records', () => {
       'api/adr/0003-d.md': adr('D'),
       'DECISIONS.md': log,
     });
-    assert.deepEqual(summary, ['past B', 'holds replaces A', 'past', 'holds', 'past F', 'holds replaces E']);
+    assert.deepEqual(summary, ['past B', 'holds replaces A', 'obsolete', 'current', 'past F', 'holds replaces E']);
     assert.equal(notes.length, 1);
   });
 
@@ -299,7 +299,7 @@ describe('replacements between imported records', () => {
         const { records } = convertPair(`\n${first}`, `\n${second}`);
         const kept = records.map(({ content }) => content).join();
         assert.equal(new Set(kept.match(/word\d+q/g)).size, count);
-        for (const { successor, status } of records) if (successor !== undefined) assert.equal(status, 'past');
+        for (const { successor, status } of records) if (successor !== undefined) assert.equal(status, 'obsolete');
         assert.ok(records.some(({ successor }) => successor === undefined));
       }),
       { numRuns: 300, seed: 1 },

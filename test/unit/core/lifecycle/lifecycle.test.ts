@@ -103,7 +103,7 @@ describe('the lifecycle of entries', () => {
           sequence: index + 1,
           timestamp: '',
           content,
-          standing: 'past',
+          declaredStage: 'obsolete',
         },
       ];
     });

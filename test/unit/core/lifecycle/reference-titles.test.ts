@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { format } from 'prettier';
 import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
-import { getEntryStatus } from '../../../../core/entry/status';
+import { getDeclaredStage } from '../../../../core/entry/status';
 import {
   findQuotedKeys,
   findReplacedReferences,
@@ -63,7 +63,7 @@ describe('titles in references', () => {
         const untitled = read(type, write(type));
         assert.deepEqual([content, tags], [untitled.content, untitled.tags]);
         assert.equal(removeFormatting(legacyContent), removeFormatting(untitled.legacyContent));
-        assert.equal(getEntryStatus({ type, content: legacyContent }), 'past');
+        assert.equal(getDeclaredStage({ type, content: legacyContent }), 'obsolete');
         assert.ok(isSupersededBy(legacyContent, ['new']));
         assert.equal(findSuccessorReference(legacyContent)?.id, 'new');
         assert.deepEqual(findReplacedReferences(legacyContent), findReplacedReferences(content));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import type { EntryType } from '../../../../core/entry/entry';
-import { getEntryStatus } from '../../../../core/entry/status';
+import { getDeclaredStage } from '../../../../core/entry/status';
 import { addDrafts, parseText } from '../../../../core/markdown/add-drafts';
 import { applySplice, insertEntry } from '../../../../core/markdown/insert';
 import { parseContext } from '../../../../core/markdown/parse';
@@ -116,7 +116,10 @@ describe('entry boundaries', () => {
   });
 
   it("don't let a link definition change the status above it", () => {
-    assert.equal(getEntryStatus({ content: 'A\n\n**Status**: Accepted\n\n[x]: https://a.org/deprecated' }), 'holds');
+    assert.equal(
+      getDeclaredStage({ content: 'A\n\n**Status**: Accepted\n\n[x]: https://a.org/deprecated' }),
+      'current',
+    );
   });
 
   it('never add a line that the file lacks, or overlap, in any document', () => {

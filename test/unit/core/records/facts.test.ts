@@ -51,7 +51,7 @@ describe("a record's label and title", () => {
 describe("a record's status", () => {
   for (const [stage, ...statements] of [
     [
-      'holds',
+      'current',
       'Accepted\n\n### Negative\n\n- Late.',
       'Accepted\n\n**Negative**\n\n- Late.',
       'Accepted\n\n### Rejected\n\n- Fax',
@@ -68,7 +68,7 @@ describe("a record's status", () => {
       '2020-01-01 Proposed\n\n2020-02-01 Accepted',
     ],
     [
-      'past',
+      'obsolete',
       'Accepted\n\nSuperseded by ADR 9',
       '~~Accepted~~ Rejected',
       'Accepted (deprecated)',
@@ -99,7 +99,7 @@ describe("a record's status", () => {
   ])
     it(`is obsolete below ${JSON.stringify(top)}`, async () => {
       const { status = '', document } = await read(`# Queue\n\n${top}\n\n## Context\n\nSlow.\n`);
-      assert.equal(classifyStatusText(status), 'past');
+      assert.equal(classifyStatusText(status), 'obsolete');
       assert.ok(document.startsWith(top));
     });
 

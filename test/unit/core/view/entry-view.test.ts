@@ -84,7 +84,7 @@ function local(
     chains: [versions],
     lifecycles,
   } = readLog(log);
-  const text = { id: 'rail', type: 'decision', title: 'By rail', content: RAIL, standing: 'holds' } as const;
+  const text = { id: 'rail', type: 'decision', title: 'By rail', content: RAIL, declaredStage: 'current' } as const;
   const file = { ...text, date: undefined, tags: [], file: 'DECISIONS.md', line: 3, ...fields };
   return buildEntryView({
     ...facts,
@@ -136,7 +136,7 @@ const RECEIVED: Readonly<Record<string, readonly [() => EntryView, Expected]>> =
   'a proposal': [() => received([{ ...FIRST, content: PROPOSAL }]), { stage: 'proposed', isReliable: false }],
   'a retirement': [
     () => received([FIRST, { ...EDIT, content: RETIRED }]),
-    { stage: 'obsolete', standing: 'past', isReliable: false },
+    { stage: 'obsolete', declaredStage: 'obsolete', isReliable: false },
   ],
   'a draft': [
     () => received([{ ...FIRST, ...DRAFT }]),
@@ -148,13 +148,13 @@ const RECEIVED: Readonly<Record<string, readonly [() => EntryView, Expected]>> =
       title: 'By rail',
       stage: 'current',
       draft: draftBy('bob@desk'),
-      proposed: { title: 'By tram', content: TRAM, standing: 'holds' },
+      proposed: { title: 'By tram', content: TRAM, declaredStage: 'current' },
       isReliable: true,
     },
   ],
   'a draft retirement leaves the stage and the flag': [
     () => received([FIRST, { ...EDIT, ...DRAFT, content: RETIRED }], { flag: FLAG }),
-    { stage: 'current', standing: 'holds', flag: FLAG, isReliable: false },
+    { stage: 'current', declaredStage: 'current', flag: FLAG, isReliable: false },
   ],
   'a merged draft': [
     () =>
@@ -246,22 +246,22 @@ const LOCAL: typeof RECEIVED = {
     () =>
       local([FIRST, { ...EDIT, content: RETIRED }], {
         state: 'behind',
-        newerVersion: { ...NEWER_VERSION, standing: 'past' },
+        newerVersion: { ...NEWER_VERSION, declaredStage: 'obsolete' },
       }),
-    { stage: 'current', standing: 'holds', isReliable: false },
+    { stage: 'current', declaredStage: 'current', isReliable: false },
   ],
   'an unshared retirement': [
-    () => local([FIRST], { state: 'edited' }, { content: RETIRED, standing: 'past' }),
+    () => local([FIRST], { state: 'edited' }, { content: RETIRED, declaredStage: 'obsolete' }),
     { stage: 'obsolete' },
   ],
-  'a proposal': [() => local([], {}, { content: PROPOSAL, standing: 'proposed' }), { stage: 'proposed' }],
+  'a proposal': [() => local([], {}, { content: PROPOSAL, declaredStage: 'proposed' }), { stage: 'proposed' }],
   'a flagged entry': [
     () => local([FIRST], SHARED, {}, { flag: FLAG }),
     { stage: 'current', flag: FLAG, isReliable: false },
   ],
   'a shared replacement makes an unchanged file obsolete': [
     () => local([FIRST, REPLACEMENT], SHARED),
-    { stage: 'obsolete', standing: 'holds', successor: AIR },
+    { stage: 'obsolete', declaredStage: 'current', successor: AIR },
   ],
   'a shared replacement leaves an edited file current': [
     () => local([FIRST, REPLACEMENT], { state: 'edited' }),
@@ -277,7 +277,7 @@ const LOCAL: typeof RECEIVED = {
   ],
   'a mirrored entry shows the draft that follows it': [
     () => local([FIRST, { ...EDIT, ...DRAFT }], { ...SHARED, isMirrored: true }),
-    { mirrored: true, content: RAIL, proposed: { title: 'By tram', content: TRAM, standing: 'holds' } },
+    { mirrored: true, content: RAIL, proposed: { title: 'By tram', content: TRAM, declaredStage: 'current' } },
   ],
   'an open task': [() => local([], {}, { type: 'task', state: 'open' }), { kind: 'task', stage: 'current' }],
   'a finished task': [() => local([], {}, { type: 'task', state: 'done' }), { stage: 'obsolete' }],

@@ -38,7 +38,11 @@ describe("a retirement's reason", () => {
   });
 
   it('is that of a draft retirement, and nothing for an entry that applies', () => {
-    const proposed = { title: '', content: toEntry('Retired on 2026-01-02: Too slow'), standing: 'past' } as const;
+    const proposed = {
+      title: '',
+      content: toEntry('Retired on 2026-01-02: Too slow'),
+      declaredStage: 'obsolete',
+    } as const;
     const entry = { content: toEntry('Accepted: for now'), proposed };
     assert.equal(findRetirementReason({ ...entry, draft: { client: 'ada@laptop', branch: 'try' } }), 'Too slow');
     assert.equal(findRetirementReason(entry), undefined);

@@ -17,7 +17,15 @@ function entry(sequence: number, more: Partial<ReceivedView> = {}): ReceivedView
   return {
     ...{ id, first_id: id, sequence, number: sequence, received_at, createdAt: received_at },
     ...{ type: 'decision', kind: 'decision', title: `Title ${sequence}`, origin: 'beta', stage: 'current' },
-    ...{ source: 'hub', client: 'bea@laptop', content: '', standing: 'holds', date: undefined, file: '', line: 0 },
+    ...{
+      source: 'hub',
+      client: 'bea@laptop',
+      content: '',
+      declaredStage: 'current',
+      date: undefined,
+      file: '',
+      line: 0,
+    },
     ...{ tags: [], replacements: [], predecessors: [] },
     news: { sequence, at: received_at, client: more.client ?? 'bea@laptop', ids: [more.id ?? id] },
     ...more,
@@ -103,7 +111,7 @@ describe('feed model', () => {
   it('puts a word before a title only if that would mislead, and tells the hover what has happened', () => {
     const draft = { client: 'bea@laptop', branch: 'try' };
     const edited = { client: 'bea@laptop', at: '' };
-    const retirement = { title: '', content: '', standing: 'past' } as const;
+    const retirement = { title: '', content: '', declaredStage: 'obsolete' } as const;
     const successor = { project: 'beta', id: 'id-2', type: 'decision', title: '' } as const;
     const cases: readonly (readonly [caveat: string | undefined, event: string, Partial<ReceivedView>])[] = [
       [undefined, 'Shared', {}],
@@ -112,7 +120,7 @@ describe('feed model', () => {
       [undefined, 'Updated', { mirrored: true, edited }],
       ['draft', 'Drafted', { stage: 'draft', draft, mirrored: true }],
       ['draft retirement', 'Change proposed', { draft, mirrored: true, proposed: retirement }],
-      ['draft edit', 'Change proposed', { draft, proposed: { ...retirement, standing: 'holds' } }],
+      ['draft edit', 'Change proposed', { draft, proposed: { ...retirement, declaredStage: 'current' } }],
       ['retirement proposed', 'Change proposed', { draft: { client: 'bea@laptop' }, proposed: retirement }],
       ['proposed', 'Merged', { stage: 'proposed', mirrored: true }],
       ['replaced', 'Replaced', { stage: 'obsolete', successor }],

@@ -20,7 +20,7 @@ describe('the lenses above a local entry', () => {
   it("show an entry's first number, and tell a draft from a version that counts", () => {
     const newest = { id: 'v2', sequence: 12, draft: 'try' };
     assert.deepEqual(lenses(saved('shared', { number: 3, newest })), ['Shared as #3 · draft']);
-    assert.deepEqual(lenses(saved('behind', newer({ draft: 'try', standing: 'past' }))), [
+    assert.deepEqual(lenses(saved('behind', newer({ draft: 'try', declaredStage: 'obsolete' }))), [
       "Draft: ada's retirement · not in your files yet → open",
     ]);
   });
@@ -36,7 +36,7 @@ describe('the lenses above a local entry', () => {
 
   it('open a newer version', () => {
     assert.deepEqual(lenses(saved('behind', newer())), ["Newer version: ada's edit · not in your files yet → open"]);
-    assert.deepEqual(lenses(saved('behind', newer({ standing: 'past', merged: true }))), [
+    assert.deepEqual(lenses(saved('behind', newer({ declaredStage: 'obsolete', merged: true }))), [
       "Newer version: ada's retirement · pull to update → open",
     ]);
     const overwrite = 'Overwrite with My Version → share';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { Lexer, type Tokens } from 'marked';
 import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
-import { getEntryStatus } from '../../../../core/entry/status';
+import { getDeclaredStage } from '../../../../core/entry/status';
 import { checkDraftStructure, cleanDraft } from '../../../../core/markdown/draft';
 import { applySplice, insertEntry } from '../../../../core/markdown/insert';
 import { getField } from '../../../../core/text/parse';
@@ -57,7 +57,7 @@ describe('selected code', () => {
         const code = ['first', ...middle, 'last'].join('\n');
         const content = share(type, select(code), file);
         assert.equal(getField(content, 'about'), '`src/__pay__.go`');
-        assert.equal(getEntryStatus({ content, type }), 'holds');
+        assert.equal(getDeclaredStage({ content, type }), 'current');
         const shown = Lexer.lex(layOutEntry({ id: 'a', type, origin: 'shop', content }).body.text);
         const blocks = shown.filter((token): token is Tokens.Code => token.type === 'code');
         assert.deepEqual(

@@ -1,7 +1,7 @@
 /** What a pass does with the entries that a mirror of 0.7.0 has left. */
 import assert from 'node:assert/strict';
 import { hasBacklogMark } from '../../../../core/entry/backlog';
-import { getEntryStatus } from '../../../../core/entry/status';
+import { getDeclaredStage } from '../../../../core/entry/status';
 import { wasNeverRecord } from '../../../../core/lifecycle/verdicts';
 import { sha256 } from '../../../../core/machine/files/sha256';
 import { deriveRecordId } from '../../../../core/records/identity';
@@ -80,13 +80,13 @@ describe('a mirror after an upgrade', () => {
     const listStatuses = async (text: string | undefined): Promise<string[]> =>
       (await mirror.pass({ [NEXT]: text })).versions
         .filter(({ content }) => content.includes(`**Source**: ${SPLIT}`))
-        .map(getEntryStatus);
+        .map(getDeclaredStage);
     assert.deepEqual(await listStatuses(formatAdr('Queue', undefined, 'Accepted\n\nSupersedes ADR-2')), [
-      'past',
-      'past',
-      'past',
+      'obsolete',
+      'obsolete',
+      'obsolete',
     ]);
-    assert.deepEqual(await listStatuses(undefined), ['holds', 'holds', 'holds']);
+    assert.deepEqual(await listStatuses(undefined), ['current', 'current', 'current']);
     assert.deepEqual(Object.values(mirror.listShown()), ['Cron', ...PARTS, 'Title']);
   });
 

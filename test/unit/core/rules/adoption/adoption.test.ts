@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { checkContent, type PublishedEntry, type StoredEntry } from '../../../../../core/entry/entry';
 import { isAdoptionEntry } from '../../../../../core/entry/adoption-id';
-import { getEntryStatus } from '../../../../../core/entry/status';
+import { getDeclaredStage } from '../../../../../core/entry/status';
 import type { AdoptionQuery, SourceAdoption } from '../../../../../core/protocol/adoption-api';
 import { findSecret } from '../../../../../core/protocol/secret-scanner';
 import {
@@ -102,7 +102,7 @@ describe('the adoption report', () => {
     assert.equal(stateAfter(['shop', merged], ['shop', later]), 'current');
     assert.equal(stateAfter(['shop', merged, 'repository@@shop'], ['shop', later]), 'behind');
     assert.equal(stateAfter(['shop', merged], ['shop', ended]), 'not_following');
-    assert.equal(getEntryStatus(ended), 'past');
+    assert.equal(getDeclaredStage(ended), 'obsolete');
   });
 
   it('lists a project once if it follows a source under two names', () => {
@@ -136,7 +136,7 @@ describe('an adoption entry', () => {
     for (const reason of ['a\n\n**Status**: Retired', '\n```\n\n```json\n{}\n```', '\u001B[2J\0\u202E', '\uD800`']) {
       const content = format({ exceptions: [createException('sql', reason, { paths: [reason] })] });
       checkContent(content);
-      assert.equal(getEntryStatus({ content }), 'holds');
+      assert.equal(getDeclaredStage({ content }), 'current');
       const [exception] = parseAdoptionEntry(content)?.exceptions ?? [];
       assert.ok(exception);
       assert.doesNotMatch(exception.reason + exception.paths.join(''), /[\p{Cc}\u202E]/u);
