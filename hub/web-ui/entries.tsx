@@ -294,7 +294,9 @@ function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
     <>
       {newerVersion === undefined ? null : (
         <p class="notice">
-          There is a newer version: <TitleLink entry={newerVersion} />
+          There is a newer version
+          {newerVersion.stage === 'obsolete' ? `, in which it is ${describeStage(newerVersion)}` : ''}:{' '}
+          <TitleLink entry={newerVersion} />
         </p>
       )}
       {/* A warning names the successor, if there is one. */}

@@ -1,6 +1,6 @@
-/** Asks a hub's nodes about mirrored guides. Each node has those of the mirrors that it runs. */
+/** Asks a hub's nodes about mirrored guides. A node lacks those of the repositories that it can't fetch. */
 import { WAIT_ADVICE } from '../../machine/wait-setting';
-import { describeUnsearched, type GuideCoverage } from '../../protocol/guide-search';
+import { describeUnsearched, GUIDE_SEARCH_PATH, type GuideCoverage } from '../../protocol/guide-search';
 import type { QueryAccess } from './query-access';
 import { describeRejection, sendQuery } from './send-query';
 
@@ -52,7 +52,7 @@ export async function requestGuides<T extends GuideCoverage>(
 ): Promise<GuideResponses<T>> {
   const fail = (reason: string): GuideResponses<T> => ({
     responses: [],
-    notice: `Couldn't search other projects' guides. ${reason}`,
+    notice: request.path === GUIDE_SEARCH_PATH ? `Couldn't search other projects' guides. ${reason}` : reason,
   });
   const response = await sendQuery(access, request.path, request.buildBody(), signal).catch(() => undefined);
   if (response === undefined)

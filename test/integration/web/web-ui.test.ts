@@ -623,7 +623,7 @@ describe('the web UI', () => {
     const [number = 0, ...otherNumbers] = (text.match(/(?<=#)\d+/g) ?? []).map(Number);
     assert.deepEqual(otherNumbers, [number + 1]);
     await page.getByRole('link', { name: 'docks shared' }).click();
-    await page.getByText('There is a newer version').waitFor();
+    await page.getByText('There is a newer version, in which it is replaced').waitFor();
     assert.match(await page.locator('.entry > header').innerText(), new RegExp(`#${number}\\b`));
   });
 

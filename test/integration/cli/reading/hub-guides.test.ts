@@ -125,6 +125,7 @@ story("other projects' guides, on a hub on another machine", () => {
     }
     await hub.kill9();
     assert.match(await search(web), expected);
+    assert.match((await web.run('show', NAME)).stderr, /^ctx: (?!.*search).*The hub can't be reached/m);
   });
 
   it('stops asking the hub, for agents too, when the user turns it off', async () => {
