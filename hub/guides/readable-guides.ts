@@ -67,10 +67,14 @@ export class ReadableGuides {
     return this.areStillReadable(here) ? guides : [];
   }
 
-  /** Counts the guides of each project on this node. */
+  /** Counts the guides of each project on this node. A project is missing if its guides can't be counted now. */
   async count(): Promise<ReadonlyMap<string, number>> {
     const here = this.listProjects().filter((project) => this.store.isPublished(project));
-    return here.length === 0 ? new Map() : this.store.worker.call('count', here);
+    if (here.length === 0) return new Map();
+    // Entries are still listed, even though guides can't be counted.
+    const counts = await this.store.worker.call('count', here).catch(onHubError(() => []));
+    const readable = new Set(this.listProjects());
+    return new Map([...counts].filter(([project]) => readable.has(project)));
   }
 
   private async ask<T>(

@@ -229,7 +229,9 @@ export class IndexService {
     if (!readable.listProjects().includes(detail.origin)) return detail;
     const entry = await this.readEntry(detail.sequence, { ...reader, isOperator: false });
     if (entry === undefined) return detail;
-    const pages = await readable.list(detail.origin);
+    // The entry is still shown if the guides can't be listed. Its links then lead to the code host.
+    const pages = await readable.list(detail.origin).catch(onHubError(() => undefined));
+    if (pages === undefined) return detail;
     return { ...detail, ...(await this.worker.call('entryLinks', entry, pages, this.toIndexReader(reader))) };
   }
 

@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { HubError } from '../../../../core/base/errors';
+import type { ReadFilter } from '../../../../core/protocol/read-access';
+import { ReadableGuides } from '../../../../hub/guides/readable-guides';
+
+function createReadable(call: unknown, getFilter = (): ReadFilter => ({})) {
+  const store = { worker: { call }, isPublished: () => true };
+  const clients = { listMirrors: () => [{ project: 'handbook' }, { project: 'payroll' }] };
+  return new ReadableGuides(store as never, clients as never, getFilter);
+}
+
+describe('counting readable guides', () => {
+  it('has no counts if their index fails, so that entries are still listed', async () => {
+    const readable = createReadable(() => Promise.reject(new HubError('internal', 'The search failed.')));
+    assert.deepEqual([...(await readable.count())], []);
+  });
+
+  it('leaves out a project that the reader loses while the count waits', async () => {
+    let filter: ReadFilter = {};
+    const count = (_method: string, projects: string[]) => {
+      filter = { origins: new Set(['handbook']) };
+      return Promise.resolve(new Map(projects.map((project) => [project, 3])));
+    };
+    const readable = createReadable(count, () => filter);
+    assert.deepEqual([...(await readable.count())], [['handbook', 3]]);
+  });
+});
