@@ -69,6 +69,7 @@ export class ReadableGuides {
 
   /** Counts the guides of each project on this node. A project is missing if its guides can't be counted now. */
   async count(): Promise<ReadonlyMap<string, number>> {
+    await this.store.awaitRemovals();
     const here = this.listProjects().filter((project) => this.store.isPublished(project));
     if (here.length === 0) return new Map();
     // Entries are still listed, even though guides can't be counted.

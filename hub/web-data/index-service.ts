@@ -124,7 +124,12 @@ export class IndexService {
       const showsGuides = guides !== undefined && allowsGuides(filters);
       const first = list.first && (await this.addGuideLinks(list.first, reader, readable));
       const guideFields = await describeListGuides(query, list, readable);
-      return { ...list, ...guideFields, first, guide_notice: showsGuides ? describeGaps(guides) : undefined };
+      return {
+        ...list,
+        ...guideFields,
+        first,
+        guide_notice: showsGuides ? describeGaps(guides) : guideFields.guide_notice,
+      };
     });
     const { hiddenSequences } = this.deps;
     const isIncomplete = this.isIncomplete();

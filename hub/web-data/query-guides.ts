@@ -47,7 +47,7 @@ export async function lookUpGuide(id: string, readable: ReadableGuides): Promise
   return { guide: guide && { ...guide, ...place }, ...coverage };
 }
 
-type GuideFields = Pick<EntryList, 'guides' | 'guide_total' | 'guide_all' | 'guide_projects'>;
+type GuideFields = Pick<EntryList, 'guides' | 'guide_total' | 'guide_all' | 'guide_projects' | 'guide_notice'>;
 
 async function listRecentGuides({ project, after }: WebQuery, readable: ReadableGuides): Promise<EntryList['guides']> {
   const guides = await readable.listRecent(project, after + OVERVIEW_ROWS);
@@ -66,13 +66,16 @@ export async function describeListGuides(
   list: GuideFields,
   readable: ReadableGuides,
 ): Promise<GuideFields> {
-  const counts = [...(await readable.count())].filter(([, count]) => count > 0);
-  if (counts.length === 0) return {};
+  const { q, project } = query;
+  const countsByProject = await readable.count();
+  const missing = readable.listProjects().filter((name) => name === (project ?? name) && !countsByProject.has(name));
+  const gaps = query.guides === 'only' ? { guide_notice: describeUnsearched(missing) } : {};
+  const counts = [...countsByProject].filter(([, count]) => count > 0);
+  if (counts.length === 0) return gaps;
   const sum = (rows: typeof counts): number => rows.reduce((total, [, count]) => total + count, 0);
-  const all = { guide_all: sum(counts) };
+  const all = { ...gaps, guide_all: sum(counts) };
   const filters = withAnyKind(toEntryQuery(query));
   if (!allowsGuides(filters)) return all;
-  const { q, project } = query;
   if (q.trim() === '') {
     const guides = query.guides === 'only' ? await listRecentGuides(query, readable) : undefined;
     const total = sum(counts.filter(([name]) => name === (project ?? name)));
