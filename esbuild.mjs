@@ -1,9 +1,10 @@
 // Bundles the products (dist/) and, with --tests, the test files (dist-test/). All bundles are CommonJS, because
 // several dependencies fail in ESM bundles with a "Dynamic require" error. See ADR-3.
-import * as esbuild from 'esbuild';
+
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
+import * as esbuild from 'esbuild';
 import { lastModified, listTests, PRODUCT_SOURCES } from './scripts/build/sources.mjs';
 
 const { version, repository } = JSON.parse(fs.readFileSync('package.json', 'utf8'));

@@ -3,13 +3,14 @@
  * cache is written on exit, so it includes every function that ran. Node's built-in cache is written earlier, so it
  * saves little time.
  */
+
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import vm from 'node:vm';
-import { ctxHome, isOpenToOthers, PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../core/machine/files/platform';
 import { DAY_MS } from '../core/base/units';
+import { ctxHome, isOpenToOthers, PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../core/machine/files/platform';
 
 /**
  * Cache files expire so that files from old versions don't pile up. Recreating a file that is still in use is cheap.

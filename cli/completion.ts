@@ -1,8 +1,9 @@
 /** `ctx completion <shell>`: generates a static completion script from the command tree. The script never runs ctx. */
+
 import type { Command } from 'commander';
+import { HubError } from '../core/base/errors';
 import { ENTRY_TYPES } from '../core/entry/entry';
 import { ENTRY_KINDS } from '../core/entry/entry-kind';
-import { HubError } from '../core/base/errors';
 import type { CommandContext } from './commands/command-context';
 import { loadHubBundle } from './common/bundles';
 import { addCommand } from './common/output';

@@ -1,9 +1,10 @@
 #!/usr/bin/env node
 /** The entry point of `ctx`. Keep this file small, because Node.js compiles it on every start. See ADR-5. */
+
 import type { Program } from '../core/base/program-io';
 import { loadCommands } from './code-cache';
-import type * as Commands from './run';
 import { loadHubBundle, runMcpServer } from './common/bundles';
+import type * as Commands from './run';
 
 declare const CTX_VERSION: string;
 

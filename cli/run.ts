@@ -2,16 +2,17 @@
  * Dispatches the command line and maps errors to exit codes. For fast startup, only the requested command's modules are
  * initialized.
  */
+
 import type { Command } from 'commander';
-import { type CommandGroups, printError, createProgram, groupCommands } from '../core/command-line/program';
-import { repairMergeDriver } from '../core/client/project/merge-driver-setup';
-import { createProcessIo } from '../core/machine/terminal/process-io';
 import type { ProgramIo } from '../core/base/program-io';
+import { repairMergeDriver } from '../core/client/project/merge-driver-setup';
+import { type CommandGroups, printError, createProgram, groupCommands } from '../core/command-line/program';
+import { warnIfHomeIsRelative } from '../core/machine/files/home-warning';
+import { createProcessIo } from '../core/machine/terminal/process-io';
 import type { CommandContext } from './commands/command-context';
 import { SUMMARIES } from './commands/summaries';
 import { loadHubBundle } from './common/bundles';
 import { HELP_TOPICS } from './help-topics';
-import { warnIfHomeIsRelative } from '../core/machine/files/home-warning';
 
 declare const CTX_VERSION: string;
 

@@ -1,11 +1,14 @@
 /** The extension entry point: creates the services and wires them together. */
+
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { waitUntilSafeToExit } from '../core/machine/terminal/exit-guard';
-import { setEditorProxy } from '../core/machine/proxy-settings';
-import { repairMergeDriver } from '../core/client/project/merge-driver-setup';
 import { getErrorMessage } from '../core/base/errors';
+import { repairMergeDriver } from '../core/client/project/merge-driver-setup';
+import { setGitCondition } from '../core/git/process';
 import { watchFiles } from '../core/machine/files/file-watch';
+import { setEditorProxy } from '../core/machine/proxy-settings';
+import { waitUntilSafeToExit } from '../core/machine/terminal/exit-guard';
+import { FileEntries } from './code/file-entries';
 import { AgentServers } from './commands/agent-servers';
 import type { App } from './commands/app';
 import { createCommandTable } from './commands/command-table';
@@ -13,15 +16,16 @@ import { openSentLink } from './commands/entry-links';
 import { offerFirstImport } from './commands/import-entries';
 import { watchImports } from './commands/stale-imports';
 import { completeWalkthroughStep } from './commands/walkthrough';
-import { providePages } from './feed/page-editor';
-import { OpenPages, reopenPreviewTabs } from './feed/open-pages';
-import { selectOpenEntry } from './feed/open-selection';
-import { provideVersionDocuments } from './feed/version-documents';
+import { provideRowBadges } from './common/row-badges';
+import { registerCommands, setContext, showWarning } from './common/vscode-helpers';
 import { provideEntryWarnings } from './feed/entry-warning-lenses';
 import { FeedController } from './feed/feed-controller';
 import { FeedView } from './feed/feed-view';
-import { FileEntries } from './code/file-entries';
+import { OpenPages, reopenPreviewTabs } from './feed/open-pages';
+import { selectOpenEntry } from './feed/open-selection';
+import { providePages } from './feed/page-editor';
 import { ProjectsView } from './feed/projects-view';
+import { provideVersionDocuments } from './feed/version-documents';
 import { HubService } from './hub/hub-service';
 import { LanguageService } from './language/client';
 import type { Project } from './project/project';
@@ -29,15 +33,12 @@ import { WorkspaceProjects } from './project/projects';
 import { watchSetupStep } from './project/setup-step';
 import { watchSignInExpiry } from './project/sign-in-expiry';
 import { StatusBar } from './project/status-bar';
+import { watchDecisionLogs } from './records/log-diagnostics';
+import { provideRecordLenses } from './records/record-lenses';
+import { RecordsView } from './records/records-view';
 import { createRulesFeature } from './rules/rules-feature';
 import { Sharing } from './share/sharing';
 import { provideWritingView } from './share/writing-view';
-import { registerCommands, setContext, showWarning } from './common/vscode-helpers';
-import { provideRowBadges } from './common/row-badges';
-import { RecordsView } from './records/records-view';
-import { provideRecordLenses } from './records/record-lenses';
-import { setGitCondition } from '../core/git/process';
-import { watchDecisionLogs } from './records/log-diagnostics';
 
 declare const CTX_VERSION: string;
 
@@ -164,10 +165,24 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     await startLocalHubIfUsed(app);
   };
   subscriptions.push(
-    ...[log, projects, view, feed, statusBar, languageService, agentServers.register()],
-    ...[projectsView, fileEntries, provideRowBadges(), watchSetupStep(projects, hub)],
-    ...[pages, providePages(projects, context.extensionUri), provideVersionDocuments(projects), provideWritingView()],
-    ...[recordsView, provideRecordLenses(projects), provideEntryWarnings(projects)],
+    log,
+    projects,
+    view,
+    feed,
+    statusBar,
+    languageService,
+    agentServers.register(),
+    projectsView,
+    fileEntries,
+    provideRowBadges(),
+    watchSetupStep(projects, hub),
+    pages,
+    providePages(projects, context.extensionUri),
+    provideVersionDocuments(projects),
+    provideWritingView(),
+    recordsView,
+    provideRecordLenses(projects),
+    provideEntryWarnings(projects),
     registerCommands(createCommandTable(app), log),
     selectOpenEntry(projects, pages, [recordsView, projectsView], log),
     watchImports(app),

@@ -2,7 +2,9 @@
  * The entry point of the language server for `.context` files and rules. Compiling hundreds of patterns would stall
  * every extension, so all of the editor's work on rules happens in this process.
  */
+
 import { v7 as uuid } from 'uuid';
+import { TextDocument } from 'vscode-languageserver-textdocument';
 import {
   CodeActionKind,
   CodeLensRefreshRequest,
@@ -17,13 +19,13 @@ import {
   TextDocumentSyncKind,
   type InitializeResult,
 } from 'vscode-languageserver/node';
-import { TextDocument } from 'vscode-languageserver-textdocument';
 import { getErrorMessage, HubError } from '../core/base/errors';
 import { waitUntilSafeToExit } from '../core/machine/terminal/exit-guard';
 import { diagnose } from '../core/markdown/diagnose';
 import { formatLocalDate, formatLocalDay } from '../core/markdown/draft';
 import type { ContextDocument } from '../core/markdown/model';
 import { parseContext } from '../core/markdown/parse';
+import { getCitationHover, getCitationDefinitions } from './language/citation-features';
 import { classifyContextFile, getScanType, type ContextFileKind } from './language/context-file';
 import {
   getCompletions,
@@ -44,7 +46,6 @@ import { RULE_COMMANDS } from './language/rules/quick-fixes';
 import { RuleFeatures, type ServerState } from './language/rules/rule-features';
 import { SHARES_NOTIFICATION, type ProjectShares } from './language/share-states';
 import { serveRuleOperations } from './rules/serve-operations';
-import { getCitationHover, getCitationDefinitions } from './language/citation-features';
 
 /** The pause in typing after which a document is checked. A held key usually repeats faster, about every 33 ms. */
 const DEBOUNCE_MS = 40;

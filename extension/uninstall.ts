@@ -1,10 +1,11 @@
 /** The uninstall hook, which stops the hub that the extension started and removes the extension's copies of the CLI. */
+
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { ctxHome } from '../core/machine/files/platform';
-import { readStartedHub } from './hub/bundle-copy';
 import { readHubFile } from '../core/machine/local-hub/hub-file';
+import { readStartedHub } from './hub/bundle-copy';
 
 const home = ctxHome(process.env);
 try {

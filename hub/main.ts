@@ -1,27 +1,28 @@
 /** The entry point of the `hub.js` bundle, which implements every `ctx hub` command. */
+
 import type { Command } from 'commander';
-import { type CommandGroups, printError, createProgram, groupCommands } from '../core/command-line/program';
-import { createProcessIo } from '../core/machine/terminal/process-io';
 import type { ProgramIo } from '../core/base/program-io';
-import type { HubCommandContext } from './commands/command-helpers';
+import { type CommandGroups, printError, createProgram, groupCommands } from '../core/command-line/program';
+import { warnIfHomeIsRelative } from '../core/machine/files/home-warning';
+import { createProcessIo } from '../core/machine/terminal/process-io';
 import { addBackupCommand } from './commands/backup';
 import { addClientCommands } from './commands/client';
+import type { HubCommandContext } from './commands/command-helpers';
 import { addHubImportCommand, addRejectedCommand } from './commands/import';
-import { addMarkCommands } from './commands/redact-and-hide';
+import { addLinkCommands } from './commands/link';
 import { addMirrorCommand } from './commands/mirror';
 import { addMoveCommand } from './commands/move-to-postgres';
 import { addPeerCommands } from './commands/peer';
-import { addPrepareRollbackCommand } from './commands/prepare-rollback';
 import { addPeopleCommands } from './commands/people';
+import { addPrepareRollbackCommand } from './commands/prepare-rollback';
+import { addMarkCommands } from './commands/redact-and-hide';
 import { addRepairCommands } from './commands/repair';
 import { addRestoreCommand } from './commands/restore';
+import { addSignInCommands } from './commands/sign-in';
 import { addStartCommand, addStopCommand } from './commands/start';
 import { addHubStatusCommand } from './commands/status';
 import { addHubOpenCommand, addTokenCommands } from './commands/token';
 import { readFlagFromEnv } from './config/config';
-import { warnIfHomeIsRelative } from '../core/machine/files/home-warning';
-import { addLinkCommands } from './commands/link';
-import { addSignInCommands } from './commands/sign-in';
 
 declare const CTX_VERSION: string;
 

@@ -1,4 +1,5 @@
 // Builds ctx when npm packs or installs this repository, and for the GitHub Action and the GitLab template.
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { build, checkNode, ensureInstalled, root } from './prepare.mjs';

@@ -1,4 +1,5 @@
 // Sets up a clone of this repository: checks the Node version, installs the locked dependencies and builds the bundles.
+
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
@@ -29,7 +30,10 @@ export function runOrExit(command, args, options = {}) {
   process.exit(result.status ?? 1);
 }
 
-/** Runs npm as a script with the current Node, so that no shell is needed. @returns whether npm succeeded */
+/**
+ * Runs npm as a script with the current Node, so that no shell is needed.
+ * @returns whether npm succeeded
+ */
 function npm(args, cwd) {
   const cli = process.env.npm_execpath;
   // During `npm install --global`, the nested npm process would otherwise inherit the flag and also install globally.

@@ -1,4 +1,5 @@
 /** Tells which files an agent's turn has touched. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 

@@ -1,4 +1,5 @@
 /** Tells an agent about the decisions whose `About` field names what it has just changed. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { formatReminder } from '../../core/agent/reminder-message';
@@ -6,9 +7,9 @@ import { CodeLinks } from '../../core/client/catalog/code-links';
 import { readChange, findAboutLinks, dropChangedEntries } from '../../core/client/review/change-decisions';
 import { resolveReaderProject } from '../../core/client/setup/reader-project';
 import { groupByEntry, MAX_CHANGE_DECISIONS } from '../../core/code-links/file-links';
-import { mayHaveAbout } from '../../core/text/markers';
 import { buildCommitDiffArgs } from '../../core/git/diff';
 import { readHeadCommit, findBaselinesSince, findCommitAt } from '../../core/git/recent-commits';
+import { mayHaveAbout } from '../../core/text/markers';
 import { type EntryView, isReliable } from '../../core/view/entry-view';
 import { isChangedSince } from './changed-since';
 import { type HookContext, openHookCatalog } from './hook-context';

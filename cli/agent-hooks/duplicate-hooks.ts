@@ -1,4 +1,5 @@
 /** Detects that a hook is registered twice, so that the model gets its text only once. */
+
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import * as z from 'zod';

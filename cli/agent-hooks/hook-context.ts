@@ -1,11 +1,12 @@
 /** What every hook works with. */
+
 import type { ProgramIo } from '../../core/base/program-io';
+import { Catalog } from '../../core/client/catalog/catalog';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
+import { getFoundRecords } from '../../core/client/records/find-project';
+import { readProjectName } from '../../core/client/state/connection-file';
 import type { HookInput } from './hook-input';
 import type { ConversationState } from './hook-state';
-import { Catalog } from '../../core/client/catalog/catalog';
-import { readProjectName } from '../../core/client/state/connection-file';
-import { getFoundRecords } from '../../core/client/records/find-project';
 
 export interface HookContext {
   readonly input: HookInput;

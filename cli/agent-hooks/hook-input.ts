@@ -1,4 +1,5 @@
 /** Reads what an agent passes to a hook, and works out which agent it is. Field names differ between agents. */
+
 import { fileURLToPath } from 'node:url';
 import { removeSubagentStart } from '../../core/agent/session-start';
 import type { ProgramIo } from '../../core/base/program-io';

@@ -1,4 +1,5 @@
 /** What the hooks remember between runs, in `~/.ctx`. Neither prompts nor the content of files are stored. */
+
 import { randomBytes } from 'node:crypto';
 import fsp from 'node:fs/promises';
 import path from 'node:path';

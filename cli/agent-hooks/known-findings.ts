@@ -1,14 +1,15 @@
 /** Recognizes the violations that a checkout had before the agent's turn, even after the agent has moved them. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { groupBy } from '../../core/base/group-by';
 import type { ProjectCheck } from '../../core/client/rules/check-project';
 import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import type { PathChange } from '../../core/rules/checks/change-check';
-import { listMatchedLines } from '../../core/rules/check';
-import type { FileViolation } from '../../core/rules/evaluate-change';
 import { MAX_CHECKED_FILE_BYTES } from '../../core/rules/base/limits';
+import { listMatchedLines } from '../../core/rules/check';
+import type { PathChange } from '../../core/rules/checks/change-check';
+import type { FileViolation } from '../../core/rules/evaluate-change';
 import type { KnownFinding } from './hook-state';
 
 /** A violation in one file. A `requireChange` violation has one for each file that triggers it. */

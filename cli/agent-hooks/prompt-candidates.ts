@@ -1,4 +1,5 @@
 /** Chooses what the prompt hook offers from local entries, rules, guidelines and other projects' entries. */
+
 import path from 'node:path';
 import { GUIDELINE_FILES, splitGuidelines } from '../../core/agent/guideline-passages';
 import { formatPractice, isOtherProjectConvention } from '../../core/agent/practice';
@@ -12,16 +13,16 @@ import {
 } from '../../core/agent/prompt-matching';
 import { HubError } from '../../core/base/errors';
 import type { Catalog } from '../../core/client/catalog/catalog';
-import { resolveReaderProject } from '../../core/client/setup/reader-project';
 import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
+import { resolveReaderProject } from '../../core/client/setup/reader-project';
 import { entryKey } from '../../core/entry/entry';
 import { formatNewerVersionTag, type ShareFields } from '../../core/entry/share-notes';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { isDerivedId } from '../../core/markdown/model';
 import { decodeTextFile } from '../../core/rules/base/decode';
-import { type HookContext, openHookCatalog } from './hook-context';
-import { type EntryView, isReliable, isInCheckout } from '../../core/view/entry-view';
 import { parseRecordContent } from '../../core/text/record-content';
+import { type EntryView, isReliable, isInCheckout } from '../../core/view/entry-view';
+import { type HookContext, openHookCatalog } from './hook-context';
 
 interface Candidate extends PromptCandidate {
   readonly key: string;
@@ -68,7 +69,9 @@ function toCandidate(entry: EntryView, root: string): Candidate {
     };
   if (origin === undefined)
     return {
-      ...{ key: id, location: `${path.relative(root, file)}:${line}`, type },
+      key: id,
+      location: `${path.relative(root, file)}:${line}`,
+      type,
       title: formatNewerVersionTag(entry) + title,
       content: newerVersion?.content === undefined ? content : `${content}\n\n${newerVersion.content}`,
     };

@@ -1,4 +1,5 @@
 /** The hook that runs on every prompt. It is silent unless the prompt closely matches an entry or corrects the agent. */
+
 import { CORRECTION_HINT, extractQuery, formatRelevantEntries, isCorrection } from '../../core/agent/prompt-matching';
 import { isStopMessage } from '../../core/agent/stop-message';
 import type { HookContext } from './hook-context';

@@ -1,11 +1,12 @@
 /** Finds the work that an agent brought into a checkout but didn't write: the user's stashes and cherry-picked commits. */
+
 import { checkRepository, type RepositoryCheck } from '../../core/client/rules/check-repository';
-import { findRepositoryRoot } from '../../core/git/repository';
-import { listPickedCommits, listStashes } from '../../core/git/recent-commits';
+import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
 import { listCommitFiles } from '../../core/git/commit-log';
 import { readTrimmedFile } from '../../core/git/committed-files';
+import { listPickedCommits, listStashes } from '../../core/git/recent-commits';
+import { findRepositoryRoot } from '../../core/git/repository';
 import { resolveRevision } from '../../core/git/revisions';
-import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
 import { MAX_CHECKED_FILE_BYTES } from '../../core/rules/base/limits';
 
 export interface RestoredWork {

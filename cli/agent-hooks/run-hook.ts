@@ -2,13 +2,15 @@
  * `ctx agent --hook`: agents run this command on certain events and pass its output to the model. A failing hook must
  * never block an agent, so it reports the error on standard error, provides no text and exits with 0.
  */
+
 import path from 'node:path';
 import { isStopMessage } from '../../core/agent/stop-message';
 import { getErrorMessage } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { projectPaths } from '../../core/client/project/project-directory';
-import { findGitCommonDir, findRepositoryRoot } from '../../core/git/repository';
+import { findFirstProject } from '../../core/client/records/find-project';
 import { requireRuleRoot } from '../../core/client/rules/rule-projects';
+import { findGitCommonDir, findRepositoryRoot } from '../../core/git/repository';
 import { type Env, userHome } from '../../core/machine/files/platform';
 import { findCommittedProject } from '../common/committed-project';
 import { sanitizeLine } from '../common/output';
@@ -20,7 +22,6 @@ import { conversationSchema, hasConversation, updateConversation } from './hook-
 import { runPromptHook } from './prompt-hook';
 import { forgetMentions, runSessionHook, runSubagentHook } from './session-hook';
 import { runStopHook, startTurn } from './stop-hook';
-import { findFirstProject } from '../../core/client/records/find-project';
 
 const HOOKS: Readonly<Record<HookKind, (context: HookContext) => Promise<string>>> = {
   session: runSessionHook,
@@ -32,7 +33,10 @@ const HOOKS: Readonly<Record<HookKind, (context: HookContext) => Promise<string>
 /** Gemini CLI and Copilot announce a compaction with one of these events instead of starting the session again. */
 const COMPACTION_EVENTS = ['PreCompress', 'PreCompact'];
 
-/** Finds the folder to check for an agent that isn't in a project. @throws HubError `config` if there is none */
+/**
+ * Finds the folder to check for an agent that isn't in a project.
+ * @throws HubError `config` if there is none
+ */
 async function requireFolderToCheck(folder: string, { kind, sessionId }: HookInput, env: Env): Promise<string> {
   if (kind !== 'stop') return requireRuleRoot(folder, userHome(env));
   // The agent may have left its project, or deleted the `.context` folder.

@@ -1,4 +1,5 @@
 /** The hooks that run when a session or a subagent starts. */
+
 import * as z from 'zod';
 import {
   formatSessionStart,
@@ -6,9 +7,11 @@ import {
   formatSubagentStart,
   NEWS_TYPES,
 } from '../../core/agent/session-start';
+import type { Catalog } from '../../core/client/catalog/catalog';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
 import { cursorSchema } from '../../core/protocol/schemas';
+import { isReliable } from '../../core/view/entry-view';
 import { syncBeforeRead } from '../common/sync-before-read';
 import { type HookContext, openHookCatalog } from './hook-context';
 import {
@@ -19,8 +22,6 @@ import {
   writeHookState,
 } from './hook-state';
 import { startTurn } from './stop-hook';
-import type { Catalog } from '../../core/client/catalog/catalog';
-import { isReliable } from '../../core/view/entry-view';
 
 /** The sync timeout. It is short because the agent's session is blocked until the hook exits. */
 const SYNC_TIMEOUT_MS = 400;

@@ -2,6 +2,7 @@
  * The hook that runs before an agent stops. It checks the working tree rather than the agent's tool calls, so it also
  * covers files that were written through the shell.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { formatBinaryMessage, formatIgnoreMessage } from '../../core/agent/notice-message';

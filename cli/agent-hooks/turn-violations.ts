@@ -1,4 +1,5 @@
 /** Finds the rule violations that an agent added during its turn, whether or not it has committed them. */
+
 import path from 'node:path';
 import type { AddedIgnore } from '../../core/agent/notice-message';
 import { groupBy } from '../../core/base/group-by';
@@ -6,16 +7,16 @@ import { LOOKS_BINARY_MESSAGE } from '../../core/client/rules/changed-texts';
 import { checkRepository, type RepositoryCheck } from '../../core/client/rules/check-repository';
 import type { WeakenedRule } from '../../core/client/rules/check-rule-changes';
 import { rebaseCheck, rebaseWeakenedRule } from '../../core/client/rules/merge-checks';
-import { findBaselinesSince, findCommitAt, listStashes, readHeadCommit } from '../../core/git/recent-commits';
 import { type LoggedCommit, readCommitLog } from '../../core/git/commit-log';
+import { findBaselinesSince, findCommitAt, listStashes, readHeadCommit } from '../../core/git/recent-commits';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { CommitViolation, FileViolation } from '../../core/rules/evaluate-change';
 import type { RuleProblem } from '../../core/rules/formats/model';
+import { isChangedSince } from './changed-since';
 import type { AgentTurn, CheckoutBaseline } from './hook-state';
 import { type FileFinding, listFindings, selectNewFindings, toKnownFindings } from './known-findings';
 import { findRestoredWork } from './restored-work';
-import { isChangedSince } from './changed-since';
 
 /** Bounds the history that is read after the agent has switched to an old branch. */
 const MAX_REPLACED_COMMITS = 500;

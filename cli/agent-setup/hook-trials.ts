@@ -1,13 +1,14 @@
 /** Starts the MCP server and the hooks the way each agent does, and checks that the agent would accept the response. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import os from 'node:os';
 import { createInterface } from 'node:readline';
 import { ERROR_CODE_INFO } from '../../core/base/errors';
-import { tryParseJson } from '../../core/base/try-parse-json';
-import { type Env, getWindowsProgram, isWindows } from '../../core/machine/files/platform';
-import type { Agent, AgentConfigFile } from '../../core/client/agent-files/agent-configs';
 import { shellQuote } from '../../core/base/shell-quote';
+import { tryParseJson } from '../../core/base/try-parse-json';
+import type { Agent, AgentConfigFile } from '../../core/client/agent-files/agent-configs';
+import { type Env, getWindowsProgram, isWindows } from '../../core/machine/files/platform';
 import { START_TIMEOUT_MS } from './path-check';
 
 export interface Trial {

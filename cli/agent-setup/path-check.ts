@@ -1,11 +1,12 @@
 /** Checks that agents can find `ctx` on their PATH, and suggests a fix if they can't. */
+
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { shellQuote } from '../../core/base/shell-quote';
-import { readSmallFile } from '../../core/machine/files/regular-file';
-import { ctxHome, type Env, findCommand, isWindows, userHome } from '../../core/machine/files/platform';
 import type { Agent } from '../../core/client/agent-files/agent-configs';
+import { ctxHome, type Env, findCommand, isWindows, userHome } from '../../core/machine/files/platform';
+import { readSmallFile } from '../../core/machine/files/regular-file';
 
 const MAX_LAUNCHER_LENGTH = 4096;
 /** The timeout for starting a process. Login shells can be slow. */

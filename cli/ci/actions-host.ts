@@ -1,8 +1,9 @@
 /** What GitHub and Gitea have in common: the runner's conventions, and most of the REST API. */
+
 import * as z from 'zod';
 import { HubError, onHubError } from '../../core/base/errors';
-import type { ActionsRun } from './actions-runner';
 import type { ApiClient } from '../../core/machine/api-client';
+import type { ActionsRun } from './actions-runner';
 import type { CodeHost, PullRequest } from './code-host';
 
 const commentSchema = z.object({

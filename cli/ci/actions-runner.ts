@@ -1,4 +1,5 @@
 /** Reads the environment of an Actions job. GitHub, Gitea and Forgejo set the same variables and send the same events. */
+
 import fs from 'node:fs';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';

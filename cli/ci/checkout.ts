@@ -1,15 +1,16 @@
 /** Runs Git in a CI job's checkout. Tokens reach Git through its environment, never through arguments or files. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { hasGitSucceeded, isShallowClone, requireGit, runGitWithLimits } from '../../core/git/process';
-import { isPartialClone } from '../../core/git/baselines';
 import { toSingleLine } from '../../core/entry/untrusted-text';
+import { isPartialClone } from '../../core/git/baselines';
+import { buildGitEnvironment } from '../../core/git/environment';
+import { hasGitSucceeded, isShallowClone, requireGit, runGitWithLimits } from '../../core/git/process';
+import { addGitSettings, getGitAuthSettings } from '../../core/git/token-settings';
 import type { Env } from '../../core/machine/files/platform';
 import type { CodeHost } from './code-host';
-import { buildGitEnvironment } from '../../core/git/environment';
-import { addGitSettings, getGitAuthSettings } from '../../core/git/token-settings';
 
 const TIMEOUT_MS = 15 * 60_000;
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
@@ -55,7 +56,10 @@ export class Checkout {
     return ref;
   }
 
-  /** Fetches a branch. With `full` history, also completes a shallow clone. @returns the local name of the branch */
+  /**
+   * Fetches a branch. With `full` history, also completes a shallow clone.
+   * @returns the local name of the branch
+   */
   async fetchBranch(branch: string, history: 'full' | 'tip'): Promise<string> {
     const isShallow = await isShallowClone((args) => this.git(args));
     return this.fetch(branch, isShallow ? [history === 'full' ? '--unshallow' : '--depth=1'] : []);

@@ -1,4 +1,5 @@
 /** Reads the environment variables of a CI job. Runners pass an unset secret as an empty string. */
+
 import { HubError } from '../../core/base/errors';
 import type { Env } from '../../core/machine/files/platform';
 

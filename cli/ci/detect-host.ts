@@ -1,4 +1,5 @@
 /** Finds out which host runs this job. */
+
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { CodeHost } from './code-host';

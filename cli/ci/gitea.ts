@@ -1,8 +1,10 @@
 /** Gitea, as seen from a job in Gitea Actions. Forgejo has the same API. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
+import { ApiClient } from '../../core/machine/api-client';
 import {
   createActionsHost,
   convertRestPull,
@@ -12,7 +14,6 @@ import {
   restPullSchema,
 } from './actions-host';
 import { readActionsRun } from './actions-runner';
-import { ApiClient } from '../../core/machine/api-client';
 import type { CodeHost } from './code-host';
 
 /** Gitea can't filter pull requests by source branch, so the search of the closed ones needs a limit. */

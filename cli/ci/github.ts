@@ -1,11 +1,12 @@
 /** GitHub, as seen from a job in GitHub Actions. */
+
 import * as z from 'zod';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { toSingleLine } from '../../core/entry/untrusted-text';
+import { ApiClient } from '../../core/machine/api-client';
 import { createActionsHost, convertRestPull, isPullBetween, readRestLogin, restPullSchema } from './actions-host';
 import { readActionsRun } from './actions-runner';
-import { ApiClient } from '../../core/machine/api-client';
 import { readCiVariable, requireCiVariable } from './ci-variables';
 import { type CodeHost, pickPullRequest } from './code-host';
 import { requestGitHubIdToken } from './id-token';

@@ -1,4 +1,5 @@
 /** GitLab, as seen from a job in GitLab CI/CD. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';

@@ -1,4 +1,5 @@
 /** Gets the ID token that proves to the hub which repository, branch and workflow a CI job runs for. */
+
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
 import type { Env } from '../../core/machine/files/platform';

@@ -1,4 +1,5 @@
 /** Keeps a single comment on a pull request up to date. */
+
 import { defuseForHost } from '../../core/ci/host-markdown';
 import type { CodeHost } from './code-host';
 

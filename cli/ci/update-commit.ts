@@ -1,4 +1,5 @@
 /** Creates and recognizes the single commit on an update branch. */
+
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';

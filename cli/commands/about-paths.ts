@@ -1,4 +1,5 @@
 /** Resolves the paths that `--about` gets, which an entry stores from the project's root. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import type { ProgramIo } from '../../core/base/program-io';

@@ -1,4 +1,5 @@
 /** `ctx accept`: makes a proposal, a draft or an earlier decision current. */
+
 import type { Command } from 'commander';
 import type { StepResult } from '../../core/client/operations/change';
 import { ACCEPTANCE_LABELS } from '../../core/entry/stage-notes';

@@ -1,16 +1,17 @@
 /** Reads the text of a new entry from flags, a Markdown file, a JSON file or standard input. Flags take precedence. */
+
 import fsp from 'node:fs/promises';
 import path from 'node:path';
+import { HubError, getErrorMessage } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
 import type { NewEntry } from '../../core/client/operations/change';
-import { removeEmptyFields } from '../../core/markdown/body-fields';
-import { splitContent } from '../../core/markdown/draft';
-import { capitalize, readLabelKey } from '../../core/text/labels';
-import type { Draft } from '../../core/markdown/model';
 import type { EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
-import { HubError, getErrorMessage } from '../../core/base/errors';
 import { toFileError } from '../../core/machine/files/file-errors';
-import type { ProgramIo } from '../../core/base/program-io';
+import { removeEmptyFields } from '../../core/markdown/body-fields';
+import { splitContent } from '../../core/markdown/draft';
+import type { Draft } from '../../core/markdown/model';
+import { capitalize, readLabelKey } from '../../core/text/labels';
 import { sanitizeLine } from '../common/output';
 import type { InputFlags } from '../common/prompts';
 

@@ -1,6 +1,8 @@
 /** Gets the text of a new entry from the user: with questions, or in their editor. */
+
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
+import { shellQuote } from '../../core/base/shell-quote';
 import type { NewEntry } from '../../core/client/operations/change';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import type { Prompter } from '../../core/machine/terminal/prompter';
@@ -8,12 +10,11 @@ import { overrideBodyFields, readBodyFields } from '../../core/markdown/body-fie
 import { hasExplanation } from '../../core/markdown/completeness';
 import { readDraftParts } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
-import { capitalize, renderField } from '../../core/text/labels';
 import type { Draft } from '../../core/markdown/model';
+import { capitalize, renderField } from '../../core/text/labels';
 import { editText, writeDraftFile } from '../common/draft-file';
 import { sanitizeLine } from '../common/output';
 import { type AddFlags, HELP_COMMENT_START, parseMarkdownInput } from './add-input';
-import { shellQuote } from '../../core/base/shell-quote';
 
 export type EditableEntry = Pick<Draft, 'type' | 'title' | 'fields' | 'body' | 'isWholeText'> &
   Pick<NewEntry, 'source'>;

@@ -1,4 +1,5 @@
 /** Decides whether `ctx add decision` writes an ADR, and asks if the project leaves that open. */
+
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';

@@ -1,6 +1,9 @@
 /** `ctx add`: writes an entry to its file and optionally shares it. The local write is never rolled back. */
+
 import path from 'node:path';
 import { Option, type Command } from 'commander';
+import { ERROR_CODE_INFO, getErrorMessage, onHubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
 import {
   type AddedItem,
   type ChangeResult,
@@ -8,20 +11,21 @@ import {
   requireAddedEntry,
 } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
-import type { EntryReference } from '../../core/lifecycle/references';
 import { chooseProjectRoot, type ProjectPaths, projectPaths } from '../../core/client/project/project-directory';
+import { findReadableProject } from '../../core/client/records/find-project';
 import { readConnection } from '../../core/client/state/connection-file';
+import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
+import { getDeclaredStage } from '../../core/entry/status';
+import { toTitleLine } from '../../core/entry/untrusted-text';
+import type { EntryReference } from '../../core/lifecycle/references';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { hasExplanation } from '../../core/markdown/completeness';
 import { readDraftParts } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
-import { capitalize, renderField } from '../../core/text/labels';
 import { hasHeadingEntries } from '../../core/markdown/parse';
-import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
-import { ERROR_CODE_INFO, getErrorMessage, onHubError } from '../../core/base/errors';
-import { toTitleLine } from '../../core/entry/untrusted-text';
-import type { ProgramIo } from '../../core/base/program-io';
-import { getDeclaredStage } from '../../core/entry/status';
+import { capitalize, renderField } from '../../core/text/labels';
+import type { EntryView } from '../../core/view/entry-view';
+import { openCommandCheckout } from '../common/open-checkout';
 import {
   addCommand,
   collectValues,
@@ -31,18 +35,15 @@ import {
   sanitizeTitle,
 } from '../common/output';
 import { createPrompter } from '../common/prompts';
+import { warnIfIgnored } from '../common/warn-if-ignored';
+import { resolveAboutPaths } from './about-paths';
 import { type AddFlags, readEntryInput } from './add-input';
 import { addInEditor, addWithPrompts, type EditableEntry } from './add-interactive';
+import { asksForAdr, choosePlace } from './add-place';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { requireReference } from './own-item';
 import { reportHeld, reportShares, reportSuperseded, shareOutcomeToJson } from './share-report';
-import { warnIfIgnored } from '../common/warn-if-ignored';
 import { SUMMARIES } from './summaries';
-import type { EntryView } from '../../core/view/entry-view';
-import { resolveAboutPaths } from './about-paths';
-import { findReadableProject } from '../../core/client/records/find-project';
-import { openCommandCheckout } from '../common/open-checkout';
-import { asksForAdr, choosePlace } from './add-place';
 
 /**
  * Shares the new entry, and the retirement of those that it replaces. A failure is only a warning, because the entry is

@@ -1,4 +1,5 @@
 /** Runs `ctx agent`: collects the known entries, selects those that fit the budget, and prints them. */
+
 import {
   buildAgentPacket,
   BYTES_PER_TOKEN,
@@ -9,22 +10,22 @@ import {
   rankLocalEntries,
   rankSharedEntries,
 } from '../../core/agent/context-packet';
-import { buildDiffArgs, listDiffFiles, sampleDiffLines } from '../../core/git/diff';
-import { removeQuestions } from '../../core/text/edit';
-import { utf8Length } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { parseStrictQuery, type Query, extractTopic } from '../../core/search/search';
-import { searchWithNewerVersions } from '../../core/search/newer-versions';
-import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
-import { printResult, type JsonFlag, sanitizeLine } from '../common/output';
-import { type CommandContext, requireCurrentProject } from './command-context';
-import { getStage } from '../../core/entry/stage';
 import type { Catalog } from '../../core/client/catalog/catalog';
+import { findReadableProject } from '../../core/client/records/find-project';
+import { utf8Length } from '../../core/entry/entry';
+import { getStage } from '../../core/entry/stage';
+import { buildDiffArgs, listDiffFiles, sampleDiffLines } from '../../core/git/diff';
+import { searchWithNewerVersions } from '../../core/search/newer-versions';
+import { parseStrictQuery, type Query, extractTopic } from '../../core/search/search';
+import { removeQuestions } from '../../core/text/edit';
 import { toReleasedText, pickLifecycleFields, toNewerVersionJson } from '../../core/view/entry-json';
 import type { EntryView } from '../../core/view/entry-view';
 import { openCatalog } from '../common/open-catalog';
-import { findReadableProject } from '../../core/client/records/find-project';
+import { printResult, type JsonFlag, sanitizeLine } from '../common/output';
+import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
+import { type CommandContext, requireCurrentProject } from './command-context';
 
 export interface PacketOptions extends JsonFlag {
   readonly budget: string;
@@ -51,7 +52,12 @@ function packetToJson({
     const { id, type, date, origin, client, sequence, flag, share_state, newer_version, changed_source } = entry;
     const { title, content, counted } = toReleasedText(entry);
     return {
-      ...{ id, type, title, date: date ?? null, content, counted },
+      id,
+      type,
+      title,
+      date: date ?? null,
+      content,
+      counted,
       ...(origin === undefined ? {} : { origin, client, sequence }),
       ...(flag === undefined ? {} : { flag }),
       share_state,

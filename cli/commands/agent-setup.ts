@@ -1,16 +1,13 @@
 /** Implements `ctx agent install`, `uninstall` and `config`: selects the agents and reports which files change. */
+
 import path from 'node:path';
-import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
-import { listStaleGeneratedFiles } from '../../core/client/rules/instruction-source';
-import type { Env } from '../../core/machine/files/platform';
+import { formatInlineJson } from '../../core/base/inline-json';
 import {
   type AgentName,
   AGENTS,
   CLIENT_NAMES,
   type AgentConfigFile,
 } from '../../core/client/agent-files/agent-configs';
-import { findPathProblem } from '../agent-setup/path-check';
-import { formatInlineJson } from '../../core/base/inline-json';
 import { applyAgentEdits, type ConfigChange } from '../../core/client/agent-files/apply-edits';
 import { asUpdateEdit, INSTRUCTION_LINES } from '../../core/client/agent-files/instruction-block';
 import {
@@ -19,11 +16,15 @@ import {
   listTextLinks,
 } from '../../core/client/agent-files/instruction-targets';
 import { createConfigEdit, detectAgents, findConfigTargets } from '../../core/client/agent-files/target-files';
+import { projectPaths } from '../../core/client/project/project-directory';
+import { checkRecords } from '../../core/client/records/load-records';
+import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
+import { listStaleGeneratedFiles } from '../../core/client/rules/instruction-source';
+import type { Env } from '../../core/machine/files/platform';
+import { findPathProblem } from '../agent-setup/path-check';
 import { formatJsonOutput, type JsonFlag, sanitizeLine } from '../common/output';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 import { requireCurrentProject, type CommandContext } from './command-context';
-import { checkRecords } from '../../core/client/records/load-records';
-import { projectPaths } from '../../core/client/project/project-directory';
 
 export interface SetupOptions extends JsonFlag {
   readonly install?: boolean;

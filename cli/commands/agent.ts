@@ -2,13 +2,14 @@
  * Defines `ctx agent` and its subcommands. Each implementation is loaded on demand, because agents have to wait while a
  * hook runs.
  */
+
 import { Argument, Option, type Command } from 'commander';
 import { HubError } from '../../core/base/errors';
-import { getHookKind, HOOK_FORMATS, type HookOptions } from '../agent-hooks/hook-options';
 import { AGENT_NAMES, type AgentName, AGENTS, CLIENT_NAMES } from '../../core/client/agent-files/agent-configs';
+import { getHookKind, HOOK_FORMATS, type HookOptions } from '../agent-hooks/hook-options';
+import { addCommand } from '../common/output';
 import type { PacketOptions } from './agent-packet';
 import type { SetupOptions } from './agent-setup';
-import { addCommand } from '../common/output';
 import type { CommandContext } from './command-context';
 
 type AgentOptions = PacketOptions & SetupOptions & HookOptions & { readonly print?: AgentName };

@@ -1,7 +1,8 @@
 /** The context passed to every command: I/O, the version and the exit code. */
-import { userHome } from '../../core/machine/files/platform';
-import { requireProject, type ProjectPaths } from '../../core/client/project/project-directory';
+
 import type { Program, ProgramIo } from '../../core/base/program-io';
+import { requireProject, type ProjectPaths } from '../../core/client/project/project-directory';
+import { userHome } from '../../core/machine/files/platform';
 
 export interface CommandContext {
   readonly io: ProgramIo;

@@ -1,12 +1,14 @@
 /** `ctx delete`: removes one entry or rule from the project's files, and offers to retire it for its readers. */
+
 import path from 'node:path';
 import type { Command } from 'commander';
 import { ERROR_CODE_INFO, HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import type { ProjectItem } from '../../core/client/share-states/project-item';
-import { getShareNote } from '../../core/entry/share-notes';
 import type { ShareOutcome } from '../../core/client/operations/change';
+import type { ProjectItem } from '../../core/client/share-states/project-item';
 import { getEntryKind } from '../../core/entry/entry-kind';
+import { getShareNote } from '../../core/entry/share-notes';
+import { formatDraftNote } from '../../core/entry/stage-notes';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { addCommand, createNoticePrinter, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
 import { createPrompter, type InputFlags } from '../common/prompts';
@@ -14,7 +16,6 @@ import { offerToRestore } from '../common/restore-offer';
 import type { CommandContext } from './command-context';
 import { openCurrentCheckout, requireOwnId } from './own-item';
 import { reportShares, shareOutcomeToJson } from './share-report';
-import { formatDraftNote } from '../../core/entry/stage-notes';
 
 interface DeleteFlags extends InputFlags {
   readonly share?: boolean;

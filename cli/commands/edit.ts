@@ -1,14 +1,17 @@
 /** `ctx edit`: opens one entry or rule in the user's editor, saves it if it is valid, and offers to share it. */
+
 import path from 'node:path';
 import type { Command } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
 import type { ProgramIo } from '../../core/base/program-io';
-import { isQueuedFromElsewhere, type ProjectItem } from '../../core/client/share-states/project-item';
 import type { ShareOutcome } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
+import { isQueuedFromElsewhere, type ProjectItem } from '../../core/client/share-states/project-item';
 import { requireConnection } from '../../core/client/state/connection-file';
 import { getEntryKind } from '../../core/entry/entry-kind';
+import { formatRetractionAdvice } from '../../core/entry/shared-versions';
+import { readRegularFile } from '../../core/machine/files/regular-file';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { editFile, editText } from '../common/draft-file';
 import { offerToClearFlags } from '../common/flag-offer';
@@ -25,14 +28,15 @@ import type { CommandContext } from './command-context';
 import { openCurrentCheckout, requireOwnId } from './own-item';
 import { printShareHint, reportHeld, reportShares, reportSuperseded, shareOutcomeToJson } from './share-report';
 import { SUMMARIES } from './summaries';
-import { readRegularFile } from '../../core/machine/files/regular-file';
-import { formatRetractionAdvice } from '../../core/entry/shared-versions';
 
 interface EditFlags extends InputFlags {
   readonly share?: boolean;
 }
 
-/** Asks only if readers have an older version, or are about to get one. @returns `undefined` if there is nothing to ask */
+/**
+ * Asks only if readers have an older version, or are about to get one.
+ * @returns `undefined` if there is nothing to ask
+ */
 async function askToShare(
   { id, state, versions }: ProjectItem,
   io: ProgramIo,
@@ -44,7 +48,10 @@ async function askToShare(
   return undefined;
 }
 
-/** Keeps the text before the edit from being sent. @returns whether it was queued */
+/**
+ * Keeps the text before the edit from being sent.
+ * @returns whether it was queued
+ */
 async function withdrawPreviousText(checkout: Checkout, id: string, io: ProgramIo): Promise<boolean> {
   const { steps } = await checkout.change({ kind: 'withdraw', id });
   if (!steps.some(({ wasWithdrawn }) => wasWithdrawn)) return false;

@@ -1,22 +1,23 @@
 /** Finds the entry that a command works on. */
-import { requireReadableProject, requireSearchScope } from '../../core/client/setup/reader-project';
-import type { FoundEntry } from '../../core/machine/lookup/find-entry';
-import { findProject } from '../../core/client/project/project-directory';
-import { userHome } from '../../core/machine/files/platform';
-import { describeRenumberedLink, type LinkedHub, parseEntryLink } from '../../core/protocol/entry-link';
+
 import { HubError } from '../../core/base/errors';
-import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
-import { createNoticePrinter, type JsonFlag, sanitizeLine } from '../common/output';
-import type { CommandContext } from './command-context';
 import type { Catalog } from '../../core/client/catalog/catalog';
+import { findProject } from '../../core/client/project/project-directory';
+import { requireReadableProject, requireSearchScope } from '../../core/client/setup/reader-project';
+import type { PagePlace } from '../../core/guides/guide';
+import { type ParsedGuideLink, parseGuideLink } from '../../core/guides/guide-link';
+import { isPage } from '../../core/guides/page-names';
+import { userHome } from '../../core/machine/files/platform';
+import type { FoundEntry } from '../../core/machine/lookup/find-entry';
+import { parseGuideId, parseSectionReference } from '../../core/page/sections';
+import { describeRenumberedLink, type LinkedHub, parseEntryLink } from '../../core/protocol/entry-link';
 import { type EntryView, getNewestSequence } from '../../core/view/entry-view';
 import { createOncePrinter, createProgressPrinter, openCatalog } from '../common/open-catalog';
-import type { PagePlace } from '../../core/guides/guide';
-import { parseGuideId, parseSectionReference } from '../../core/page/sections';
-import { type ParsedGuideLink, parseGuideLink } from '../../core/guides/guide-link';
-import type { ResolvedGuide } from './show-guide';
+import { createNoticePrinter, type JsonFlag, sanitizeLine } from '../common/output';
 import { requestQueryAccess } from '../common/query-consent';
-import { isPage } from '../../core/guides/page-names';
+import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
+import type { CommandContext } from './command-context';
+import type { ResolvedGuide } from './show-guide';
 
 type IoContext = Pick<CommandContext, 'io'>;
 
@@ -123,7 +124,10 @@ export async function resolveEntryOrLink(reference: string, { io }: IoContext): 
   return { ...resolved, version: undefined, heading: link.heading };
 }
 
-/** Returns the number that a link to an entry uses. @throws HubError `bad_data` if the entry isn't on the hub */
+/**
+ * Returns the number that a link to an entry uses.
+ * @throws HubError `bad_data` if the entry isn't on the hub
+ */
 export function requireEntryNumber(entry: EntryView): number {
   const { id, share_state: state } = entry;
   const number = state === 'retracted' ? undefined : getNewestSequence(entry);

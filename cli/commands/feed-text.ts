@@ -1,23 +1,24 @@
 /** Formats the feed for a terminal, and as a Markdown digest. No I/O. */
-import { extractSummary } from '../../core/search/excerpts';
-import { DAY_MS, pluralize } from '../../core/base/units';
+
 import { groupBy } from '../../core/base/group-by';
+import { DAY_MS, pluralize } from '../../core/base/units';
 import { defuseForHost, quoteForHost } from '../../core/ci/host-markdown';
+import type { Backlog, FlagAnswer } from '../../core/client/catalog/catalog';
 import { describeFlagAnswer, type UserFeed } from '../../core/client/catalog/user-feed';
 import { CLOCK_SKEW_LABEL } from '../../core/entry/clock-skew';
 import { getKindInfo, getPreviewText } from '../../core/entry/entry-kind';
 import { listLabels as listStageLabels } from '../../core/entry/entry-warnings';
+import { type FeedReader, isChangedRule } from '../../core/entry/read-mark';
 import { getStage, getStateLabel } from '../../core/entry/stage';
 import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
-import type { Backlog, FlagAnswer } from '../../core/client/catalog/catalog';
 import { formatLocalDay } from '../../core/markdown/draft';
-import { WEEKDAYS } from '../common/parse-since';
-import { fitToWidth, formatRow, measureWidth, type TerminalStyle } from '../common/terminal-style';
-import { type FeedReader, isChangedRule } from '../../core/entry/read-mark';
+import { extractSummary } from '../../core/search/excerpts';
+import { splitSentences } from '../../core/text/plain';
 import type { ReceivedView } from '../../core/view/entry-view';
 import { findRetirementReason } from '../../core/view/retirement-reason';
-import { splitSentences } from '../../core/text/plain';
+import { WEEKDAYS } from '../common/parse-since';
+import { fitToWidth, formatRow, measureWidth, type TerminalStyle } from '../common/terminal-style';
 
 function formatDay({ news }: ReceivedView, now: Date): string {
   if (news === undefined) return 'Imported';

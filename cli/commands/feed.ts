@@ -1,6 +1,8 @@
 /** `ctx feed`: shows what the user hasn't read yet, and the flags that they have yet to answer. */
+
 import { type Command, Option } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
 import { loadReadMark } from '../../core/client/cache/read-marks';
 import {
   isSmallImport,
@@ -17,23 +19,22 @@ import {
   resolveReaderProject,
 } from '../../core/client/setup/reader-project';
 import { ENTRY_KINDS } from '../../core/entry/entry-kind';
+import { isChangedRule } from '../../core/entry/read-mark';
+import { formatTimeAgo } from '../../core/entry/stage-notes';
 import { formatLocalDay } from '../../core/markdown/draft';
-import type { ProgramIo } from '../../core/base/program-io';
+import { toReleasedText, toFeedJson, toFlagJson } from '../../core/view/entry-json';
+import type { EntryQuery } from '../../core/view/entry-query';
+import type { ReceivedView } from '../../core/view/entry-view';
 import { addFilterOptions, type FilterOptions, parseKindArgument, parseEntryQuery } from '../common/entry-options';
 import { describeEmptyFilter } from '../common/entry-output';
 import { formatOpenFlags } from '../common/flag-report';
+import { openCatalog } from '../common/open-catalog';
 import { addCommand, createNoticePrinter, formatJsonOutput, type JsonFlag } from '../common/output';
 import { syncBeforeRead } from '../common/sync-before-read';
 import { formatRow, getTerminalStyle, TERMINAL_ROWS } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
 import { formatAnswers, formatFeedDigest, formatFeedRows, formatImports } from './feed-text';
 import { SUMMARIES } from './summaries';
-import { formatTimeAgo } from '../../core/entry/stage-notes';
-import { isChangedRule } from '../../core/entry/read-mark';
-import { toReleasedText, toFeedJson, toFlagJson } from '../../core/view/entry-json';
-import type { EntryQuery } from '../../core/view/entry-query';
-import type { ReceivedView } from '../../core/view/entry-view';
-import { openCatalog } from '../common/open-catalog';
 
 interface FeedOptions extends JsonFlag, FilterOptions {
   readonly markdown?: boolean;

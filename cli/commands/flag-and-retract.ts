@@ -1,21 +1,22 @@
 /** Implements `ctx retract` and `ctx flag`. */
+
 import path from 'node:path';
 import type { Command } from 'commander';
+import { HubError, onHubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
+import { shellQuote } from '../../core/base/shell-quote';
 import {
   describeQuotingEntries,
   describeRepeats,
   REMAINING_COPIES_NOTICE,
 } from '../../core/client/operations/find-quoting-entries';
-import { toSafeName } from '../../core/entry/untrusted-text';
-import { parseIdentifier } from '../../core/machine/lookup/find-entry';
 import { isFlagKind } from '../../core/entry/entry';
 import { getRuleEntryId } from '../../core/entry/rule-id';
-import { shellQuote } from '../../core/base/shell-quote';
-import { HubError, onHubError } from '../../core/base/errors';
+import { toSafeName } from '../../core/entry/untrusted-text';
+import { parseIdentifier } from '../../core/machine/lookup/find-entry';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
-import type { ProgramIo } from '../../core/base/program-io';
-import { addCommand, printResult, type JsonFlag, pluralize, sanitizeLine } from '../common/output';
 import { IDENTIFIER_HELP } from '../common/entry-options';
+import { addCommand, printResult, type JsonFlag, pluralize, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
 import { resolveEntry } from './entry-lookup';
 import { findOwnId, openCurrentCheckout } from './own-item';

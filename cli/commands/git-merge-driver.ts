@@ -1,16 +1,17 @@
 /** A Git merge driver that merges `.context` files entry by entry. */
+
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { mergeContext, type MergeLines } from '../../core/markdown/merge';
-import { parseContext } from '../../core/markdown/parse';
+import { HubError } from '../../core/base/errors';
 import { findDuplicateIds } from '../../core/client/project/duplicate-ids';
+import { CONFLICT_EXIT_CODE } from '../../core/client/project/merge-driver-setup';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
-import { HubError } from '../../core/base/errors';
-import { requireGit } from '../../core/git/process';
 import { mergeByLines } from '../../core/git/merge-driver';
-import { CONFLICT_EXIT_CODE } from '../../core/client/project/merge-driver-setup';
+import { requireGit } from '../../core/git/process';
+import { mergeContext, type MergeLines } from '../../core/markdown/merge';
+import { parseContext } from '../../core/markdown/parse';
 
 const readText = (file: string): string => fs.readFileSync(file, 'utf8');
 
@@ -26,7 +27,10 @@ function repeatsEntry(type: EntryType, mergedText: string, sideFiles: readonly s
   return repeatedIds.some((id) => !earlierIds.includes(id));
 }
 
-/** Runs the `merge=ctx` driver. If Git's line merge is sound, its result is used unchanged. @returns the exit code */
+/**
+ * Runs the `merge=ctx` driver. If Git's line merge is sound, its result is used unchanged.
+ * @returns the exit code
+ */
 export function runMergeDriver(args: readonly string[], cwd: string): number {
   const [oursFile, baseFile, theirsFile, targetPath] = args.map((arg) => path.resolve(cwd, arg));
   if (oursFile === undefined || baseFile === undefined || theirsFile === undefined || targetPath === undefined) {

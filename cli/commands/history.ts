@@ -1,20 +1,21 @@
 /** `ctx history`: lists an entry's shared versions, what it replaced, and what replaced it. */
+
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { shellQuote } from '../../core/base/shell-quote';
 import { getKindInfo } from '../../core/entry/entry-kind';
+import { HELD_LABELS } from '../../core/entry/held-files';
 import type { RelatedEntry } from '../../core/entry/stage';
 import { listCredits } from '../../core/entry/stage-notes';
 import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
-import { formatLocalDay } from '../../core/markdown/draft';
 import { describeVersionChange, type VersionChange } from '../../core/lifecycle/version-history';
+import { formatLocalDay } from '../../core/markdown/draft';
+import { pickLifecycleFields } from '../../core/view/entry-json';
 import { IDENTIFIER_HELP } from '../common/entry-options';
 import { addCommand, type JsonFlag, printResult, sanitizeLine } from '../common/output';
 import { formatRow, getTerminalStyle, type TerminalStyle } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
 import { resolveEntryOrLink } from './entry-lookup';
-import { pickLifecycleFields } from '../../core/view/entry-json';
-import { HELD_LABELS } from '../../core/entry/held-files';
 
 const MAX_LINES = 20;
 const MAX_LINE_LENGTH = 1_000;

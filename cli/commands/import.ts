@@ -1,6 +1,13 @@
 /** `ctx import`: previews existing ADRs and agent rules, writes them to `.context/`, and optionally shares them. */
+
 import path from 'node:path';
 import type { Command } from 'commander';
+import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
+import { groupBy } from '../../core/base/group-by';
+import type { ProgramIo } from '../../core/base/program-io';
+import type { ShareOutcome } from '../../core/client/operations/change';
+import type { Checkout } from '../../core/client/operations/checkout';
+import { type ImportResult, type ImportedEntry, previewImport } from '../../core/client/operations/import-entries';
 import { type ImportHistory, readImportHistory } from '../../core/client/project/import-history';
 import {
   chooseProjectRoot,
@@ -8,22 +15,14 @@ import {
   projectPaths,
   type ProjectPaths,
 } from '../../core/client/project/project-directory';
-import { userHome } from '../../core/machine/files/platform';
-import type { ShareOutcome } from '../../core/client/operations/change';
-import type { Checkout } from '../../core/client/operations/checkout';
 import { readProjectName } from '../../core/client/state/connection-file';
-import { formatLocalDate } from '../../core/markdown/draft';
-import { renderDraft } from '../../core/markdown/render';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
-import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
-import { groupBy } from '../../core/base/group-by';
+import { userHome } from '../../core/machine/files/platform';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
-import type { ProgramIo } from '../../core/base/program-io';
-import { type ImportResult, type ImportedEntry, previewImport } from '../../core/client/operations/import-entries';
-import { readSources } from '../import/read-sources';
-import { findImportedFiles, findSourceFiles, type SourceFile } from '../import/source-files';
-import { listStaleSources } from '../import/stale-imports';
+import { formatLocalDate } from '../../core/markdown/draft';
+import { renderDraft } from '../../core/markdown/render';
+import { openCommandCheckout } from '../common/open-checkout';
 import {
   formatJsonOutput,
   type JsonFlag,
@@ -32,10 +31,12 @@ import {
   sanitizeBlock,
   sanitizeTitle,
 } from '../common/output';
-import { openCommandCheckout } from '../common/open-checkout';
+import { warnIfIgnored } from '../common/warn-if-ignored';
+import { readSources } from '../import/read-sources';
+import { findImportedFiles, findSourceFiles, type SourceFile } from '../import/source-files';
+import { listStaleSources } from '../import/stale-imports';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { printShareHint, reportHeld, reportShares, reportSuperseded, shareOutcomeToJson } from './share-report';
-import { warnIfIgnored } from '../common/warn-if-ignored';
 
 interface ImportFlags extends JsonFlag {
   readonly dryRun?: boolean;
@@ -223,7 +224,10 @@ function formatJsonResult(result: ImportResult, isDryRun: boolean, shareFields: 
   });
 }
 
-/** Previews the discovered files and asks for confirmation. @returns whether to import them */
+/**
+ * Previews the discovered files and asks for confirmation.
+ * @returns whether to import them
+ */
 async function confirmImport(
   { contextDir }: ProjectPaths,
   preview: ImportResult,

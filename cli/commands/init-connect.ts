@@ -1,4 +1,5 @@
 /** `ctx init --share`: finds the hub that a project should connect to, and starts a private one as a last resort. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { ERROR_CODE_INFO } from '../../core/base/errors';
@@ -6,8 +7,8 @@ import type { Program, ProgramIo } from '../../core/base/program-io';
 import { shellCommand } from '../../core/base/shell-quote';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { isProjectFileCommitted } from '../../core/client/project/project-file';
-import { PROJECT_FILE } from '../../core/git/project-settings';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
+import { PROJECT_FILE } from '../../core/git/project-settings';
 import { defaultDataDir } from '../../core/machine/local-hub/control-client';
 import { mayInheritHost } from '../../core/machine/local-hub/private-hub';
 import { isLoopbackHost } from '../../core/protocol/hub-address';
@@ -30,7 +31,10 @@ async function askWhichHub(
   return addresses.find((address, index) => answer === String(index + 1) || answer === address);
 }
 
-/** A committed project name means that someone has connected this repository to a hub. @returns the invitation */
+/**
+ * A committed project name means that someone has connected this repository to a hub.
+ * @returns the invitation
+ */
 async function askForInvitation(flags: InputFlags, io: ProgramIo): Promise<string | undefined> {
   const hasOwnHub = fs.existsSync(path.join(defaultDataDir(io.env), 'hub.id'));
   if (hasOwnHub || !(await isProjectFileCommitted(projectPaths(io.cwd)))) return undefined;
@@ -55,7 +59,10 @@ async function startOwnHub(run: Program, io: ProgramIo): Promise<number> {
   return run(['hub', 'start', '--daemon'], isIgnored ? { ...io, env: otherVariables } : io);
 }
 
-/** @param io with the project's root as its working directory @returns the exit code */
+/**
+ * @param io with the project's root as its working directory
+ * @returns the exit code
+ */
 export async function connectToHub(
   run: Program,
   io: ProgramIo,

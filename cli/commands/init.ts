@@ -1,40 +1,41 @@
 /** `ctx init`: creates `.context/` and its four entry files. Existing files are never changed. */
-import type { Command } from 'commander';
+
 import fs from 'node:fs';
 import path from 'node:path';
-import { userHome } from '../../core/machine/files/platform';
+import type { Command } from 'commander';
+import { HubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
+import { shellQuote } from '../../core/base/shell-quote';
 import { createContextFiles } from '../../core/client/project/context-file';
 import { enableOneFilePerEntry, suggestOneFilePerEntry } from '../../core/client/project/entry-files';
+import { createHubDir } from '../../core/client/project/hub-directory';
+import { installMergeDriver } from '../../core/client/project/merge-driver-setup';
 import {
   findProject,
   chooseProjectRoot,
   type ProjectPaths,
   projectPaths,
 } from '../../core/client/project/project-directory';
+import { requireProjectName } from '../../core/client/project/project-name';
+import { requireReadableProject } from '../../core/client/setup/reader-project';
 import {
   isMirrored,
   LOST_KEY_REASON,
   usesRepositoryToken,
   wasConnectedWithAnotherKey,
 } from '../../core/client/state/connection-file';
-import { requireProjectName } from '../../core/client/project/project-name';
-import { HubError } from '../../core/base/errors';
-import type { ProgramIo } from '../../core/base/program-io';
-import { formatEntryRows } from '../common/entry-output';
-import { addCommand, pluralize, printResult, sanitizeLine } from '../common/output';
-import type { CommandContext } from './command-context';
-import { warnAboutThemes } from '../import/unimported-themes';
-import { warnIfIgnored } from '../common/warn-if-ignored';
-import { SUMMARIES } from './summaries';
-import { type InputFlags } from '../common/prompts';
-import { connectToHub } from './init-connect';
-import { shellQuote } from '../../core/base/shell-quote';
-import { requireReadableProject } from '../../core/client/setup/reader-project';
-import { openCatalog } from '../common/open-catalog';
-import { syncBeforeRead } from '../common/sync-before-read';
-import { createHubDir } from '../../core/client/project/hub-directory';
-import { installMergeDriver } from '../../core/client/project/merge-driver-setup';
 import { requireCheckedOut } from '../../core/git/sparse-checkout';
+import { userHome } from '../../core/machine/files/platform';
+import { formatEntryRows } from '../common/entry-output';
+import { openCatalog } from '../common/open-catalog';
+import { addCommand, pluralize, printResult, sanitizeLine } from '../common/output';
+import { type InputFlags } from '../common/prompts';
+import { syncBeforeRead } from '../common/sync-before-read';
+import { warnIfIgnored } from '../common/warn-if-ignored';
+import { warnAboutThemes } from '../import/unimported-themes';
+import type { CommandContext } from './command-context';
+import { connectToHub } from './init-connect';
+import { SUMMARIES } from './summaries';
 
 interface InitFlags extends InputFlags {
   readonly share?: boolean;

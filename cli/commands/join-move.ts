@@ -1,4 +1,5 @@
 /** The terminal's side of following a hub to a new address: the question and the report. */
+
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellCommand } from '../../core/base/shell-quote';

@@ -1,10 +1,11 @@
 /** The terminal's side of signing in with the company's OpenID provider. */
+
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { formatUtcTime } from '../../core/base/units';
 import { type BrowserRequest, requireProvider, signInWithBrowser } from '../../core/client/setup/browser-sign-in';
-import { fetchSignInSettings } from '../../core/client/transport/sign-in-request';
 import type { JoinedHub } from '../../core/client/state/joined-hubs';
+import { fetchSignInSettings } from '../../core/client/transport/sign-in-request';
 import { hasDesktop, openLink } from '../../core/machine/terminal/browser';
 import { readInputLines } from '../../core/machine/terminal/process-io';
 import type { PublicAddress } from '../../core/protocol/public-address';

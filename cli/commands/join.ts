@@ -1,17 +1,18 @@
 /** `ctx join`: joins a hub with an invitation, once per machine. Projects can then connect without a token. */
+
 import type { Command } from 'commander';
-import { joinWithInvitation, joinWithToken } from '../../core/client/setup/join';
-import type { JoinedHub } from '../../core/client/state/joined-hubs';
 import { HubError, onHubError } from '../../core/base/errors';
-import { parseAccessString, parseInvitation, rejectBrowserLink } from '../../core/protocol/invitation';
-import { promptSecret } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';
+import { joinWithInvitation, joinWithToken } from '../../core/client/setup/join';
+import type { MoveResult, MoveTarget } from '../../core/client/setup/move-hub';
+import type { JoinedHub } from '../../core/client/state/joined-hubs';
+import { promptSecret } from '../../core/machine/terminal/process-io';
+import { parseHubAddress } from '../../core/protocol/hub-address';
+import { parseAccessString, parseInvitation, rejectBrowserLink } from '../../core/protocol/invitation';
+import { extractJoinText } from '../../core/protocol/invitation-link';
+import { parsePublicAddress } from '../../core/protocol/public-address';
 import { addCommand, createNoticePrinter, printResult, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
-import { parsePublicAddress } from '../../core/protocol/public-address';
-import { parseHubAddress } from '../../core/protocol/hub-address';
-import { extractJoinText } from '../../core/protocol/invitation-link';
-import type { MoveResult, MoveTarget } from '../../core/client/setup/move-hub';
 import { formatMovedProjects, type MoveFlags, moveProjects, moveToJson, printMoveWarnings } from './join-move';
 import type { BrowserFlags } from './join-with-browser';
 

@@ -1,17 +1,25 @@
 /** `ctx list` and `ctx show`: print local and received entries. */
+
 import path from 'node:path';
 import type { Command } from 'commander';
+import { onHubError } from '../../core/base/errors';
 import { describeDuplicateId, findDuplicateIds } from '../../core/client/project/duplicate-ids';
 import { describeUnreadEntryFiles } from '../../core/client/project/entry-files';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { parseIdentifier, getRequestedVersion } from '../../core/machine/lookup/find-entry';
-import { getShareNote, renderNewerVersion } from '../../core/entry/share-notes';
-import { onHubError } from '../../core/base/errors';
+import { findReadableProject } from '../../core/client/records/find-project';
+import { requireReadableProject } from '../../core/client/setup/reader-project';
 import { isEntryType } from '../../core/entry/entry';
 import { ENTRY_KINDS, type EntryKind } from '../../core/entry/entry-kind';
 import { formatWarning, getWarnings, renderSharedEntry } from '../../core/entry/entry-warnings';
+import { getShareNote, renderNewerVersion } from '../../core/entry/share-notes';
+import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
 import { formatFlag, toPlainTitle } from '../../core/entry/untrusted-text';
+import { parseIdentifier, getRequestedVersion } from '../../core/machine/lookup/find-entry';
 import { buildEntryLink, formatEntryLink } from '../../core/protocol/entry-link';
+import { toReadableText } from '../../core/text/record-content';
+import { toEntryJson } from '../../core/view/entry-json';
+import { sortNewestFirst, listActiveFilters } from '../../core/view/entry-query';
+import { type EntryView, getNewestSequence, getEntryNumber, isInCheckout } from '../../core/view/entry-view';
 import {
   addFilterOptions,
   addSourceOptions,
@@ -26,7 +34,7 @@ import {
 } from '../common/entry-options';
 import { describeEmptyFilter, formatEntryRows } from '../common/entry-output';
 import { formatFlagAnswers } from '../common/flag-report';
-import { TERMINAL_ROWS } from '../common/terminal-style';
+import { openCatalog } from '../common/open-catalog';
 import {
   addCommand,
   createNoticePrinter,
@@ -36,19 +44,12 @@ import {
   type JsonFlag,
   sanitizeBlock,
 } from '../common/output';
+import { warnIfNeverConnected, syncBeforeRead } from '../common/sync-before-read';
+import { TERMINAL_ROWS } from '../common/terminal-style';
+import { warnAboutThemes } from '../import/unimported-themes';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { requireEntryNumber, resolveEntryOrGuide } from './entry-lookup';
-import { warnIfNeverConnected, syncBeforeRead } from '../common/sync-before-read';
-import { warnAboutThemes } from '../import/unimported-themes';
 import { SUMMARIES } from './summaries';
-import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
-import { requireReadableProject } from '../../core/client/setup/reader-project';
-import { toEntryJson } from '../../core/view/entry-json';
-import { sortNewestFirst, listActiveFilters } from '../../core/view/entry-query';
-import { type EntryView, getNewestSequence, getEntryNumber, isInCheckout } from '../../core/view/entry-view';
-import { openCatalog } from '../common/open-catalog';
-import { toReadableText } from '../../core/text/record-content';
-import { findReadableProject } from '../../core/client/records/find-project';
 
 type IoContext = Pick<CommandContext, 'io'>;
 

@@ -1,4 +1,5 @@
 /** `ctx mcp` and `ctx lsp`: the servers that agents and editors start. Each has its own bundle. */
+
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { runLanguageServer, runMcpServer } from '../common/bundles';

@@ -1,13 +1,14 @@
 /** `ctx open`: opens the hub's web UI, or one entry or guide in it, in a browser. */
+
 import type { Command } from 'commander';
 import type { ProgramIo } from '../../core/base/program-io';
 import { requireReadableProject, resolveReaderProject } from '../../core/client/setup/reader-project';
 import { createWebUiLink, buildSignInLink } from '../../core/client/setup/web-ui-link';
-import { openInBrowser } from '../../core/machine/terminal/browser';
-import { toLatestVersionPath } from '../../core/protocol/entry-link';
-import { isPage } from '../../core/guides/page-names';
-import { parseGuideId } from '../../core/page/sections';
 import { parseGuideLink, toGuidePage, toPlaceQuery } from '../../core/guides/guide-link';
+import { isPage } from '../../core/guides/page-names';
+import { openInBrowser } from '../../core/machine/terminal/browser';
+import { parseGuideId } from '../../core/page/sections';
+import { toLatestVersionPath } from '../../core/protocol/entry-link';
 import { addCommand } from '../common/output';
 import type { CommandContext } from './command-context';
 import { requireEntryNumber, resolveEntryOrGuide, resolveEntryOrLink } from './entry-lookup';

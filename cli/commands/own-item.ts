@@ -1,18 +1,19 @@
 /** Finds the entry or rule that a command changes, and explains why it can't if that belongs to another project. */
+
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellQuote } from '../../core/base/shell-quote';
 import type { Checkout } from '../../core/client/operations/checkout';
+import { findReadableProject } from '../../core/client/records/find-project';
 import { getRuleEntryId, getRuleKey } from '../../core/entry/rule-id';
+import type { EntryReference } from '../../core/lifecycle/references';
+import type { EntryView } from '../../core/view/entry-view';
 import { formatCommandInFolder } from '../common/folder-command';
 import { openCommandCheckout } from '../common/open-checkout';
 import { sanitizeLine, sanitizeTitle } from '../common/output';
 import { warnIfNeverConnected } from '../common/sync-before-read';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { createUnknownIdError } from './entry-lookup';
-import type { EntryReference } from '../../core/lifecycle/references';
-import type { EntryView } from '../../core/view/entry-view';
-import { findReadableProject } from '../../core/client/records/find-project';
 
 /** Opens the project, which may be a repository that has only ADRs. */
 export const openCurrentCheckout = async ({ io }: Pick<CommandContext, 'io'>): Promise<Checkout> =>
@@ -52,7 +53,10 @@ async function createOwnerError(checkout: Checkout, entry: EntryView, command: O
   return new HubError(code, `${problem}.${redaction}`, { advice });
 }
 
-/** @returns undefined if nothing matches @throws HubError if it belongs to another project, or several entries match */
+/**
+ * @returns undefined if nothing matches
+ * @throws HubError if it belongs to another project, or several entries match
+ */
 export async function findOwnId(
   checkout: Checkout,
   reference: string,
@@ -67,7 +71,10 @@ export async function findOwnId(
   throw new HubError('usage', problem, { advice: `To delete it: ctx delete ${id}` });
 }
 
-/** Like {@link findOwnId}. @throws HubError `bad_data` if nothing matches */
+/**
+ * Like {@link findOwnId}.
+ * @throws HubError `bad_data` if nothing matches
+ */
 export async function requireOwnId(
   checkout: Checkout,
   reference: string,
@@ -80,7 +87,10 @@ export async function requireOwnId(
   throw createUnknownIdError(reference);
 }
 
-/** Resolves an identifier of an entry in any project. @throws HubError `bad_data` if nothing matches */
+/**
+ * Resolves an identifier of an entry in any project.
+ * @throws HubError `bad_data` if nothing matches
+ */
 export async function requireReference(
   checkout: Checkout,
   ...args: Parameters<Checkout['findReference']>

@@ -1,4 +1,5 @@
 /** Picks the part of a guide or a record that `ctx show` prints for a `#heading` or a `:line`. */
+
 import { shellCommand } from '../../core/base/shell-quote';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import type { PagePlace } from '../../core/guides/guide';
@@ -45,7 +46,10 @@ export function selectPagePart(id: string, title: string, document: string, { he
   return { text: document, problem, notice: problem };
 }
 
-/** Replaces each version's document with one of its sections. @param reference what the user has typed */
+/**
+ * Replaces each version's document with one of its sections.
+ * @param reference what the user has typed
+ */
 export function selectRecordPart(versions: readonly EntryView[], reference: string, heading: string) {
   const id = parseSectionReference(reference)?.page ?? String(versions[0]?.number);
   const parts = versions.map(({ title, content }) =>

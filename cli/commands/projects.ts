@@ -1,19 +1,20 @@
 /** `ctx projects`: lists the projects on the hub, from the local cache. */
+
 import type { Command } from 'commander';
+import { onHubError } from '../../core/base/errors';
+import type { ProjectTotals } from '../../core/client/catalog/catalog';
+import { requireHubProject } from '../../core/client/setup/reader-project';
+import { requireConnection } from '../../core/client/state/connection-file';
 import { openProjectSession } from '../../core/client/transport/address-failover';
 import { withSession } from '../../core/client/transport/hub-session';
 import { describeMirrorState } from '../../core/entry/mirror-notes';
-import type { MirrorInfo } from '../../core/protocol/mirror';
-import { requireConnection } from '../../core/client/state/connection-file';
-import type { ProjectTotals } from '../../core/client/catalog/catalog';
+import { getWaitMs } from '../../core/machine/wait-setting';
 import { formatLocalDate } from '../../core/markdown/draft';
+import type { MirrorInfo } from '../../core/protocol/mirror';
+import { openCatalog } from '../common/open-catalog';
 import { addCommand, createNoticePrinter, type JsonFlag, printResult, sanitizeLine } from '../common/output';
 import { syncBeforeRead } from '../common/sync-before-read';
 import type { CommandContext } from './command-context';
-import { onHubError } from '../../core/base/errors';
-import { openCatalog } from '../common/open-catalog';
-import { getWaitMs } from '../../core/machine/wait-setting';
-import { requireHubProject } from '../../core/client/setup/reader-project';
 
 type ListedProject = ProjectTotals & { readonly mirror: MirrorInfo | undefined };
 

@@ -1,9 +1,20 @@
 /** Implements `ctx review`: lists local entries that may be out of date, and records search questions. */
+
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
+import { CodeLinks } from '../../core/client/catalog/code-links';
 import type { EntryUpdate } from '../../core/client/operations/change';
+import { findReadableProject } from '../../core/client/records/find-project';
+import { findChangeDecisions, findObsoleteCitations } from '../../core/client/review/change-decisions';
+import { checkLog, checkLogChange } from '../../core/client/review/check-log';
+import { reviewDiff, reviewProject, addFlagFindings, findUnmergedFindings } from '../../core/client/review/review';
+import { addUnmergedWork } from '../../core/client/review/unmerged-work';
+import { formatChangeDecisions, formatLogFindings } from '../../core/code-links/change-comment';
+import type { LinkedEntry, ChangeLink } from '../../core/code-links/file-links';
+import { toLinkedJson } from '../../core/code-links/link-json';
+import { describeChangeLinks, formatLabeledTitle } from '../../core/code-links/link-text';
 import {
   decodeSpreadsheet,
   parseSpreadsheet,
@@ -11,16 +22,21 @@ import {
   type SheetRecord,
 } from '../../core/command-line/spreadsheet';
 import { isEntryId } from '../../core/entry/entry';
+import { getWarnings, formatWarning } from '../../core/entry/entry-warnings';
 import { getRuleEntryId } from '../../core/entry/rule-id';
+import { toTitleLine } from '../../core/entry/untrusted-text';
+import { buildDiffArgs } from '../../core/git/diff';
 import { rethrowFileError } from '../../core/machine/files/file-errors';
-import { getField } from '../../core/text/parse';
-import { reviewDiff, reviewProject, addFlagFindings, findUnmergedFindings } from '../../core/client/review/review';
 import { formatDiffReview } from '../../core/review/diff-relevance';
 import type { ReviewFinding } from '../../core/review/findings';
+import { describeLogFinding, type LogFinding } from '../../core/review/log-findings';
+import { extractSentences } from '../../core/search/excerpts';
+import { getField } from '../../core/text/parse';
+import { toEntryJson } from '../../core/view/entry-json';
+import { type EntryView, getEntryNumber, getShortName } from '../../core/view/entry-view';
 import { parseLimit } from '../common/entry-options';
 import { formatFlagAnswers } from '../common/flag-report';
-import { syncBeforeRead } from '../common/sync-before-read';
-import { formatUnmergedAnswers } from '../common/unmerged-answers';
+import { openCatalog } from '../common/open-catalog';
 import {
   printResult,
   formatJsonOutput,
@@ -30,27 +46,12 @@ import {
   sanitizeBlock,
   createNoticePrinter,
 } from '../common/output';
+import { syncBeforeRead } from '../common/sync-before-read';
+import { formatUnmergedAnswers } from '../common/unmerged-answers';
 import { readFileOrStdin } from './add-input';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { openCurrentCheckout, requireOwnId } from './own-item';
 import { reportHeld, reportShares } from './share-report';
-import { addUnmergedWork } from '../../core/client/review/unmerged-work';
-import { toEntryJson } from '../../core/view/entry-json';
-import { type EntryView, getEntryNumber, getShortName } from '../../core/view/entry-view';
-import { openCatalog } from '../common/open-catalog';
-import { CodeLinks } from '../../core/client/catalog/code-links';
-import { buildDiffArgs } from '../../core/git/diff';
-import { findChangeDecisions, findObsoleteCitations } from '../../core/client/review/change-decisions';
-import { formatChangeDecisions, formatLogFindings } from '../../core/code-links/change-comment';
-import type { LinkedEntry, ChangeLink } from '../../core/code-links/file-links';
-import { toLinkedJson } from '../../core/code-links/link-json';
-import { describeChangeLinks, formatLabeledTitle } from '../../core/code-links/link-text';
-import { getWarnings, formatWarning } from '../../core/entry/entry-warnings';
-import { toTitleLine } from '../../core/entry/untrusted-text';
-import { extractSentences } from '../../core/search/excerpts';
-import { findReadableProject } from '../../core/client/records/find-project';
-import { checkLog, checkLogChange } from '../../core/client/review/check-log';
-import { describeLogFinding, type LogFinding } from '../../core/review/log-findings';
 
 export interface ReviewOptions extends JsonFlag {
   readonly questions?: boolean;

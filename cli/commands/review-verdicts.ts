@@ -1,4 +1,5 @@
 /** Implements `ctx review confirm` and `ctx review retire`. */
+
 import path from 'node:path';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { EntryUpdate, Question, Step, StepResult, Verdict } from '../../core/client/operations/change';

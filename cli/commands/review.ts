@@ -1,4 +1,5 @@
 /** Defines `ctx review` and its subcommands. The implementation is loaded on demand. */
+
 import type { Command } from 'commander';
 import { addCommand, type JsonFlag } from '../common/output';
 import type { CommandContext } from './command-context';

@@ -1,10 +1,11 @@
 /** The part of `ctx search` that involves the hub's model: asks for consent, and limits how long the search waits. */
+
+import type { ProgramIo } from '../../core/base/program-io';
 import { readQueryAccess, type QueryAccess } from '../../core/client/catalog/query-access';
 import type { SimilarResponse } from '../../core/client/catalog/similar-request';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { resolveReaderProject } from '../../core/client/setup/reader-project';
 import { CONSENT_COMMANDS } from '../../core/client/state/query-consent';
-import type { ProgramIo } from '../../core/base/program-io';
 import type { InputFlags } from '../../core/machine/terminal/prompts';
 import { isSemanticQuery } from '../../core/search/meaning';
 import type { EntryQuery } from '../../core/view/entry-query';

@@ -1,4 +1,5 @@
 /** Formats the results of `ctx search` for programs. */
+
 import { entryKey } from '../../core/entry/entry';
 import { listCorrections } from '../../core/entry/search-corrections';
 import type { SearchAnswer } from '../../core/search/answer';

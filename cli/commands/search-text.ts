@@ -1,13 +1,14 @@
 /** Formats the results of `ctx search` for people. */
+
 import { stripVTControlCharacters } from 'node:util';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
 import { escapeLine, toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
 import { describeChange, type GuideView } from '../../core/guides/guide';
+import { findExcerpts, listEntryLines } from '../../core/search/entry-passage';
 import { isGuideHit, listEntryHits, type MixedHit } from '../../core/search/guide-hits';
 import { findGuidePassage } from '../../core/search/guide-passage';
-import { findExcerpts, listEntryLines } from '../../core/search/entry-passage';
 import { DETAILED_RESULTS, listPassageLines } from '../../core/search/passage';
 import type { PassageLine } from '../../core/search/passage-lines';
 import type { Hit } from '../../core/search/rank';

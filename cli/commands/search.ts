@@ -1,10 +1,16 @@
 /** `ctx search`: searches local and received entries, and guides. */
+
 import type { Command } from 'commander';
+import { HubError } from '../../core/base/errors';
+import { checkProjectName } from '../../core/client/catalog/catalog';
+import { HubGuideSearch } from '../../core/client/catalog/hub-guides';
 import { requireSearchScope } from '../../core/client/setup/reader-project';
 import { ENTRY_KINDS } from '../../core/entry/entry-kind';
-import { HubError } from '../../core/base/errors';
 import { describeCorrections } from '../../core/entry/search-corrections';
+import { describeExpiredDrafts } from '../../core/search/expired-drafts';
 import { parseAllWordsQuery, parseQuery } from '../../core/search/search';
+import { describeWeakMatch } from '../../core/search/weak-match';
+import { allowsGuides } from '../../core/view/entry-query';
 import {
   addFilterOptions,
   addSourceOptions,
@@ -16,21 +22,16 @@ import {
   parseEntryQuery,
   toRuleMode,
 } from '../common/entry-options';
-import { getTerminalStyle, wrapParts } from '../common/terminal-style';
-import { isBackingOff, syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
+import { createOncePrinter, createProgressPrinter, openCatalog } from '../common/open-catalog';
 import { addCommand, formatJsonOutput, pluralize, sanitizeLine } from '../common/output';
+import { requestQueryAccess } from '../common/query-consent';
+import { isBackingOff, syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
+import { getTerminalStyle, wrapParts } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
 import { syncAndFindSimilar } from './search-by-meaning';
-import { SUMMARIES } from './summaries';
-import { checkProjectName } from '../../core/client/catalog/catalog';
-import { createOncePrinter, createProgressPrinter, openCatalog } from '../common/open-catalog';
-import { describeWeakMatch } from '../../core/search/weak-match';
 import { toSearchJson } from './search-json';
 import { formatResults } from './search-text';
-import { allowsGuides } from '../../core/view/entry-query';
-import { HubGuideSearch } from '../../core/client/catalog/hub-guides';
-import { requestQueryAccess } from '../common/query-consent';
-import { describeExpiredDrafts } from '../../core/search/expired-drafts';
+import { SUMMARIES } from './summaries';
 
 interface SearchOptions extends BrowseOptions, FilterOptions {
   readonly type?: string;

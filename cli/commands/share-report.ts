@@ -2,13 +2,14 @@
  * Reports the outcome of sharing as text, JSON and an exit code. Exit code 75 means that an entry was saved but hasn't
  * been shared yet.
  */
+
 import path from 'node:path';
+import { ERROR_CODE_INFO } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
 import type { ChangeResult, MergedDraft, ShareOutcome } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
-import { ERROR_CODE_INFO } from '../../core/base/errors';
-import { createNoticePrinter, sanitizeLine, sanitizeTitle } from '../common/output';
-import type { ProgramIo } from '../../core/base/program-io';
 import { formatDraftNote } from '../../core/entry/stage-notes';
+import { createNoticePrinter, sanitizeLine, sanitizeTitle } from '../common/output';
 
 export function shareOutcomeToJson(outcome: ShareOutcome): object {
   const { id, kind: state } = outcome;
@@ -61,7 +62,10 @@ export function getShareExitCode(outcomes: readonly ShareOutcome[]): number {
   return outcomes.some(({ kind }) => kind === 'pending') ? ERROR_CODE_INFO.not_shared.exit : 0;
 }
 
-/** Prints each outcome, with a single warning for all pending entries. @returns the exit code */
+/**
+ * Prints each outcome, with a single warning for all pending entries.
+ * @returns the exit code
+ */
 export function reportShares(outcomes: readonly ShareOutcome[], io: ProgramIo, isJson = false): number {
   const isPrivate = outcomes.some((outcome) => outcome.kind === 'shared' && outcome.isPrivate === true);
   const audience = isPrivate

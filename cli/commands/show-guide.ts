@@ -1,4 +1,5 @@
 /** `ctx show` for a guide. */
+
 import { formatFullGuide, type RequestedGuide } from '../../core/agent/guide-results';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { Catalog } from '../../core/client/catalog/catalog';

@@ -2,6 +2,7 @@
  * Formats `ctx show` for a person. An entry's text is indented, so that it can't imitate the lines that say where it
  * comes from.
  */
+
 import path from 'node:path';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellCommand } from '../../core/base/shell-quote';
@@ -14,8 +15,6 @@ import {
   type LocalPathTargets,
 } from '../../core/client/catalog/local-paths';
 import { readQueryAccess } from '../../core/client/catalog/query-access';
-import { expandTemplateLinks } from '../../core/markdown/site-links';
-import { toPlaceId } from '../../core/guides/guide-link';
 import { getTitle } from '../../core/entry/entry';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { getDisplayedBody } from '../../core/entry/entry-tokens';
@@ -23,12 +22,14 @@ import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
 import { getStageLabel } from '../../core/entry/stage';
 import { listCredits } from '../../core/entry/stage-notes';
 import { formatAuthor, toPlainTitle } from '../../core/entry/untrusted-text';
+import { describeChange, type GuideView, type ProjectPages } from '../../core/guides/guide';
+import { toPlaceId } from '../../core/guides/guide-link';
 import { printPaged } from '../../core/machine/terminal/pager';
+import { expandTemplateLinks } from '../../core/markdown/site-links';
+import { type EntryView, getEntryNumber } from '../../core/view/entry-view';
 import { sanitizeLine } from '../common/output';
 import { indentLines, renderTerminalMarkdown, renderTerminalTitle } from '../common/terminal-markdown';
 import { getTerminalStyle, paint, type TerminalStyle, wrapParts } from '../common/terminal-style';
-import { type EntryView, getEntryNumber } from '../../core/view/entry-view';
-import { describeChange, type GuideView, type ProjectPages } from '../../core/guides/guide';
 
 /** Longer lines are hard to read. */
 const MAX_WIDTH = 100;

@@ -1,4 +1,5 @@
 /** Implements `ctx task done`, `ctx task skip` and `ctx task reopen`. */
+
 import path from 'node:path';
 import type { Command } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
@@ -25,7 +26,10 @@ const SUBCOMMANDS: readonly (readonly [verb: string, state: TaskState, descripti
   ['reopen', 'open', 'Reopen a task', 'Reopened'],
 ];
 
-/** Accepts words from the title, in addition to any identifier. @throws HubError unless exactly one task matches */
+/**
+ * Accepts words from the title, in addition to any identifier.
+ * @throws HubError unless exactly one task matches
+ */
 async function findTaskId(checkout: Checkout, text: string, verb: string, state: TaskState): Promise<string> {
   const listTasks = async () => (await checkout.listEntries()).filter(({ entry }) => entry.type === 'task');
   const findByIdentifier = async (): Promise<string | undefined> => {

@@ -1,30 +1,31 @@
 /** Finds what ctx added to a project, and how to remove each part. Planning changes nothing. */
+
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError, onHubError } from '../../core/base/errors';
 import { getProjectSuffix, getShareSecretName } from '../../core/ci/project-slug';
 import { isGeneratedWorkflow, removeGitLabInclude } from '../../core/ci/remove-workflow';
+import { AGENT_NAMES, AGENTS, CLIENT_NAMES, HOOK_PATTERN } from '../../core/client/agent-files/agent-configs';
+import { applyAgentEdits } from '../../core/client/agent-files/apply-edits';
+import { removeAgentBlock } from '../../core/client/agent-files/instruction-block';
+import { createBlockTarget } from '../../core/client/agent-files/instruction-targets';
+import { AGENT_BLOCK_FILES, findConfigTargets, readAgentFile } from '../../core/client/agent-files/target-files';
 import { disconnect } from '../../core/client/cache/cache-lifecycle';
 import { MERGE_ATTRIBUTES } from '../../core/client/project/merge-driver-setup';
 import { CONTEXT_DIR, type ProjectPaths } from '../../core/client/project/project-directory';
 import { getClientId, readOwnConnection } from '../../core/client/state/connection-file';
+import { readHooksPath } from '../../core/git/config';
 import { listGitFiles } from '../../core/git/file-history';
+import { hasMergeDriver, removeMergeDriver } from '../../core/git/merge-driver';
 import { findGitCommonDir, findRepositoryRoot } from '../../core/git/repository';
 import { listOtherWorktrees } from '../../core/git/worktrees';
-import { readHooksPath } from '../../core/git/config';
-import { hasMergeDriver, removeMergeDriver } from '../../core/git/merge-driver';
 import { writeFileAtomic } from '../../core/machine/files/atomic-file';
 import { rethrowFileError } from '../../core/machine/files/file-errors';
 import type { Env } from '../../core/machine/files/platform';
 import { listDirectory, readRegularFile } from '../../core/machine/files/regular-file';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { AGENT_NAMES, AGENTS, CLIENT_NAMES, HOOK_PATTERN } from '../../core/client/agent-files/agent-configs';
-import { applyAgentEdits } from '../../core/client/agent-files/apply-edits';
-import { removeAgentBlock } from '../../core/client/agent-files/instruction-block';
-import { createBlockTarget } from '../../core/client/agent-files/instruction-targets';
-import { AGENT_BLOCK_FILES, findConfigTargets, readAgentFile } from '../../core/client/agent-files/target-files';
 
 export interface Removal {
   readonly description: string;

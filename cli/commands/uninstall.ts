@@ -1,4 +1,5 @@
 /** `ctx uninstall`: lists what ctx added to a project, asks, and removes it. */
+
 import type { Command } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';

@@ -1,18 +1,24 @@
 /** `ctx why`: lists the entries that apply to a file or to some of its lines. */
-import type { Command } from 'commander';
+
 import path from 'node:path';
+import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { getAt } from '../../core/base/get-at';
+import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';
+import type { Catalog } from '../../core/client/catalog/catalog';
 import { type CodeFile, findFileEntries } from '../../core/client/catalog/code-links';
 import { readCodeText } from '../../core/client/project/code-file';
+import { isMirrored } from '../../core/client/state/connection-file';
 import { findCitations } from '../../core/code-links/citations';
 import { type FileLink, isCode, groupByEntry } from '../../core/code-links/file-links';
 import { toLinkedJson } from '../../core/code-links/link-json';
 import { describeLinks } from '../../core/code-links/link-text';
 import { type JsonFlag, formatJsonOutput, addCommand } from '../../core/command-line/program';
-import { capitalize } from '../../core/text/labels';
 import { extractSentences } from '../../core/search/excerpts';
+import { capitalize } from '../../core/text/labels';
+import type { EntryView } from '../../core/view/entry-view';
+import { resolveCodeLocation } from '../common/code-location';
 import { formatEntryLines } from '../common/entry-output';
 import { openCatalog } from '../common/open-catalog';
 import { sanitizeLine, createNoticePrinter } from '../common/output';
@@ -20,11 +26,6 @@ import { syncBeforeRead } from '../common/sync-before-read';
 import { getTerminalStyle, formatRow } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
 import { SUMMARIES } from './summaries';
-import { isMirrored } from '../../core/client/state/connection-file';
-import { resolveCodeLocation } from '../common/code-location';
-import type { Catalog } from '../../core/client/catalog/catalog';
-import { groupBy } from '../../core/base/group-by';
-import type { EntryView } from '../../core/view/entry-view';
 
 /** Lists the citations that lead nowhere. An RFC is usually the IETF's, and a path may be any document. */
 function formatUnknownCitations({ file, lines }: CodeFile, links: readonly FileLink[]): string {

@@ -1,4 +1,5 @@
 /** `ctx withdraw`: hides a draft from readers, or drops text that the hub has rejected. */
+
 import { type Command, Option } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';

@@ -1,4 +1,5 @@
 /** Loads the other bundles on demand, from the directory of the current bundle. */
+
 import path from 'node:path';
 import type { Command } from 'commander';
 import type { ProgramIo } from '../../core/base/program-io';

@@ -1,4 +1,5 @@
 /** Adapts a command's streams and environment for `core/client/operations`. */
+
 import type { ProgramIo } from '../../core/base/program-io';
 import type { CheckoutOptions } from '../../core/client/operations/checkout';
 import { createNoticePrinter } from './output';

@@ -1,15 +1,16 @@
 /** Finds the project and the file that a path on the command line, or in an agent's query, means. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
+import type { ProjectPaths } from '../../core/client/project/project-directory';
+import { findReadableProject } from '../../core/client/records/find-project';
 import type { LineRange } from '../../core/code-links/follow-lines';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { withFileErrors } from '../../core/machine/files/file-errors';
+import type { Env } from '../../core/machine/files/platform';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { splitLineSuffix } from '../../core/markdown/about-paths';
-import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { findReadableProject } from '../../core/client/records/find-project';
-import type { Env } from '../../core/machine/files/platform';
 
 export interface CodeLocation {
   /** The nearest project around the file. */

@@ -1,12 +1,13 @@
 /** Finds a project whose `.context` folder is in Git but not on disk: it was deleted, or isn't checked out. */
+
 import fs from 'node:fs';
 import path from 'node:path';
+import { type ProjectPaths, projectPaths } from '../../core/client/project/project-directory';
+import { keepLiteralPaths } from '../../core/git/committed-files';
+import { findRepositoryRoot } from '../../core/git/repository';
+import { findBranchPoint } from '../../core/git/revisions';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { RULES_CONFIG_FILE, RULES_DIR } from '../../core/rules/formats/model';
-import { type ProjectPaths, projectPaths } from '../../core/client/project/project-directory';
-import { findRepositoryRoot } from '../../core/git/repository';
-import { keepLiteralPaths } from '../../core/git/committed-files';
-import { findBranchPoint } from '../../core/git/revisions';
 
 /**
  * Returns the nearest project around `cwd` that has rules in the commit that a change is compared with.

@@ -1,18 +1,22 @@
 /** Keeps text that the user is writing in a temporary file, which stays if the text can't be saved. */
+
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
+import { readGitEditor } from '../../core/git/config';
 import { withFileErrors } from '../../core/machine/files/file-errors';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { type Editor, findEditor, runEditor } from '../../core/machine/terminal/text-editor';
 import { detectBomEncoding, normalizeNewlines } from '../../core/rules/base/decode';
 import { sanitizeBlock, sanitizeLine } from './output';
 import { type InputFlags, isAttended } from './prompts';
-import { readGitEditor } from '../../core/git/config';
 
-/** Writes a file in a new folder that only this user can read. @returns its path */
+/**
+ * Writes a file in a new folder that only this user can read.
+ * @returns its path
+ */
 export const writeDraftFile = (name: string, text: string): string =>
   withFileErrors('write to', os.tmpdir(), () => {
     const file = path.join(fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-draft-')), name);
@@ -39,7 +43,10 @@ interface EditorSession<T> {
   readonly alternative: string;
   /** Tells the user how to go on after a failure. */
   readonly describeDraft: (file: string) => string;
-  /** Validates and saves the text, which has LF line endings. @throws HubError */
+  /**
+   * Validates and saves the text, which has LF line endings.
+   * @throws HubError
+   */
   readonly save: (text: string) => Promise<T>;
 }
 

@@ -1,16 +1,17 @@
 /** Command-line options and arguments that select entries. */
+
 import { Option, type Command } from 'commander';
+import { HubError } from '../../core/base/errors';
+import type { RuleMode } from '../../core/client/catalog/catalog';
 import { ENTRY_TYPES, type EntryType, isEntryType, isProjectName } from '../../core/entry/entry';
 import { type EntryKind, toEntryType } from '../../core/entry/entry-kind';
-import { HubError } from '../../core/base/errors';
+import { type Stage, STAGES } from '../../core/entry/stage';
+import { parseStanding } from '../../core/entry/standing';
 import { parseProjectFilter } from '../../core/machine/lookup/typed-names';
+import { classifyStatusText } from '../../core/text/status';
+import type { EntryQuery } from '../../core/view/entry-query';
 import { type JsonFlag, sanitizeLine } from './output';
 import { parseSinceTime } from './parse-since';
-import { type Stage, STAGES } from '../../core/entry/stage';
-import { classifyStatusText } from '../../core/text/status';
-import type { RuleMode } from '../../core/client/catalog/catalog';
-import type { EntryQuery } from '../../core/view/entry-query';
-import { parseStanding } from '../../core/entry/standing';
 
 export const IDENTIFIER_HELP = 'Entry number (12 for #12), ID, ID prefix or rule name';
 

@@ -1,14 +1,15 @@
 /** Formats lists of entries for the terminal. */
+
 import type { ProgramIo } from '../../core/base/program-io';
-import { formatLocalDay } from '../../core/markdown/draft';
-import { formatWarning, getWarnings, listLabels } from '../../core/entry/entry-warnings';
-import { toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
-import { getStaleNote } from '../../core/text/parse';
-import { formatRow, getTerminalStyle, PIPED_STYLE, type RowPart } from './terminal-style';
 import type { Catalog } from '../../core/client/catalog/catalog';
+import { formatWarning, getWarnings, listLabels } from '../../core/entry/entry-warnings';
+import { isDocument } from '../../core/entry/stage-notes';
+import { toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
+import { formatLocalDay } from '../../core/markdown/draft';
+import { getStaleNote } from '../../core/text/parse';
 import type { EntryQuery } from '../../core/view/entry-query';
 import type { EntryView } from '../../core/view/entry-view';
-import { isDocument } from '../../core/entry/stage-notes';
+import { formatRow, getTerminalStyle, PIPED_STYLE, type RowPart } from './terminal-style';
 
 const TASK_CHECKBOXES = { open: '[ ] ', done: '[x] ', skipped: '[-] ' } as const;
 

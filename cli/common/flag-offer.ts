@@ -1,4 +1,5 @@
 /** After a flagged entry has been corrected, offers to clear the flag. An edit alone doesn't, because it may be unrelated. */
+
 import { onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { ShareOutcome } from '../../core/client/operations/change';

@@ -1,4 +1,5 @@
 /** Shows flags to the owner of the flagged entries, with the commands that answer them. */
+
 import type { EntryKind } from '../../core/entry/entry-kind';
 import { formatFlag, toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
 import type { FlaggedView } from '../../core/view/entry-view';

@@ -1,11 +1,12 @@
 /** Syncs for commands and the MCP server. Loaded only for connected projects. */
+
 import { EventEmitter, once } from 'node:events';
+import type { ProgramIo } from '../../core/base/program-io';
 import { catchUp, type CatchUpResult, attemptSync } from '../../core/client/cache/catch-up';
+import { SyncClient } from '../../core/client/cache/sync-client';
 import { assertNotTracked } from '../../core/client/project/hub-directory';
 import { projectPaths } from '../../core/client/project/project-directory';
-import { SyncClient } from '../../core/client/cache/sync-client';
 import { showProgress } from '../../core/machine/terminal/process-io';
-import type { ProgramIo } from '../../core/base/program-io';
 import { LEADERLESS_WARNING, type SyncSnapshot } from '../../core/sync/sync-state';
 
 export interface CacheFreshness {

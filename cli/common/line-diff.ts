@@ -1,4 +1,5 @@
 /** Formats a diff. Import this module on demand, because it loads the `diff` package. */
+
 import { compareLines } from '../../core/base/compare-lines';
 import { sanitizeBlock } from './output';
 

@@ -1,10 +1,11 @@
 /** Opens the catalog for a command. */
+
 import type { ProgramIo } from '../../core/base/program-io';
 import { Catalog, type ProgressListener } from '../../core/client/catalog/catalog';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
+import { getFoundRecords } from '../../core/client/records/find-project';
 import { readProjectName } from '../../core/client/state/connection-file';
 import { createNoticePrinter, pluralize } from './output';
-import { getFoundRecords } from '../../core/client/records/find-project';
 
 interface OpenOptions extends Pick<Catalog['options'], 'needsLineNumbers' | 'onProgress' | 'onWarning'> {
   /** The project whose cache is read, after a sync. By default, it is the project itself, as of its last sync. */

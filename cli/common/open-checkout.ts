@@ -1,4 +1,5 @@
 /** Opens the operation layer with a command's streams and environment. */
+
 import type { ProgramIo } from '../../core/base/program-io';
 import { PERSON_POLICY } from '../../core/client/operations/change';
 import {

@@ -2,8 +2,9 @@
  * Output helpers for commands. Data goes to standard output, and everything else to standard error. Untrusted text
  * passes through {@link sanitizeLine} or {@link sanitizeBlock}, so that an entry can't control the terminal.
  */
-import { escapeLine, escapeInvisible } from '../../core/entry/untrusted-text';
+
 import type { ProgramIo } from '../../core/base/program-io';
+import { escapeLine, escapeInvisible } from '../../core/entry/untrusted-text';
 import { findSecret } from '../../core/protocol/secret-scanner';
 
 export {

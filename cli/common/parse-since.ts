@@ -1,4 +1,5 @@
 /** Parses the value of `--since`. No I/O. */
+
 import { HubError } from '../../core/base/errors';
 import { DAY_MS, HOUR_MS } from '../../core/base/units';
 import { isCalendarDay, isTimestamp } from '../../core/entry/entry';
@@ -37,7 +38,10 @@ function parseDate(text: string): number | undefined {
   return year !== undefined && isCalendarDay(date) ? Date.parse(`${date}T${time}`) : undefined;
 }
 
-/** Days start at local midnight. @throws HubError `usage` */
+/**
+ * Days start at local midnight.
+ * @throws HubError `usage`
+ */
 export function parseSinceTime(text: string, now: Date): Date {
   const words = text.trim().toLowerCase().replaceAll(/\s+/g, ' ');
   const durationMs = parseDuration(words);

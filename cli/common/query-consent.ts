@@ -1,4 +1,5 @@
 /** Asks the user once whether a hub may see their queries. */
+
 import type { ProgramIo } from '../../core/base/program-io';
 import { getQueryAccess, type QueryAccess, readQueryAccess } from '../../core/client/catalog/query-access';
 import type { ProjectPaths } from '../../core/client/project/project-directory';

@@ -1,4 +1,5 @@
 /** After a replacement is deleted or retired, offers to make the entries that it replaced current again. */
+
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellCommand } from '../../core/base/shell-quote';
 import type { Checkout } from '../../core/client/operations/checkout';

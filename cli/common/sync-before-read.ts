@@ -2,15 +2,13 @@
  * Syncs with the hub before a command reads entries. After a timeout, commands skip the sync for a while so that they
  * stay fast.
  */
+
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { describeMissingConnection, resolveReaderProject } from '../../core/client/setup/reader-project';
-import { type Connection, readConnection } from '../../core/client/state/connection-file';
-import { CONNECTION_FILE, findHubFolder, ensureHubFolder, listOtherFolders } from '../../core/client/state/hub-folder';
+import { onHubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
 import { loadLastSync } from '../../core/client/cache/not-modified-check';
-import { viewOutbox } from '../../core/client/outbox/outbox-view';
-import type { ProjectPaths } from '../../core/client/project/project-directory';
 import {
   LIVE_MARKER_INTERVAL_MS,
   getBackoffPath,
@@ -18,16 +16,19 @@ import {
   readSyncProgress,
   getCachePath,
 } from '../../core/client/cache/project-cache';
-import { onHubError } from '../../core/base/errors';
+import { promoteDrafts } from '../../core/client/operations/promote-drafts';
+import { viewOutbox } from '../../core/client/outbox/outbox-view';
+import type { ProjectPaths } from '../../core/client/project/project-directory';
+import { describeMissingConnection, resolveReaderProject } from '../../core/client/setup/reader-project';
+import { type Connection, readConnection } from '../../core/client/state/connection-file';
+import { CONNECTION_FILE, findHubFolder, ensureHubFolder, listOtherFolders } from '../../core/client/state/hub-folder';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import { type Env, isProcessAlive, PRIVATE_FILE_MODE } from '../../core/machine/files/platform';
 import { describeInvalidWait, getWaitMs, WAIT_ADVICE } from '../../core/machine/wait-setting';
-import type { ProgramIo } from '../../core/base/program-io';
 import { LEADERLESS_WARNING } from '../../core/sync/sync-state';
-import { createNoticePrinter } from './output';
-import { promoteDrafts } from '../../core/client/operations/promote-drafts';
 import { toCheckoutOptions } from './checkout-options';
 import type { CacheFreshness } from './hub-operations';
+import { createNoticePrinter } from './output';
 
 /** The default timeout. It is short because a user or agent is waiting. */
 const TIMEOUT_MS = 1_000;
@@ -100,7 +101,10 @@ function warnIfWaitIsInvalid(io: Io): void {
   if (warning !== undefined) createNoticePrinter(io)(warning);
 }
 
-/** Syncs, or warns about the cache's age if the hub is unreachable. @returns the project to read entries from */
+/**
+ * Syncs, or warns about the cache's age if the hub is unreachable.
+ * @returns the project to read entries from
+ */
 export async function syncBeforeRead(
   localPaths: ProjectPaths,
   io: Io,

@@ -2,12 +2,13 @@
  * Renders untrusted Markdown for a terminal. No text is left out, and none can control the terminal. People paste
  * commands from it, so Markdown's marks stay in the text, except those of field labels and links.
  */
+
 import { Lexer, type Token, type Tokens } from 'marked';
 import { lexEntry, MAX_RENDERED_LENGTH } from '../../core/entry/entry-tokens';
 import { MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { escapeInvisible } from '../../core/entry/untrusted-text';
-import { type Color, measureWidth, paint, type RowPart, type TerminalStyle, wrapParts } from './terminal-style';
 import { readLabelKey } from '../../core/text/labels';
+import { type Color, measureWidth, paint, type RowPart, type TerminalStyle, wrapParts } from './terminal-style';
 
 /** Deeply nested text overflows instead of shrinking to one word per line. */
 const MIN_WIDTH = 20;

@@ -1,4 +1,5 @@
 /** Fits rows to a terminal and colors them. Piped output is left as it is. */
+
 import { eastAsianWidth } from 'get-east-asian-width';
 import type { ProgramIo } from '../../core/base/program-io';
 
@@ -79,7 +80,8 @@ export function wrapParts(parts: readonly RowPart[], style: TerminalStyle): stri
     if (word.text === '') return;
     if (line.text !== '' && line.width + gap.length + word.width > style.width) endLine();
     line = line.text === '' ? word : { text: line.text + gap + word.text, width: line.width + gap.length + word.width };
-    [word, gap] = [{ text: '', width: 0 }, ''];
+    word = { text: '', width: 0 };
+    gap = '';
   };
   for (const [text, color] of parts) {
     // Chinese and Japanese have no spaces to break at.

@@ -1,4 +1,5 @@
 /** The commands that resolve an entry or rule that was shared, but never merged. */
+
 import { shellCommand } from '../../core/base/shell-quote';
 
 /** @param isInFile whether this checkout has the entry, so that only a change to it was never merged */

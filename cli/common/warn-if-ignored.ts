@@ -1,4 +1,5 @@
 /** Warns when a command has written files that Git won't commit. */
+
 import type { ProgramIo } from '../../core/base/program-io';
 import { findIgnoredFiles } from '../../core/client/project/ignored-files';
 import type { ProjectPaths } from '../../core/client/project/project-directory';

@@ -1,10 +1,11 @@
 /** Recognizes a project that a version before 0.6.0 named after a worktree of a bare repository, such as "main". */
+
 import path from 'node:path';
 import { shellCommand } from '../../core/base/shell-quote';
+import { getDefaultProjectName, type ProjectPaths } from '../../core/client/project/project-directory';
 import { toProjectName } from '../../core/entry/entry';
 import { findRepositoryRoot } from '../../core/git/repository';
 import { findWorktreeLayout, listOtherWorktrees } from '../../core/git/worktrees';
-import { getDefaultProjectName, type ProjectPaths } from '../../core/client/project/project-directory';
 
 export function explainWorktreeName({ root }: ProjectPaths, project: string) {
   const layout = findWorktreeLayout(root);

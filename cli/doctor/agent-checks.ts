@@ -1,11 +1,9 @@
 /** Checks that agents can use the configuration written by `ctx agent install`. */
+
 import path from 'node:path';
 import * as z from 'zod';
 import type { ProgramIo } from '../../core/base/program-io';
 import { tryParseJson } from '../../core/base/try-parse-json';
-import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { listStaleGeneratedFiles } from '../../core/client/rules/instruction-source';
-import type { Env } from '../../core/machine/files/platform';
 import {
   type Agent,
   AGENTS,
@@ -14,10 +12,13 @@ import {
   VS_CODE_HOOK_FILE,
 } from '../../core/client/agent-files/agent-configs';
 import { applyAgentEdits, type ConfigChange } from '../../core/client/agent-files/apply-edits';
-import { formatTrial, lacksStopHook, listTrials, runTrial } from '../agent-setup/hook-trials';
 import { listTextLinks } from '../../core/client/agent-files/instruction-targets';
-import { findPathProblem, getAgentEnv } from '../agent-setup/path-check';
 import { detectAgents, findConfigTargets, readAgentFile } from '../../core/client/agent-files/target-files';
+import type { ProjectPaths } from '../../core/client/project/project-directory';
+import { listStaleGeneratedFiles } from '../../core/client/rules/instruction-source';
+import type { Env } from '../../core/machine/files/platform';
+import { formatTrial, lacksStopHook, listTrials, runTrial } from '../agent-setup/hook-trials';
+import { findPathProblem, getAgentEnv } from '../agent-setup/path-check';
 import { sanitizeLine } from '../common/output';
 import { type CheckResult, okResult, skippedResult, warningResult } from './check-result';
 

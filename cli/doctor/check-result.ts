@@ -1,4 +1,5 @@
 /** The result of a single `ctx doctor` check. */
+
 import { ERROR_CODE_INFO, type ErrorCode, type HubError } from '../../core/base/errors';
 import { sanitizeLine } from '../common/output';
 

@@ -1,16 +1,20 @@
 /** `ctx doctor` checks the local setup and the hub connection, and suggests a fix for the first problem. */
+
 import fs from 'node:fs';
 import type { Command } from 'commander';
-import { readConnection } from '../../core/client/state/connection-file';
+import { HubError, onHubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
 import { getImportHistoryPath } from '../../core/client/project/import-history';
 import { findProject } from '../../core/client/project/project-directory';
-import { HubError, onHubError } from '../../core/base/errors';
+import { findReadableProject, findRepository } from '../../core/client/records/find-project';
+import { readConnection } from '../../core/client/state/connection-file';
 import { userHome } from '../../core/machine/files/platform';
-import type { ProgramIo } from '../../core/base/program-io';
+import { type PublicAddress, requirePublicAddress } from '../../core/protocol/public-address';
 import { addCommand, printResult, type JsonFlag, sanitizeLine } from '../common/output';
 import { listThemeFiles } from '../import/theme-files';
 import { checkAgents } from './agent-checks';
 import { type CheckResult, type CheckResults, skippedResult, unreadableResult } from './check-result';
+import { checkGuides } from './guide-checks';
 import { checkConnection, checkHub, checkLocalHub, findHubToCheck } from './hub-checks';
 import {
   checkCommand,
@@ -23,11 +27,8 @@ import {
   checkUserFolder,
   checkVersion,
 } from './local-checks';
-import { checkSignIn } from './sign-in-checks';
-import { type PublicAddress, requirePublicAddress } from '../../core/protocol/public-address';
-import { findReadableProject, findRepository } from '../../core/client/records/find-project';
 import { checkRecords, checkSettings } from './record-checks';
-import { checkGuides } from './guide-checks';
+import { checkSignIn } from './sign-in-checks';
 
 const catchUnreadable = (result: Promise<CheckResult>): Promise<CheckResult> =>
   result.catch(onHubError(unreadableResult));

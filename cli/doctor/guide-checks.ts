@@ -1,11 +1,12 @@
 /** Counts a project's guides by folder, and says which pages are left out, and why. */
+
 import type { ProgramIo } from '../../core/base/program-io';
+import { readGuideReport } from '../../core/client/guides/guide-report';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { countByFolder, formatFolderCounts, formatOmissions, SETTINGS_ADVICE } from '../../core/guides/page-summary';
 import { createProgressPrinter } from '../common/open-catalog';
 import { sanitizeLine } from '../common/output';
 import { type CheckResults, okResult, warningResult } from './check-result';
-import { readGuideReport } from '../../core/client/guides/guide-report';
 
 const MAX_FOLDERS = 8;
 const MAX_HARMLESS_FILES = 5;

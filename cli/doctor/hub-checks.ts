@@ -1,6 +1,11 @@
 /** The `ctx doctor` checks that cover clock skew and each step of connecting to the hub. */
-import { explainWorktreeName } from '../common/worktree-name';
+
 import path from 'node:path';
+import { CONNECT_STEPS, HubError, onHubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
+import { shellCommand } from '../../core/base/shell-quote';
+import { readCursor } from '../../core/client/cache/project-cache';
+import type { ProjectPaths } from '../../core/client/project/project-directory';
 import {
   getClientId,
   type Connection,
@@ -9,17 +14,22 @@ import {
   LOST_KEY_REASON,
   wasConnectedWithAnotherKey,
 } from '../../core/client/state/connection-file';
+import { findDepartedHub } from '../../core/client/state/departed-hub';
+import { readJoinedHubs } from '../../core/client/state/joined-hubs';
+import { listAddresses, saveAdvertisedAddresses } from '../../core/client/transport/address-failover';
 import { STEP_ADVICE } from '../../core/client/transport/connect';
 import { type HubSession, withSession, openSession } from '../../core/client/transport/hub-session';
-import { listAddresses, saveAdvertisedAddresses } from '../../core/client/transport/address-failover';
-import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { readCursor } from '../../core/client/cache/project-cache';
-import { CONNECT_STEPS, HubError, onHubError } from '../../core/base/errors';
-import type { Cursor } from '../../core/protocol/log-line';
-import { findLocalHub, defaultDataDir, localAddress } from '../../core/machine/local-hub/control-client';
-import type { ProgramIo } from '../../core/base/program-io';
+import { openWithRenewal } from '../../core/client/transport/sign-in-renewal';
 import { isClockSkewed } from '../../core/entry/clock-skew';
+import { describeMirrorState } from '../../core/entry/mirror-notes';
+import { escapeLine } from '../../core/entry/untrusted-text';
+import { findLocalHub, defaultDataDir, localAddress } from '../../core/machine/local-hub/control-client';
+import { LOCKOUT_ALERT, readLocalStatus } from '../../core/machine/local-hub/private-hub';
+import type { Cursor } from '../../core/protocol/log-line';
+import type { PublicAddress } from '../../core/protocol/public-address';
+import type { StatusInfo } from '../../core/protocol/responses';
 import { sanitizeLine } from '../common/output';
+import { explainWorktreeName } from '../common/worktree-name';
 import {
   describeFailure,
   failedResult,
@@ -30,15 +40,6 @@ import {
   unreadableResult,
   warningResult,
 } from './check-result';
-import { shellCommand } from '../../core/base/shell-quote';
-import { findDepartedHub } from '../../core/client/state/departed-hub';
-import { readJoinedHubs } from '../../core/client/state/joined-hubs';
-import { openWithRenewal } from '../../core/client/transport/sign-in-renewal';
-import type { PublicAddress } from '../../core/protocol/public-address';
-import { LOCKOUT_ALERT, readLocalStatus } from '../../core/machine/local-hub/private-hub';
-import { describeMirrorState } from '../../core/entry/mirror-notes';
-import type { StatusInfo } from '../../core/protocol/responses';
-import { escapeLine } from '../../core/entry/untrusted-text';
 
 export async function checkConnection(
   connection: Connection | HubError | undefined,

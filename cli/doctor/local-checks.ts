@@ -1,35 +1,36 @@
 /** The `ctx doctor` checks that cover this machine and the project's files. They are read-only and don't need a hub. */
+
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { findTrackedFile } from '../../core/client/project/hub-directory';
-import { isMirrored, readProjectName } from '../../core/client/state/connection-file';
-import { findHubFolder } from '../../core/client/state/hub-folder';
-import { KEY_BYTES, userKeyPath } from '../../core/client/state/signed-file';
+import { getLineNumberAt } from '../../core/base/blocks';
+import type { ProgramIo } from '../../core/base/program-io';
+import { shellQuote } from '../../core/base/shell-quote';
 import { viewOutbox } from '../../core/client/outbox/outbox-view';
-import { readProjectEntryStates } from '../../core/client/share-states/project-states';
 import { listContextFiles, readContextFiles } from '../../core/client/project/context-file';
 import { describeDuplicateId, findDuplicateIds } from '../../core/client/project/duplicate-ids';
 import { describeUnreadEntryFiles, suggestOneFilePerEntry } from '../../core/client/project/entry-files';
+import { findTrackedFile } from '../../core/client/project/hub-directory';
+import { findIgnoredFiles } from '../../core/client/project/ignored-files';
 import { readLocalEntries } from '../../core/client/project/local-entries';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { getLineNumberAt } from '../../core/base/blocks';
-import { diagnose } from '../../core/markdown/diagnose';
+import { loadProjectRules } from '../../core/client/rules/load-rules';
+import { readProjectEntryStates } from '../../core/client/share-states/project-states';
+import { isMirrored, readProjectName } from '../../core/client/state/connection-file';
+import { findHubFolder } from '../../core/client/state/hub-folder';
+import { KEY_BYTES, userKeyPath } from '../../core/client/state/signed-file';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { findBranchProblem } from '../../core/git/branch-problems';
-import { ctxHome, isMarkedReadOnly, isOpenToOthers } from '../../core/machine/files/platform';
-import type { ProgramIo } from '../../core/base/program-io';
-import { findCtxOnPath, canWrite } from '../agent-setup/path-check';
 import { formatStaleSource } from '../../core/import/stale-source';
+import { ABSOLUTE_HOME_ADVICE, describeRelativeHome } from '../../core/machine/files/home-warning';
+import { ctxHome, isMarkedReadOnly, isOpenToOthers } from '../../core/machine/files/platform';
+import { diagnose } from '../../core/markdown/diagnose';
+import { RULES_CONFIG_FILE } from '../../core/rules/formats/model';
+import { findCtxOnPath, canWrite } from '../agent-setup/path-check';
+import { pluralize, sanitizeLine } from '../common/output';
 import { findStaleSources, omitRecords } from '../import/stale-imports';
 import { describeUnimportedThemes } from '../import/unimported-themes';
-import { pluralize, sanitizeLine } from '../common/output';
 import { failedResult, type CheckResult, okResult, skippedResult, warningResult } from './check-result';
-import { findIgnoredFiles } from '../../core/client/project/ignored-files';
-import { loadProjectRules } from '../../core/client/rules/load-rules';
-import { RULES_CONFIG_FILE } from '../../core/rules/formats/model';
-import { ABSOLUTE_HOME_ADVICE, describeRelativeHome } from '../../core/machine/files/home-warning';
-import { shellQuote } from '../../core/base/shell-quote';
 
 /** The threshold for the low disk space warning. Below it, a hub or outbox could soon run out of space. */
 const LOW_SPACE_BYTES = 100 * 1024 * 1024;

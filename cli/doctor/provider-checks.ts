@@ -1,4 +1,5 @@
 /** The `ctx doctor` checks of an OpenID provider: the issuer, the clocks, the client ID and the redirect address. */
+
 import * as openid from 'openid-client';
 import { HubError } from '../../core/base/errors';
 import { getScopeParameters } from '../../core/client/setup/browser-sign-in';

@@ -1,16 +1,17 @@
 /** Checks a project's decision records, and the settings in `project.yml`. */
+
 import path from 'node:path';
-import { listSeries } from '../../core/records/series';
-import { findDuplicateNumbers } from '../../core/review/log-findings';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { loadRecords } from '../../core/client/records/load-records';
 import { PROJECT_FILE } from '../../core/git/project-settings';
 import type { Env } from '../../core/machine/files/platform';
 import { readRegularFile } from '../../core/machine/files/regular-file';
+import { isUnreadableDocument } from '../../core/records/paths';
+import { listSeries } from '../../core/records/series';
 import { parseSettings } from '../../core/records/settings';
+import { findDuplicateNumbers } from '../../core/review/log-findings';
 import { pluralize, sanitizeLine } from '../common/output';
 import { type CheckResult, type CheckResults, okResult, warningResult } from './check-result';
-import { isUnreadableDocument } from '../../core/records/paths';
 
 const MAX_DUPLICATES = 10;
 

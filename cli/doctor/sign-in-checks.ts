@@ -1,6 +1,8 @@
 /** The `ctx doctor` checks for company sign-in: the hub's provider, and the renewal of this machine's sign-in. */
+
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
+import { shellQuote } from '../../core/base/shell-quote';
 import { formatUtcTime } from '../../core/base/units';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { fetchSignInSettings } from '../../core/client/transport/sign-in-request';
@@ -8,7 +10,6 @@ import { asHubError } from '../../core/machine/files/file-errors';
 import { formatPublicAddress, type PublicAddress } from '../../core/protocol/public-address';
 import { sanitizeLine } from '../common/output';
 import { type CheckResults, errorResult, okResult, skippedResult, warningResult } from './check-result';
-import { shellQuote } from '../../core/base/shell-quote';
 
 async function checkRenewal(hub: PublicAddress, { env }: ProgramIo): Promise<CheckResults> {
   const joinedHubs = await readJoinedHubs(env).catch(onHubError(() => []));

@@ -1,10 +1,11 @@
 /** Leads from a project's written guidelines to rules. `ctx init`, `ctx import` and `ctx rules` print this advice. */
+
 import type { ProgramIo } from '../../core/base/program-io';
 import { pluralize } from '../../core/base/units';
+import { findGuidelineSources } from '../../core/client/project/guideline-sources';
 import { loadProjectRules } from '../../core/client/rules/load-rules';
 import { hasChecks, RULES_CONFIG_FILE } from '../../core/rules/formats/model';
 import { sanitizeLine } from '../common/output';
-import { findGuidelineSources } from '../../core/client/project/guideline-sources';
 
 const MAX_LISTED_PATHS = 3;
 

@@ -1,14 +1,15 @@
 /** The part of `ctx share --merged` that shares changes to imported files, even if nobody has imported them again. */
+
 import { onHubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
 import type { ImportEvidence } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
-import { isCommittedAfter } from '../../core/client/share-states/version-base';
-import { readLastCommit } from '../../core/git/file-history';
-import type { HubFolder } from '../../core/client/state/hub-folder';
 import type { ImportedEntry, ImportResult } from '../../core/client/operations/import-entries';
-import { reimport } from './stale-imports';
 import { readVersionIds, type VersionIds } from '../../core/client/outbox/outbox-view';
+import { isCommittedAfter } from '../../core/client/share-states/version-base';
+import type { HubFolder } from '../../core/client/state/hub-folder';
+import { readLastCommit } from '../../core/git/file-history';
+import { reimport } from './stale-imports';
 
 /**
  * Updates the working tree from the imported files. An entry that is gone from its source gets a warning for readers

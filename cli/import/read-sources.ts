@@ -1,4 +1,5 @@
 /** Reads source files in other formats and converts their entries to drafts. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { getErrorMessage } from '../../core/base/errors';
@@ -12,10 +13,10 @@ import {
   type ParsedSources,
   parseSource,
 } from '../../core/import/convert-sources';
-import { decodeSource } from '../../core/records/formats/source-text';
-import { isImportable } from '../../core/records/formats/source-locations';
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import { sha256 } from '../../core/machine/files/sha256';
+import { isImportable } from '../../core/records/formats/source-locations';
+import { decodeSource } from '../../core/records/formats/source-text';
 import { getCommittedPath, type SourceFile } from './source-files';
 
 async function readSource(

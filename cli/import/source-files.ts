@@ -1,22 +1,26 @@
 /** Finds the files for `ctx import`: those passed as arguments, or those in well-known locations. */
+
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { listIgnoredPaths } from '../../core/git/file-history';
-import { readContextFile } from '../../core/client/project/context-file';
-import type { ImportHistory } from '../../core/client/project/import-history';
-import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { listFilesRecursively, listSearchedFiles, searchFolder } from '../../core/client/project/searched-files';
-import { followTextLinks } from '../../core/client/rules/instruction-source';
-import { findHiddenTextProblems } from '../../core/markdown/diagnose';
-import { compareStrings } from '../../core/markdown/fields';
-import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
-import { listDirectory } from '../../core/machine/files/regular-file';
+import { readContextFile } from '../../core/client/project/context-file';
+import type { ImportHistory } from '../../core/client/project/import-history';
+import { listNewAdrs } from '../../core/client/project/new-records';
+import type { ProjectPaths } from '../../core/client/project/project-directory';
+import { listFilesRecursively, listSearchedFiles, searchFolder } from '../../core/client/project/searched-files';
+import { readOnDemand, readRecordBytes } from '../../core/client/records/record-bytes';
+import { followTextLinks } from '../../core/client/rules/instruction-source';
+import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
+import { listIgnoredPaths } from '../../core/git/file-history';
 import { PROJECT_FILE } from '../../core/git/project-settings';
 import { isDefaultLocation } from '../../core/import/default-locations';
-import { readRecords } from '../../core/records/read-records';
+import { rethrowFileError } from '../../core/machine/files/file-errors';
+import { listDirectory } from '../../core/machine/files/regular-file';
+import { toRelativePath } from '../../core/machine/files/relative-path';
+import { findHiddenTextProblems } from '../../core/markdown/diagnose';
+import { compareStrings } from '../../core/markdown/fields';
 import {
   getAgentRuleFolder,
   isAgentInstructions,
@@ -24,11 +28,8 @@ import {
   isUnsupportedFormat,
   isImportable,
 } from '../../core/records/formats/source-locations';
-import { rethrowFileError } from '../../core/machine/files/file-errors';
-import { toRelativePath } from '../../core/machine/files/relative-path';
-import { listNewAdrs } from '../../core/client/project/new-records';
+import { readRecords } from '../../core/records/read-records';
 import { listThemeFiles } from './theme-files';
-import { readOnDemand, readRecordBytes } from '../../core/client/records/record-bytes';
 
 interface FoundFile {
   readonly file: string;

@@ -1,13 +1,14 @@
 /** Finds imported entries whose source files have changed since the last import. */
-import type { ProjectStates } from '../../core/client/share-states/project-states';
+
+import { groupBy } from '../../core/base/group-by';
+import type { Checkout } from '../../core/client/operations/checkout';
+import type { ImportResult } from '../../core/client/operations/import-entries';
 import { readImportHistory } from '../../core/client/project/import-history';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { groupBy } from '../../core/base/group-by';
+import type { ProjectStates } from '../../core/client/share-states/project-states';
 import type { StaleSource } from '../../core/import/stale-source';
 import { formatLocalDate } from '../../core/markdown/draft';
 import { compareStrings } from '../../core/markdown/fields';
-import type { Checkout } from '../../core/client/operations/checkout';
-import type { ImportResult } from '../../core/client/operations/import-entries';
 import { isGuidelineFile } from '../../core/records/formats/source-locations';
 
 const NOTHING_IMPORTED: ImportResult = {

@@ -1,8 +1,9 @@
 /** The theme folders to which the original ctx moves older entries, such as `.context/decisions/`. */
+
 import fs from 'node:fs';
 import path from 'node:path';
-import { listDirectory } from '../../core/machine/files/regular-file';
 import { CONTEXT_DIR, isEntryFileName, type ProjectPaths } from '../../core/client/project/project-directory';
+import { listDirectory } from '../../core/machine/files/regular-file';
 
 export const THEME_FOLDERS = ['decisions', 'learnings', 'conventions'].map((name) => `${CONTEXT_DIR}/${name}`);
 

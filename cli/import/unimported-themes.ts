@@ -1,13 +1,14 @@
 /** Finds entries that the original ctx has moved to theme folders, where only an import reads them. */
+
 import path from 'node:path';
 import { onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { pluralize } from '../../core/base/units';
 import { readImportHistory } from '../../core/client/project/import-history';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { listThemeFiles, THEME_FOLDERS } from './theme-files';
 import { formatLocalDate } from '../../core/markdown/draft';
 import { createNoticePrinter } from '../common/output';
+import { listThemeFiles, THEME_FOLDERS } from './theme-files';
 
 /** Describes the entries in theme files that were never imported. Later changes to a file show up as stale imports. */
 export async function describeUnimportedThemes(paths: ProjectPaths, signal: AbortSignal) {

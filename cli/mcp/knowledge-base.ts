@@ -1,4 +1,5 @@
 /** Opens the catalog for each of an agent's requests, after a sync. */
+
 import { onHubError } from '../../core/base/errors';
 import { readSyncProgress } from '../../core/client/cache/project-cache';
 import { Catalog } from '../../core/client/catalog/catalog';
@@ -12,9 +13,9 @@ import {
 import { readProjectName } from '../../core/client/state/connection-file';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import { type Env, userHome } from '../../core/machine/files/platform';
-import { describeCacheAge } from '../common/sync-before-read';
-import type { CacheFreshness } from '../common/hub-operations';
 import { LEADERLESS_WARNING } from '../../core/sync/sync-state';
+import type { CacheFreshness } from '../common/hub-operations';
+import { describeCacheAge } from '../common/sync-before-read';
 
 interface KnowledgeOptions {
   /** Any folder inside the project. Individual requests can specify a different folder. */

@@ -1,13 +1,14 @@
 /** Entry point of the `mcp.js` bundle, a Model Context Protocol server over stdio. */
+
 // Import this module before the MCP SDK. Otherwise, the bundled SDK would use zod before zod is configured.
 import '../../core/protocol/schemas';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
+import type { ProgramIo } from '../../core/base/program-io';
+import { preloadCatalog } from '../../core/client/catalog/catalog';
+import { warnIfHomeIsRelative } from '../../core/machine/files/home-warning';
 import { exitWhenSafe } from '../../core/machine/terminal/exit-guard';
 import { createProcessIo } from '../../core/machine/terminal/process-io';
-import type { ProgramIo } from '../../core/base/program-io';
 import { createMcpServer } from './tools';
-import { warnIfHomeIsRelative } from '../../core/machine/files/home-warning';
-import { preloadCatalog } from '../../core/client/catalog/catalog';
 
 export function serve(io: ProgramIo = createProcessIo(), project?: string): void {
   // The server receives no signal when its client is killed, so exit when stdin closes.

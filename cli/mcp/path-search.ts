@@ -1,4 +1,5 @@
 /** Gives an agent the answer of `ctx why` when its query is a file's path. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';

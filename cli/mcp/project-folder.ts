@@ -1,14 +1,15 @@
 /**
  * Finds the project that an agent is working in. Agents may start the server in the project, the home directory or `/`.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { McpServer } from '@modelcontextprotocol/server';
-import { requireReadableProject } from '../../core/client/setup/reader-project';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { findFirstProject, findRepository } from '../../core/client/records/find-project';
+import { requireReadableProject } from '../../core/client/setup/reader-project';
 import { userHome } from '../../core/machine/files/platform';
 
 /** Keeps a tool call from hanging when a client advertises roots but never responds. */

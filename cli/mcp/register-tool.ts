@@ -1,17 +1,18 @@
 /** Registers MCP tools with shared argument and error handling. */
+
 import type { McpServer, StandardSchemaWithJSON, ToolAnnotations } from '@modelcontextprotocol/server';
 import * as z from 'zod';
-import { toToolResult } from '../../core/agent/tool-results';
 import { toInputSchema } from '../../core/agent/tool-definitions';
+import { toToolResult } from '../../core/agent/tool-results';
 import { HubError } from '../../core/base/errors';
-import type { KnowledgeBase } from './knowledge-base';
+import type { ProgramIo } from '../../core/base/program-io';
 import { AGENT_POLICY } from '../../core/client/operations/change';
 import { type Checkout, openCheckout } from '../../core/client/operations/checkout';
-import { toCheckoutOptions } from '../common/checkout-options';
-import type { ProgramIo } from '../../core/base/program-io';
+import { findReadableProject } from '../../core/client/records/find-project';
 import { getRequestedVersion } from '../../core/machine/lookup/find-entry';
 import type { EntryView } from '../../core/view/entry-view';
-import { findReadableProject } from '../../core/client/records/find-project';
+import { toCheckoutOptions } from '../common/checkout-options';
+import type { KnowledgeBase } from './knowledge-base';
 
 /** A tool's arguments, plus the optional project folder. */
 export type ToolArgs<Shape extends z.ZodRawShape> = z.infer<z.ZodObject<Shape>> & {
@@ -20,7 +21,10 @@ export type ToolArgs<Shape extends z.ZodRawShape> = z.infer<z.ZodObject<Shape>> 
 
 const folderSchema = z.string().max(4_096).optional().describe('absolute path of the project you are working in');
 
-/** Creates a function that registers a tool. @param findDefaultFolder finds the project when a call has no `folder` */
+/**
+ * Creates a function that registers a tool.
+ * @param findDefaultFolder finds the project when a call has no `folder`
+ */
 export function createToolRegistrar(
   server: McpServer,
   findDefaultFolder: () => Promise<string>,
@@ -66,7 +70,10 @@ export function requireMatch<T>(match: T | undefined): T {
   );
 }
 
-/** Syncs, and finds the entry that a tool is to change. @throws HubError `bad_data` if there is none */
+/**
+ * Syncs, and finds the entry that a tool is to change.
+ * @throws HubError `bad_data` if there is none
+ */
 export async function requireEntry(
   knowledgeBase: KnowledgeBase,
   { id, folder }: { readonly id: string; readonly folder?: string | undefined },

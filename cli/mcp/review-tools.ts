@@ -1,22 +1,23 @@
 /** MCP tools for reviewing and updating local entries. */
+
 import * as z from 'zod';
-import { getField } from '../../core/text/parse';
-import { removeQuestions } from '../../core/text/edit';
-import { utf8Length } from '../../core/entry/entry';
+import { READ_ONLY } from '../../core/agent/tool-definitions';
+import { HubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
 import type { EntryUpdate, StepResult, Verdict } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
-import { isRetiredWithoutSuccessor, getDeclaredStage } from '../../core/entry/status';
-import { HubError } from '../../core/base/errors';
-import { escapeLine, wrapInFence, renderFencedEntry, toSingleLine } from '../../core/entry/untrusted-text';
-import type { KnowledgeBase } from './knowledge-base';
 import { reviewProject } from '../../core/client/review/review';
-import type { ProgramIo } from '../../core/base/program-io';
-import { findSecret } from '../../core/protocol/secret-scanner';
-import { getShareNote } from '../../core/entry/share-notes';
-import { READ_ONLY } from '../../core/agent/tool-definitions';
-import { openAgentCheckout, requireMatch, type ToolArgs, requireEntry } from './register-tool';
+import { utf8Length } from '../../core/entry/entry';
 import { compareNewestFirst } from '../../core/entry/entry-time';
+import { getShareNote } from '../../core/entry/share-notes';
 import { formatBranch, formatDraftName, WITHDRAWAL_NOTE } from '../../core/entry/stage-notes';
+import { isRetiredWithoutSuccessor, getDeclaredStage } from '../../core/entry/status';
+import { escapeLine, wrapInFence, renderFencedEntry, toSingleLine } from '../../core/entry/untrusted-text';
+import { findSecret } from '../../core/protocol/secret-scanner';
+import { removeQuestions } from '../../core/text/edit';
+import { getField } from '../../core/text/parse';
+import type { KnowledgeBase } from './knowledge-base';
+import { openAgentCheckout, requireMatch, type ToolArgs, requireEntry } from './register-tool';
 
 /** The maximum size of a tool result. The limit leaves enough of the agent's context window free for reading code. */
 const MAX_RESULT_BYTES = 20_000;

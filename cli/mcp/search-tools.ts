@@ -1,4 +1,5 @@
 /** The MCP tools that search and read entries and guides. */
+
 import type { RequestedGuide } from '../../core/agent/guide-results';
 import type { READ_INPUT, SEARCH_INPUT } from '../../core/agent/tool-definitions';
 import {
@@ -9,21 +10,21 @@ import {
 } from '../../core/agent/tool-results';
 import { HubError, onHubError } from '../../core/base/errors';
 import { type Catalog, checkProjectName } from '../../core/client/catalog/catalog';
-import { getRequestedVersion } from '../../core/machine/lookup/find-entry';
 import { HubGuideSearch } from '../../core/client/catalog/hub-guides';
 import { type QueryAccess, readQueryAccess } from '../../core/client/catalog/query-access';
 import { AGENT_POLICY } from '../../core/client/operations/change';
 import { isRuleReference } from '../../core/entry/rule-id';
+import { parseAgentSearch } from '../../core/machine/lookup/agent-search';
+import { getRequestedVersion } from '../../core/machine/lookup/find-entry';
 import { parseGuideId, parseSectionReference } from '../../core/page/sections';
 import { SHORT_ANSWER_RESULTS } from '../../core/search/answer';
+import { describeExpiredDrafts } from '../../core/search/expired-drafts';
 import { listEntryHits, type MixedHit } from '../../core/search/guide-hits';
 import { parseQuery } from '../../core/search/search';
 import type { EntryView } from '../../core/view/entry-view';
 import type { KnowledgeBase } from './knowledge-base';
 import { searchByPath } from './path-search';
 import type { ToolArgs } from './register-tool';
-import { parseAgentSearch } from '../../core/machine/lookup/agent-search';
-import { describeExpiredDrafts } from '../../core/search/expired-drafts';
 
 /** The entries about a file all apply to it, so an agent gets more of them than of a search's matches. */
 const MAX_FILE_HITS = 8;

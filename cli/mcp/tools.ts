@@ -1,18 +1,16 @@
 /**
  * MCP tools for searching, reading, adding and flagging entries. The descriptions tell models when to call each tool.
  */
+
 import path from 'node:path';
 import { McpServer } from '@modelcontextprotocol/server';
 import * as z from 'zod';
 import { DRAFT_SUMMARY, formatDraftProcedure } from '../../core/agent/draft-procedure';
+import { READ_INPUT, READ_ONLY, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/tool-definitions';
+import { formatRecentEntries } from '../../core/agent/tool-results';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { findGuidelineSources } from '../../core/client/project/guideline-sources';
-import { findProject } from '../../core/client/project/project-directory';
-import { getTypeInfo } from '../../core/entry/entry-types';
-import { ENTRY_TYPES, FLAG_KINDS } from '../../core/entry/entry';
-import { formatRecentEntries } from '../../core/agent/tool-results';
-import { READ_INPUT, READ_ONLY, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/tool-definitions';
+import { DAY_MS } from '../../core/base/units';
 import {
   type AddedItem,
   type ChangeResult,
@@ -20,15 +18,22 @@ import {
   requireAddedEntry,
 } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
-import type { EntryReference } from '../../core/lifecycle/references';
-import { KnowledgeBase } from './knowledge-base';
+import { findGuidelineSources } from '../../core/client/project/guideline-sources';
+import { findIgnoredFiles } from '../../core/client/project/ignored-files';
+import { findProject } from '../../core/client/project/project-directory';
+import { ENTRY_TYPES, FLAG_KINDS } from '../../core/entry/entry';
+import { getTypeInfo } from '../../core/entry/entry-types';
+import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import { findRepositoryRoot } from '../../core/git/repository';
+import type { EntryReference } from '../../core/lifecycle/references';
 import { asHubError } from '../../core/machine/files/file-errors';
 import { userHome } from '../../core/machine/files/platform';
-import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
+import { sortNewestFirst } from '../../core/view/entry-query';
+import type { EntryView } from '../../core/view/entry-view';
 import { createBackgroundSync } from '../common/sync-before-read';
+import { KnowledgeBase } from './knowledge-base';
 import { createProjectResolver } from './project-folder';
-import { DAY_MS } from '../../core/base/units';
+import { type ToolArgs, createToolRegistrar, openAgentCheckout, requireMatch, requireEntry } from './register-tool';
 import {
   QUESTIONS_INPUT,
   describeDraft,
@@ -41,10 +46,6 @@ import {
   UPDATE_INPUT,
   UPDATE_TOOL,
 } from './review-tools';
-import { type ToolArgs, createToolRegistrar, openAgentCheckout, requireMatch, requireEntry } from './register-tool';
-import { findIgnoredFiles } from '../../core/client/project/ignored-files';
-import type { EntryView } from '../../core/view/entry-view';
-import { sortNewestFirst } from '../../core/view/entry-query';
 import { runReadTool, runSearchTool } from './search-tools';
 
 declare const CTX_VERSION: string;

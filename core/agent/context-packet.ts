@@ -2,21 +2,22 @@
  * Builds the project context for an AI agent within a size budget. Local entries come first. Entries from other
  * projects follow, fenced as data and labeled with their origin. No I/O.
  */
-import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
+
 import { scanBlocks } from '../base/blocks';
-import { type EntryType, utf8Length } from '../entry/entry';
-import { wrapInFence, toTitleLine, escapeInvisible } from '../entry/untrusted-text';
-import { addShareNote, formatShareNote, getShareNote, renderNewerVersion } from '../entry/share-notes';
 import { DAY_MS } from '../base/units';
-import type { SearchableEntry } from '../search/search';
-import { toCodeSpan } from '../rules/base/inline-markdown';
-import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE } from './practice';
+import { type EntryType, utf8Length } from '../entry/entry';
 import { compareNewestFirst } from '../entry/entry-time';
+import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
 import { listLabels, renderSharedEntry } from '../entry/entry-warnings';
+import { addShareNote, formatShareNote, getShareNote, renderNewerVersion } from '../entry/share-notes';
 import { getStage } from '../entry/stage';
 import { getStageNotes } from '../entry/stage-notes';
-import type { RuleProvenance } from '../view/entry-view';
+import { wrapInFence, toTitleLine, escapeInvisible } from '../entry/untrusted-text';
+import { toCodeSpan } from '../rules/base/inline-markdown';
+import type { SearchableEntry } from '../search/search';
 import { toReadableText } from '../text/record-content';
+import type { RuleProvenance } from '../view/entry-view';
+import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE } from './practice';
 
 export interface PacketEntry extends SearchableEntry {
   /** The entry's ID prefixed with its project name. Set when the ID alone is ambiguous. */
@@ -151,7 +152,10 @@ function formatTitlesSection(scoredEntries: readonly ScoredEntry[]): string {
   return `${TITLES_HEADER}${wrapInFence(scoredEntries.map(formatTitleLine).join('').slice(0, -1))}\n\n`;
 }
 
-/** Takes items in rank order, skipping any that don't fit. @returns the selected items and the remaining space */
+/**
+ * Takes items in rank order, skipping any that don't fit.
+ * @returns the selected items and the remaining space
+ */
 function selectWithinBudget<T>(
   rankedItems: readonly T[],
   availableBytes: number,

@@ -1,4 +1,5 @@
 /** Formats guides for a model. Like an entry, a guide is quoted data, and so is its path. No I/O. */
+
 import { utf8Length } from '../entry/entry';
 import { escapeInvisible, escapeLine, toSafeName, toSingleLine, wrapInFence } from '../entry/untrusted-text';
 import { describeChange, type GuideView, type PagePlace } from '../guides/guide';

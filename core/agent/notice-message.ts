@@ -1,4 +1,5 @@
 /** Builds the parts of the stop hook's message about an agent's changes that escape the checks. No I/O. */
+
 import { toSingleLine, wrapInFence } from '../entry/untrusted-text';
 import { describeCommit } from '../rules/checks/commit-check';
 import type { BranchCommit } from '../rules/evaluate-change';

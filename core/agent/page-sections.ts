@@ -1,8 +1,9 @@
 /** Lets an agent read one section of a guide or a record instead of the whole page. No I/O. */
+
 import { utf8Length } from '../entry/entry';
 import { escapeLine, toSingleLine } from '../entry/untrusted-text';
-import { findSection, listSections, meansHeading, type Section, toAnchor } from '../page/sections';
 import type { GuideView } from '../guides/guide';
+import { findSection, listSections, meansHeading, type Section, toAnchor } from '../page/sections';
 import type { GuidePassage } from '../search/guide-passage';
 import { toReadableLine } from '../search/readable-text';
 

@@ -1,4 +1,5 @@
 /** Tells agents that another project's convention doesn't bind this project. No I/O. */
+
 import { getPrecedence, OTHER_PRECEDENCE, type RankedEntry } from '../search/precedence';
 
 /** Whether an entry is another project's convention, which this project hasn't agreed to follow. */

@@ -1,13 +1,14 @@
 /** Finds entries that clearly match a user's prompt and lists them briefly for the agent. No I/O. */
+
 import { type EntryType, getTitle, utf8Length } from '../entry/entry';
 import { wrapInFence, toTitleLine } from '../entry/untrusted-text';
-import { type CorpusStats, extractQueryTerms, splitSearchFields, type Query } from '../search/search';
-import { createTermFinder } from '../search/query';
 import { getPrecedence } from '../search/precedence';
-import { isOtherProjectConvention } from './practice';
+import { createTermFinder } from '../search/query';
 import { weighTerm } from '../search/rank';
-import type { RuleProvenance } from '../view/entry-view';
+import { type CorpusStats, extractQueryTerms, splitSearchFields, type Query } from '../search/search';
 import { getField } from '../text/parse';
+import type { RuleProvenance } from '../view/entry-view';
+import { isOtherProjectConvention } from './practice';
 
 /** The number of prompt characters to read. A prompt may include a whole log, but the request usually comes first. */
 const MAX_PROMPT_LENGTH = 2_000;

@@ -3,16 +3,17 @@
  * waiting rule updates, and news from other projects. The text lists only titles, which take few tokens and let the
  * agent choose what to read. No I/O.
  */
+
 import { groupBy } from '../base/group-by';
 import { DAY_MS, pluralize } from '../base/units';
+import { formatLabeledTitle } from '../code-links/link-text';
 import type { EntryType } from '../entry/entry';
-import { wrapInFence, toSingleLine } from '../entry/untrusted-text';
+import { compareNewestFirst, type DatedEntry } from '../entry/entry-time';
 import { formatNewerVersionTag, type ShareFields } from '../entry/share-notes';
 import { getStage, getStageLabel } from '../entry/stage';
-import { compareNewestFirst, type DatedEntry } from '../entry/entry-time';
-import type { ReceivedView, EntryView } from '../view/entry-view';
-import { formatLabeledTitle } from '../code-links/link-text';
+import { wrapInFence, toSingleLine } from '../entry/untrusted-text';
 import { parseLabel } from '../records/number';
+import type { ReceivedView, EntryView } from '../view/entry-view';
 
 const MAX_DECISIONS = 5;
 const MAX_NEWS_ENTRIES = 5;

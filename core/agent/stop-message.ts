@@ -1,12 +1,13 @@
 /** Builds the message that sends an agent back to fix its rule violations. No I/O. */
+
 import { groupBy } from '../base/group-by';
 import { utf8Length } from '../entry/entry';
 import { toSingleLine, wrapInFence } from '../entry/untrusted-text';
 import { describeCommit } from '../rules/checks/commit-check';
 import type { CommitViolation, FileViolation } from '../rules/evaluate-change';
 import { BINARY_OPENING, IGNORE_OPENING } from './notice-message';
-import { WEAKENING_OPENING } from './weakening-message';
 import { REMINDER_OPENING } from './reminder-message';
+import { WEAKENING_OPENING } from './weakening-message';
 
 type Violation = FileViolation | CommitViolation;
 

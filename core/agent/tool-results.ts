@@ -2,10 +2,16 @@
  * Formats MCP tool results for a model: trusted text first, then untrusted entries in a code fence. A result never
  * exceeds the size limit. No I/O.
  */
-import { utf8Length, entryKey } from '../entry/entry';
+
 import { HubError } from '../base/errors';
-import { removeQuestions } from '../text/edit';
-import { getStaleNote } from '../text/parse';
+import { pluralize } from '../base/units';
+import { utf8Length, entryKey } from '../entry/entry';
+import { getEntryKind } from '../entry/entry-kind';
+import { formatWarning, renderSharedEntry } from '../entry/entry-warnings';
+import { describeCorrections } from '../entry/search-corrections';
+import { addShareNote, getShareNote, renderNewerVersion } from '../entry/share-notes';
+import { getStageLabel } from '../entry/stage';
+import { getStageNotes } from '../entry/stage-notes';
 import {
   wrapInFence,
   renderFencedEntry,
@@ -14,25 +20,20 @@ import {
   toTitleLine,
   formatReplacedBy,
 } from '../entry/untrusted-text';
-import { addShareNote, getShareNote, renderNewerVersion } from '../entry/share-notes';
-import { formatWarning, renderSharedEntry } from '../entry/entry-warnings';
-import { getStageLabel } from '../entry/stage';
-import { getStageNotes } from '../entry/stage-notes';
 import { toCodeSpan } from '../rules/base/inline-markdown';
-import { describeCorrections } from '../entry/search-corrections';
-import type { PacketEntry } from './context-packet';
-import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE } from './practice';
-import type { Hit } from '../search/rank';
-import { getEntryKind } from '../entry/entry-kind';
-import type { RuleProvenance } from '../view/entry-view';
 import type { SearchAnswer } from '../search/answer';
 import { findExcerpts, listEntryLines } from '../search/entry-passage';
-import { getRecordBody, replaceDocument } from '../text/record-content';
-import { findPagePart, offerSection } from './page-sections';
-import { describeWeakMatch } from '../search/weak-match';
 import { isGuideHit } from '../search/guide-hits';
+import type { Hit } from '../search/rank';
+import { describeWeakMatch } from '../search/weak-match';
+import { removeQuestions } from '../text/edit';
+import { getStaleNote } from '../text/parse';
+import { getRecordBody, replaceDocument } from '../text/record-content';
+import type { RuleProvenance } from '../view/entry-view';
+import type { PacketEntry } from './context-packet';
 import { formatFullGuide, formatGuideSummary, type RequestedGuide } from './guide-results';
-import { pluralize } from '../base/units';
+import { findPagePart, offerSection } from './page-sections';
+import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE } from './practice';
 
 interface ResultEntry extends PacketEntry {
   /** The section that was asked for. */

@@ -2,6 +2,7 @@
  * Scans Markdown line by line and returns its blocks with offsets. Follows the algorithm in the CommonMark appendix,
  * but doesn't build a tree or parse inline content. Runs in linear time.
  */
+
 import {
   ATX_HEADING,
   ATX_CLOSING,
@@ -128,7 +129,10 @@ class BlockScanner {
     this.extendItems(this.matchedCount);
   }
 
-  /** Continues an open code or HTML block. @returns whether the line was consumed */
+  /**
+   * Continues an open code or HTML block.
+   * @returns whether the line was consumed
+   */
   private continueLeaf(): boolean {
     const { leaf, cursor } = this;
     const block = leaf?.block;
@@ -150,7 +154,10 @@ class BlockScanner {
     return true;
   }
 
-  /** Opens any blocks that start in the rest of the line. @returns whether the line was consumed */
+  /**
+   * Opens any blocks that start in the rest of the line.
+   * @returns whether the line was consumed
+   */
   private openBlocks(): boolean {
     const { cursor } = this;
     for (;;) {

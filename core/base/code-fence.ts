@@ -1,4 +1,5 @@
 /** Helpers for fenced code in Markdown. Only the scanner in `blocks.ts` decides where a code block starts and ends. */
+
 import { type OpaqueBlock, scanBlocks } from './blocks';
 
 /** The shortest fence of backticks. */

@@ -1,4 +1,5 @@
 /** Compares two versions of a text line by line, in bounded time. No I/O. */
+
 import { diffArrays } from 'diff';
 
 export interface DiffLine {

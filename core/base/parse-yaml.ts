@@ -1,4 +1,5 @@
 /** Parses YAML in linear time. The library's own check for duplicate keys compares each key with all earlier ones. */
+
 import {
   type Document,
   type DocumentOptions,

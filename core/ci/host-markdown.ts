@@ -1,4 +1,5 @@
 /** Keeps untrusted text from acting on GitHub or GitLab when it appears in a comment or a description. */
+
 import { toSingleLine } from '../entry/untrusted-text';
 import { measureBacktickRun } from '../rules/base/inline-markdown';
 

@@ -1,4 +1,5 @@
 /** Describes a rule update for its pull request, and decides whether the update may merge without a review. */
+
 import { formatAuthor } from '../entry/untrusted-text';
 import { isInstructionFile } from '../rules/base/agent-block';
 import { FOLLOWED_RULES_DIR } from '../rules/formats/model';

@@ -1,8 +1,9 @@
 /** Generates the CI configuration that `ctx ci setup` writes. */
+
 import { isMap, isNode, isScalar, isSeq, parseAllDocuments, stringify, visit } from 'yaml';
 import { HubError } from '../base/errors';
-import { toSingleLine } from '../entry/untrusted-text';
 import { parseYaml, reportDuplicateKeys } from '../base/parse-yaml';
+import { toSingleLine } from '../entry/untrusted-text';
 
 /** The repository and version that a job installs ctx from. */
 export interface CtxOrigin {

@@ -1,4 +1,5 @@
 /** Tells how an entry's `About` field applies to a file. No I/O. */
+
 import { type AboutItem, parseAbout } from '../markdown/about-paths';
 import { compileGlobs, type PathMatcher } from '../rules/patterns/globs';
 import { splitLines } from './citations';

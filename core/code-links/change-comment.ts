@@ -1,10 +1,11 @@
 /** Formats the parts of a pull request's comment that are about the project's decisions. No I/O. */
+
 import { toPlainTitle, toSingleLine } from '../entry/untrusted-text';
 import { formatCodeSpan } from '../review/diff-relevance';
+import { describeLogFinding, type LogFinding } from '../review/log-findings';
 import type { EntryView } from '../view/entry-view';
 import { type LinkedEntry, type ChangeLink, MAX_CHANGE_DECISIONS } from './file-links';
 import { describeChangeLinks, formatLabeledTitle } from './link-text';
-import { describeLogFinding, type LogFinding } from '../review/log-findings';
 
 function formatSection(heading: string, items: readonly string[], count: number): string {
   const overflow = count === items.length ? '' : `\n${count - items.length} more: \`ctx review --diff\`\n`;

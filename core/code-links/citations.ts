@@ -1,4 +1,5 @@
 /** Finds the places in a file that may cite an entry. Whether they do depends on the entries. No I/O. */
+
 import { RECORD_EXTENSION } from '../entry/record-source';
 import { type ParsedEntryLink, parseEntryLink } from '../protocol/entry-link';
 import { parseLabel, type RecordNumber } from '../records/number';

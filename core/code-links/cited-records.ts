@@ -1,4 +1,5 @@
 /** Finds the decisions that a citation's number or path stands for. No I/O. */
+
 import { groupBy } from '../base/group-by';
 import { lazy } from '../base/lazy';
 import { parseLabel } from '../records/number';
@@ -40,7 +41,10 @@ export class CitedRecords {
     this.recordsByName = groupBy(ownFiles.flat(), ({ path = '' }) => toCitedName(path).name);
   }
 
-  /** @param file the citing file @returns several records if the citation is ambiguous */
+  /**
+   * @param file the citing file
+   * @returns several records if the citation is ambiguous
+   */
   find(
     { target, line, text }: Citation,
     file: string,

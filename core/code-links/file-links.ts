@@ -1,17 +1,18 @@
 /** Finds the entries that apply to a file, by what they and the file say. It never guesses by similarity. No I/O. */
+
 import { HubError } from '../base/errors';
 import { groupBy } from '../base/group-by';
 import { lazy } from '../base/lazy';
 import { isLeftBehind } from '../entry/share-notes';
 import { toPlainTitle } from '../entry/untrusted-text';
 import { findLinkedPaths } from '../markdown/linked-paths';
+import { parseLabel } from '../records/number';
+import { TEXT_FILE_PATTERN } from '../review/missing-files';
+import { mayHaveAbout } from '../text/markers';
 import { type EntryView, describeRecord } from '../view/entry-view';
 import { AboutField, type AboutMatch, toPathKey } from './about';
 import { type Citation, toCitedName } from './citations';
 import { CitedRecords, type CitationContext } from './cited-records';
-import { TEXT_FILE_PATTERN } from '../review/missing-files';
-import { parseLabel } from '../records/number';
-import { mayHaveAbout } from '../text/markers';
 
 /** From the strongest to the weakest. */
 const LINK_KINDS = ['lines', 'file', 'folder', 'glob', 'citation', 'text'] as const;

@@ -1,4 +1,5 @@
 /** Serializes an entry with its links, for `ctx why` and `ctx review`. No I/O. */
+
 import { extractSentences } from '../search/excerpts';
 import { toEntryJson } from '../view/entry-json';
 import type { LinkedEntry, FileLink, ChangeLink } from './file-links';

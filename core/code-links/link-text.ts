@@ -1,11 +1,12 @@
 /** The wording of a link between a file and an entry, for the CLI, agents, pull requests and editors. No I/O. */
+
+import { groupBy } from '../base/group-by';
 import { pluralize } from '../base/units';
-import { toPlainTitle, toSingleLine } from '../entry/untrusted-text';
 import { getEditorLabel } from '../entry/stage';
+import { toPlainTitle, toSingleLine } from '../entry/untrusted-text';
 import type { EntryView } from '../view/entry-view';
 import type { FileLink, ChangeLink } from './file-links';
 import type { LineRange } from './follow-lines';
-import { groupBy } from '../base/group-by';
 
 const MAX_LISTED_LINES = 5;
 

@@ -1,10 +1,11 @@
 /** Finds the entries that another entry's text mentions, by number, link or ID. No I/O. */
+
 import { blankFencedCode } from '../base/code-fence';
 import { groupBy } from '../base/group-by';
-import { parseRecordContent } from '../text/record-content';
 import { RECORD_EXTENSION } from '../entry/record-source';
 import { findLinkedPaths } from '../markdown/linked-paths';
 import { parseLabel } from '../records/number';
+import { parseRecordContent } from '../text/record-content';
 import type { EntryView } from '../view/entry-view';
 import { keepBest, rankPresence } from '../view/record-reference';
 import { type Citation, buildSeriesPattern, findCitations, isExternalNumber, listUrlPaths } from './citations';

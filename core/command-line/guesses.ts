@@ -1,4 +1,5 @@
 /** Finds the advice for a command line that ctx doesn't support. */
+
 import { type Guess, GUESSES } from './guess-table';
 
 const UNKNOWN_COMMAND = /unknown command|too many arguments/;

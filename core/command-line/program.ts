@@ -1,8 +1,9 @@
 /** Argument parsing, help layout and output helpers shared by `ctx` and `ctx hub`. */
+
 import { Command, Help } from 'commander';
 import { HubError } from '../base/errors';
-import { escapeInvisible } from '../entry/untrusted-text';
 import type { ProgramIo } from '../base/program-io';
+import { escapeInvisible } from '../entry/untrusted-text';
 import { findGuessAdvice } from './guesses';
 
 const HELP_WIDTH = 80;
@@ -106,7 +107,10 @@ export function groupCommands(parent: Command, groups: CommandGroups, briefGroup
   if (briefLines.length > 0) parent.addHelpText('after', `\nMore commands:\n${briefLines.join('\n')}`);
 }
 
-/** Adds a subcommand. @param extraHelp details and examples to show below the options, wrapped at 80 columns */
+/**
+ * Adds a subcommand.
+ * @param extraHelp details and examples to show below the options, wrapped at 80 columns
+ */
 export const addCommand = (program: Command, name: string, description: string, extraHelp: string): Command =>
   program.command(name).description(description).addHelpText('after', extraHelp.trimEnd());
 

@@ -1,4 +1,5 @@
 /** Reads the CSV and TSV files that commands accept, in the forms that spreadsheets save them. No I/O. */
+
 import { CsvError, parse } from 'csv-parse/sync';
 import { BACKTICK_FENCE } from '../base/code-fence';
 import { HubError } from '../base/errors';

@@ -1,4 +1,5 @@
 /** Sends diagrams to the worker one at a time, and stops the worker if one takes too long. */
+
 import type { DiagramRequest, DiagramResult, WorkerMessage } from './diagram-messages';
 import { DIAGRAM_TIMEOUT_MS } from './limits';
 

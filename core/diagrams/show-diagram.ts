@@ -2,6 +2,7 @@
  * Shows a diagram in the web UI or a VS Code webview. The drawing is an `<img>`, in which a browser runs no script,
  * follows no link and loads nothing, whatever the SVG contains.
  */
+
 import type { DiagramRequest, Drawing } from './diagram-messages';
 import type { DiagramWorker } from './diagram-worker';
 import { MAX_DIAGRAMS_PER_PAGE } from './limits';

@@ -3,6 +3,7 @@
  * content security policy needs `worker-src blob:` and `img-src data:`. The worker inherits that policy, so it must not
  * have a `connect-src`.
  */
+
 import { DiagramWorker } from './diagram-worker';
 import { showDiagram } from './show-diagram';
 

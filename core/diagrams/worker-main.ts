@@ -2,6 +2,7 @@
  * The web worker that turns Mermaid text into SVG text. A worker has no DOM, cookies or tab storage, its content security
  * policy allows no requests, and the page can stop it at any time.
  */
+
 import mermaid, { MermaidError } from 'mermaid';
 import type { DiagramRequest, DiagramResult, WorkerMessage } from './diagram-messages';
 import { MAX_DIAGRAM_EDGES, MAX_DIAGRAM_LENGTH, MAX_SVG_LENGTH } from './limits';

@@ -2,6 +2,7 @@
  * The IDs of adoption entries, in which a project reports that it follows a rule source: `adoption:<key>:<hash>`.
  * These entries are status reports rather than knowledge, so only the adoption report shows them.
  */
+
 import { getRuleKey, toRuleEntryId } from './rule-id';
 
 export const ADOPTION_ID_PREFIX = 'adoption:';

@@ -2,6 +2,7 @@
  * Tells an import from news. Only the sender knows whether its project has had its first import, so it marks a version
  * whose date would mislead. No I/O.
  */
+
 import { DAY_MS } from '../base/units';
 import type { EntryMeta, PublishedEntry } from './entry';
 

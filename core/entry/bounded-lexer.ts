@@ -1,4 +1,5 @@
 /** A Markdown lexer for untrusted text. No I/O. */
+
 import { Lexer, type Token, type Tokens, type TokensList } from 'marked';
 
 /** The lexer reads to the end of a paragraph for each unmatched mark, so 64 KB of them would take minutes. */

@@ -1,4 +1,5 @@
 /** Detects a wrong clock from an entry's timestamp. No I/O. */
+
 import { DAY_MS, HOUR_MS, pluralize } from '../base/units';
 import type { StoredEntry } from './entry';
 

@@ -1,4 +1,5 @@
 /** Leaves the data of embedded images out of a page, where it would be most of the text. No I/O. */
+
 import { blankFencedCode } from '../base/code-fence';
 
 /** Matches the destination of a Markdown image, a link definition or an HTML image. */

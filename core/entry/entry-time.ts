@@ -2,6 +2,7 @@
  * Determines when an entry was written. The date in a heading is the writer's local time and names no time zone, but a
  * generated ID (a UUIDv7) contains the exact time. Comparing the two reveals the writer's UTC offset.
  */
+
 import { DAY_MS } from '../base/units';
 import type { StoredEntry } from './entry';
 

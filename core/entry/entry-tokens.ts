@@ -1,10 +1,11 @@
 /** Reads an entry's Markdown for display in the editor and in a terminal. No I/O. */
+
 import { type Lexer, type MarkedOptions, type Token, type Tokens, walkTokens } from 'marked';
 import { blankFencedCode, findFencedCode } from '../base/code-fence';
-import { BoundedLexer } from './bounded-lexer';
-import { listPageFields, parseRecordContent, renderRecordFields, toPageMarkdown } from '../text/record-content';
 import { removeTitleCopy } from '../text/edit';
 import { buildLabelPattern } from '../text/labels';
+import { listPageFields, parseRecordContent, renderRecordFields, toPageMarkdown } from '../text/record-content';
+import { BoundedLexer } from './bounded-lexer';
 
 /** Rendering a longer entry would take seconds, so it is shown verbatim. */
 export const MAX_RENDERED_LENGTH = 200_000;

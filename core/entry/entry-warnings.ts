@@ -1,4 +1,5 @@
 /** The wording of the warnings on an entry, shared by the CLI, the editor and the web UI. No I/O. */
+
 import { CLOCK_SKEW_LABEL, describeFutureSkew } from './clock-skew';
 import type { EntryType, Flag } from './entry';
 import { getShareNote, type ShareFields } from './share-notes';

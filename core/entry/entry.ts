@@ -2,7 +2,7 @@
  * Entry types, validation and content normalization (docs/reference/protocol/entries.md#entry). Clients validate an
  * entry before sending it, and hubs validate it again before storing it. No I/O.
  */
-import { ENTRY_TYPES, type EntryType } from './entry-types';
+
 import { HubError, getErrorMessage } from '../base/errors';
 import {
   MAX_CLIENT_LENGTH,
@@ -12,6 +12,7 @@ import {
   MAX_PROJECT_LENGTH,
 } from '../base/limits';
 import { tryParseJson } from '../base/try-parse-json';
+import { ENTRY_TYPES, type EntryType } from './entry-types';
 
 export { ENTRY_TYPES, type EntryType };
 
@@ -227,7 +228,10 @@ export function checkContent(content: string): void {
   }
 }
 
-/** Validates metadata. @throws HubError `invalid` if a value exceeds 256 bytes, spans lines or isn't valid Unicode */
+/**
+ * Validates metadata.
+ * @throws HubError `invalid` if a value exceeds 256 bytes, spans lines or isn't valid Unicode
+ */
 export function checkMeta(meta: EntryMeta): void {
   for (const [key, value] of Object.entries(meta)) {
     if (utf8Length(value) > MAX_META_VALUE_BYTES || /[\n\r\0]/.test(value) || !value.isWellFormed()) {

@@ -1,7 +1,8 @@
 /** The `meta.via` of a version that was shared from a file: `file in repository <id> at <URL>`. No I/O. */
+
 import { MAX_META_VALUE_BYTES } from '../base/limits';
-import { toSafeLink } from './untrusted-markdown';
 import type { EntryMeta } from './entry';
+import { toSafeLink } from './untrusted-markdown';
 
 export interface FileVia {
   readonly repository?: string | undefined;

@@ -1,4 +1,5 @@
 /** What a mirror says about its versions, in `meta.tool`. Released clients drop any other key. No I/O. */
+
 import type { EntryMeta } from './entry';
 
 export interface MirrorMeta {

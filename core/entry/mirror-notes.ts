@@ -1,4 +1,5 @@
 /** The wording of a mirror's state, for the CLI and the web UI. No I/O. */
+
 import { formatUtcTime, shortenCommit } from '../base/units';
 import { toSingleLine } from './untrusted-text';
 

@@ -1,4 +1,5 @@
 /** Decides which entries are unread. The editor's feed and `ctx feed` both use this module, so they agree. No I/O. */
+
 import { entryKey, toUserAndMachine, type StoredEntry } from './entry';
 import { type EntryKind, getEntryKind } from './entry-kind';
 import { getRuleEntryId } from './rule-id';

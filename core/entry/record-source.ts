@@ -1,7 +1,8 @@
 /** Links an entry to the decision record that it was converted from. No I/O. */
+
+import { getSourcePath } from '../text/parse';
 import type { PublishedEntry } from './entry';
 import { parseMirrorMeta } from './mirror-meta';
-import { getSourcePath } from '../text/parse';
 
 type Text = Pick<PublishedEntry, 'type' | 'content'>;
 

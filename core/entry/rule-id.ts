@@ -2,6 +2,7 @@
  * The entry IDs of shared rules: `rule:<key>` for the first version and `rule:<key>:<hash>` for later versions. Every
  * version's ID identifies its rule, so a reader can tell which rule was retracted without having seen the text.
  */
+
 import type { StoredEntry } from './entry';
 
 export const RULE_ID_PREFIX = 'rule:';

@@ -1,11 +1,12 @@
 /** The wording of an entry's share state, for the CLI, agents and the editor. No I/O. */
-import type { EntryType } from './entry-types';
-import type { NewerVersion, ShareState } from './share-state';
-import { renderFencedEntry, toSafeName, toSingleLine } from './untrusted-text';
-import { formatBranch } from './stage-notes';
-import { getPersonName } from './entry';
+
 import { renderLabel } from '../text/labels';
+import { getPersonName } from './entry';
+import type { EntryType } from './entry-types';
 import type { HeldState } from './held-files';
+import type { NewerVersion, ShareState } from './share-state';
+import { formatBranch } from './stage-notes';
+import { renderFencedEntry, toSafeName, toSingleLine } from './untrusted-text';
 
 /** Set for a project's own entries and rules. */
 export interface ShareFields {

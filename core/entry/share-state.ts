@@ -2,6 +2,7 @@
  * How an entry or rule in a checkout relates to what the team has shared. Every command, agent tool and editor view
  * shows the result of {@link getShareState}. docs/internals/write-path.md has the table of states. No I/O.
  */
+
 import { DAY_MS } from '../base/units';
 import type { DeclaredStage } from '../text/status';
 

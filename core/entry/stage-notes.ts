@@ -1,9 +1,10 @@
 /** The wording of an entry's lifecycle, for the CLI, agents, the editor and the web UI. No I/O. */
+
 import { DAY_MS, HOUR_MS, pluralize } from '../base/units';
 import { getPersonName } from './entry';
+import { HELD_LABELS, HELD_TEXTS } from './held-files';
 import type { Abandonment, DraftEnd, Forgotten, LifecycleFields, RelatedEntry, Stage } from './stage';
 import { renderFencedEntry, toSafeName, toSingleLine, isRepositoryClient } from './untrusted-text';
-import { HELD_LABELS, HELD_TEXTS } from './held-files';
 
 export interface StageNote {
   /** A few words for a list. */
@@ -42,7 +43,10 @@ const ABANDONMENT_LABELS: Readonly<Record<Abandonment, string>> = {
   reverted: 'reverted',
 };
 
-/** Tells its author what has become of a draft. @returns an empty string if it only waits for its merge */
+/**
+ * Tells its author what has become of a draft.
+ * @returns an empty string if it only waits for its merge
+ */
 export const formatDraftState = (draft: DraftEnd & { readonly abandoned: Abandonment | undefined }): string =>
   [draft.abandoned && ABANDONMENT_LABELS[draft.abandoned], formatDraftEnd(draft)].filter(Boolean).join(', ');
 

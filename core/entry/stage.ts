@@ -1,8 +1,9 @@
 /** An entry's lifecycle stage. `core/lifecycle/lifecycle.ts` computes these fields, and every surface shows them. No I/O. */
-import type { EntryType } from './entry-types';
-import { getDeclaredStage } from './status';
+
 import type { DeclaredStage } from '../text/status';
+import type { EntryType } from './entry-types';
 import type { HeldState } from './held-files';
+import { getDeclaredStage } from './status';
 
 export const STAGES = ['draft', 'proposed', 'current', 'obsolete'] as const;
 export type Stage = (typeof STAGES)[number];

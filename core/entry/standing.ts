@@ -1,4 +1,5 @@
 /** `standing` is the released name of a declared stage. It is only for what is stored or sent. No I/O. */
+
 import type { DeclaredStage } from '../text/status';
 
 const STANDINGS = { current: 'holds', proposed: 'proposed', obsolete: 'past' } as const;

@@ -1,8 +1,9 @@
 /** The status of an entry, from its text and from what is known beside it. No I/O. */
+
+import { STATUS_MARKER } from '../text/markers';
+import { parseEntryText, listWrittenLines, getField } from '../text/parse';
 import type { DeclaredStage } from '../text/status';
 import type { EntryType } from './entry-types';
-import { parseEntryText, listWrittenLines, getField } from '../text/parse';
-import { STATUS_MARKER } from '../text/markers';
 
 /** The inputs that determine an entry's status. An entry with a newer version is always obsolete. */
 interface StatusInputs {

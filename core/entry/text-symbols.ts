@@ -1,4 +1,5 @@
 /** Decodes character references, and the emoji names that records commonly use. */
+
 import { decodeHTMLStrict } from 'entities/decode';
 
 const EMOJI = new Map(

@@ -1,9 +1,10 @@
 /** Prepares untrusted text for users and agents by making invisible characters visible. Other text is unchanged. */
-import { type EntryKind, getKindInfo } from './entry-kind';
-import { type Flag, REPOSITORY_CLIENT_PREFIX, type StoredEntry, utf8Length } from './entry';
+
 import { getStaleNote } from '../text/parse';
-import { toReadableText, parseRecordContent } from '../text/record-content';
 import { removeEscapes, toVisibleText } from '../text/plain';
+import { toReadableText, parseRecordContent } from '../text/record-content';
+import { type Flag, REPOSITORY_CLIENT_PREFIX, type StoredEntry, utf8Length } from './entry';
+import { type EntryKind, getKindInfo } from './entry-kind';
 
 /**
  * Contexts in which writing systems and emoji need invisible characters. Each pattern examines only a few adjacent

@@ -3,6 +3,7 @@
  * the old one. The log retains every version, but only the newest is displayed. A project can supersede only its own
  * entries, so it can't hide another project's entries. No I/O.
  */
+
 import { entryKey, type StoredEntry } from './entry';
 
 interface Version {

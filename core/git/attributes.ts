@@ -1,4 +1,5 @@
 /** Reads the Git attributes that affect how a file is checked and fixed. */
+
 import { readGit, splitNul, withTemporaryIndex } from './stream';
 
 export interface FileAttributes {

@@ -1,14 +1,15 @@
 /** Finds the commits that a change is compared with, and explains what is missing from an incomplete clone. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../base/errors';
-import { isShallowClone } from './process';
-import { readGit, readGitLines, tryGit } from './stream';
-import { findGitDir } from './repository';
-import { findMainRemote } from './default-branch';
 import { shellCommand, shellQuote } from '../base/shell-quote';
 import { listFetchRefspecs } from './config';
+import { findMainRemote } from './default-branch';
+import { isShallowClone } from './process';
+import { findGitDir } from './repository';
 import { findMergeBase, resolveRevision } from './revisions';
+import { readGit, readGitLines, tryGit } from './stream';
 
 export interface ChangeSelection {
   /** Compare with the commit at which HEAD branched off this ref. Defaults to HEAD. */

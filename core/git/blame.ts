@@ -1,4 +1,5 @@
 /** Finds the commits that last changed a file's lines. */
+
 import path from 'node:path';
 import { onHubError } from '../base/errors';
 import { isShallowClone } from './process';

@@ -1,4 +1,5 @@
 /** Explains why ctx may be waiting for a merge into the wrong branch. Only the remote could tell for sure. */
+
 import { shellCommand } from '../base/shell-quote';
 import { toSingleLine } from '../entry/untrusted-text';
 import { type DefaultBranch, findDefaultBranch, listFetchedBranches, readCurrentBranch } from './default-branch';

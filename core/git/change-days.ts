@@ -1,4 +1,5 @@
 /** Finds in Git's history when files were last changed. */
+
 import { PLAIN_LOG } from './query';
 import { isAncestorOfHead } from './revisions';
 import { streamGit, tryGit } from './stream';

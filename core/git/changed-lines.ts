@@ -1,4 +1,5 @@
 /** Reads which lines of a project's files a change touches. */
+
 import { tryParseJson } from '../base/try-parse-json';
 import { NEARBY_LINES } from '../code-links/file-links';
 import { queryGit } from './query';

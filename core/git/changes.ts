@@ -2,14 +2,15 @@
  * Lists the files to check and the blobs to compare them against. This module uses only Git's raw output, which isn't
  * affected by settings such as `diff.noprefix`, `diff.external` and `color.ui`.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError, onHubError } from '../base/errors';
-import { buildNoFilterArgs } from './query';
-import { readGit, splitNul, streamGit, tryGit, withTemporaryIndex } from './stream';
-import { findRepositoryRoot } from './repository';
 import { toRelativePath } from '../machine/files/relative-path';
 import { type ChangeSelection, explainPartialClone, resolveBaselines } from './baselines';
+import { buildNoFilterArgs } from './query';
+import { findRepositoryRoot } from './repository';
+import { readGit, splitNul, streamGit, tryGit, withTemporaryIndex } from './stream';
 
 type ChangeStatus = 'added' | 'edited' | 'deleted' | 'renamed';
 

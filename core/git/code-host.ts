@@ -1,4 +1,5 @@
 /** Works out where a repository is hosted from its remote, without using the network. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { toRelativePath } from '../machine/files/relative-path';

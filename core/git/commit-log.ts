@@ -1,4 +1,5 @@
 /** Reads commits with their authors, messages and files. */
+
 import { normalizeNewlines } from '../rules/base/decode';
 import type { BranchCommit } from '../rules/evaluate-change';
 import { PLAIN_LOG, queryGit } from './query';
@@ -12,7 +13,10 @@ export interface LoggedCommit extends BranchCommit {
 
 const LOG_FIELDS = ['%H', '%P', '%at', '%an', '%ae', '%B'];
 
-/** Reads commits with their files, oldest first. @param revisions arguments for `git log` */
+/**
+ * Reads commits with their files, oldest first.
+ * @param revisions arguments for `git log`
+ */
 export async function readCommitLog(repository: string, revisions: readonly string[]): Promise<LoggedCommit[]> {
   const formatOptions = [
     '-z',
@@ -56,7 +60,10 @@ export const readListedCommits = (repository: string, ids: readonly string[]): P
 export const readDeletingCommits = (repository: string, tip: string, maxCount: number): Promise<LoggedCommit[]> =>
   readCommitLog(repository, ['--first-parent', '-m', '--diff-filter=D', `--max-count=${maxCount}`, tip]);
 
-/** Returns the messages of the commits that HEAD has and `ref` lacks, except for merges. @throws HubError `config` */
+/**
+ * Returns the messages of the commits that HEAD has and `ref` lacks, except for merges.
+ * @throws HubError `config`
+ */
 export const readCommitMessages = (cwd: string, ref: string): Promise<string> =>
   queryGit(cwd, ['log', '--no-merges', '--format=%B', `${ref}..HEAD`, '--']);
 

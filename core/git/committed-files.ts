@@ -1,4 +1,5 @@
 /** Looks up single files and folders in commits. To read a whole commit, see `committed-tree.ts`. */
+
 import { randomUUID } from 'node:crypto';
 import { queryGit } from './query';
 import { findRepositoryRoot } from './repository';
@@ -22,11 +23,17 @@ export const readCommittedFile = (cwd: string, revision: string, file: string): 
 export const showCommittedFile = (cwd: string, revision: string, file: string): Promise<string> =>
   queryGit(cwd, ['show', `${revision}:./${file}`]);
 
-/** Reads a file of any size without its outer whitespace. @returns undefined if the commit lacks the file */
+/**
+ * Reads a file of any size without its outer whitespace.
+ * @returns undefined if the commit lacks the file
+ */
 export const readTrimmedFile = (repository: string, commit: string, file: string): Promise<string | undefined> =>
   tryGit(repository, ['cat-file', 'blob', `${commit}:${file}`]);
 
-/** Reads many versions of files with one Git command. @param batchInput an object name and a commit on each line */
+/**
+ * Reads many versions of files with one Git command.
+ * @param batchInput an object name and a commit on each line
+ */
 export async function readFileVersions(
   root: string,
   batchInput: string,
@@ -45,7 +52,10 @@ export async function readFileVersions(
 export const hasCommittedPath = async (cwd: string, commit: string, file: string): Promise<boolean> =>
   (await tryGit(cwd, ['cat-file', '-e', `${commit}:${file}`])) !== undefined;
 
-/** Whether HEAD has the file. @param file relative to `cwd` */
+/**
+ * Whether HEAD has the file.
+ * @param file relative to `cwd`
+ */
 export const isFileCommitted = (cwd: string, file: string): Promise<boolean> =>
   queryGit(cwd, ['ls-tree', '--name-only', 'HEAD', '--', file]).then(
     (output) => output !== '',
@@ -62,7 +72,10 @@ export async function keepLiteralPaths(cwd: string, commit: string, paths: reado
   return splitNul((await tryGit(cwd, [...args, ...paths])) ?? '');
 }
 
-/** Lists the files and links at or below some paths. @throws HubError `config` */
+/**
+ * Lists the files and links at or below some paths.
+ * @throws HubError `config`
+ */
 export async function listCommittedFiles(cwd: string, ref: string, paths: readonly string[]): Promise<CommittedFile[]> {
   const listing = await queryGit(cwd, ['ls-tree', '-rz', ref, '--', ...paths]);
   return Array.from(listing.matchAll(/(\d{6}) blob (\w+)\t([^\0]+)\0/g), ([, mode = '', blob = '', file = '']) => ({

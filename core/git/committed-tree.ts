@@ -1,8 +1,9 @@
 /** Reads the files of a commit the way that a checkout of it would show them, with symbolic links followed. */
+
 import path from 'node:path';
 import { MAX_RULE_FOLDER_ENTRIES } from '../rules/base/limits';
-import { readGit, splitNul } from './stream';
 import { readGitBlobs } from './changes';
+import { readGit, splitNul } from './stream';
 
 export interface TreeEntry {
   /** Relative to the repository root. */

@@ -1,4 +1,5 @@
 /** Reads Git's configuration. */
+
 import { onHubError } from '../base/errors';
 import { queryGit, runGit } from './query';
 import { readGitLines, tryGit } from './stream';

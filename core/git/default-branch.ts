@@ -1,4 +1,5 @@
 /** Finds a repository's main remote and default branch, without using the network. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { isOtherProject, readBranchSetting } from './project-settings';

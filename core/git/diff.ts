@@ -1,4 +1,5 @@
 /** Reads a change as text, to find out what it is about. Checks compare whole files instead: see `changes.ts`. */
+
 import { HubError } from '../base/errors';
 import { buildNoFilterArgs, PLAIN_DIFF_OPTIONS, queryGit } from './query';
 import { splitNul, streamGitLines } from './stream';

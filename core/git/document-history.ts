@@ -1,4 +1,5 @@
 /** Finds in Git's history who added a document, when, and what it was called before. */
+
 import { lazy } from '../base/lazy';
 import type { FileOrigin } from '../records/record';
 import { PLAIN_LOG } from './query';

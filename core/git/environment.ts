@@ -2,6 +2,7 @@
  * Builds the environment for a Git command. Git passes variables to its hooks that are valid only in the folder where
  * the hook starts. Elsewhere, they make Git mistake the current folder for the root, or read another repository.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Env } from '../machine/files/platform';

@@ -1,11 +1,15 @@
 /** Reads what past commits changed in some files. `refs` are revisions in `git log` syntax. */
+
 import { PLAIN_LOG, queryGit } from './query';
 import { readGitLines, splitNul, streamGitLines, tryGit } from './stream';
 
 /** A file's new blob, which is all zeros if the file was deleted. */
 export type FileChange = readonly [blob: string, file: string, commit: string];
 
-/** Lists the changes to regular files, newest first. @throws HubError `config` */
+/**
+ * Lists the changes to regular files, newest first.
+ * @throws HubError `config`
+ */
 export async function listFileChanges(
   root: string,
   refs: readonly string[],
@@ -23,7 +27,10 @@ export async function listFileChanges(
   });
 }
 
-/** Returns the input with which `readFileVersions` reads a file's versions, newest first. @throws HubError `config` */
+/**
+ * Returns the input with which `readFileVersions` reads a file's versions, newest first.
+ * @throws HubError `config`
+ */
 export const listVersionNames = (
   root: string,
   file: string,
@@ -32,7 +39,10 @@ export const listVersionNames = (
 ): Promise<string> =>
   queryGit(root, [...PLAIN_LOG, ...refs, `--max-count=${maxCommits}`, `--format=%H:./${file} %H`, '--', file]);
 
-/** Finds the files that were added or removed on either side since two commits diverged. @returns undefined if Git fails */
+/**
+ * Finds the files that were added or removed on either side since two commits diverged.
+ * @returns undefined if Git fails
+ */
 export async function findAddedAndRemovedFiles(
   root: string,
   commit: string,
@@ -43,7 +53,10 @@ export async function findAddedAndRemovedFiles(
   return output === undefined ? undefined : new Set(splitNul(output));
 }
 
-/** Returns all of the current branch's patches, without context lines. @throws HubError `config` */
+/**
+ * Returns all of the current branch's patches, without context lines.
+ * @throws HubError `config`
+ */
 export const readPatches = (root: string, pathspecs: readonly string[]): Promise<string> =>
   queryGit(root, [...PLAIN_LOG, '-p', '--unified=0', '--format=', 'HEAD', '--', ...pathspecs]);
 

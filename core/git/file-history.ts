@@ -1,9 +1,10 @@
 /** Reads a project's Git history: its files, when they were added or removed, and the repository's identity. */
+
 import path from 'node:path';
 import { sha256Hex } from '../machine/files/sha256';
 import { type MissingFile, FileHistory } from '../review/missing-files';
-import { queryGit, PLAIN_LOG } from './query';
 import { isShallowClone } from './process';
+import { queryGit, PLAIN_LOG } from './query';
 import { tryGit } from './stream';
 
 const splitNonEmpty = (text: string, separator: string): readonly string[] =>
@@ -32,7 +33,10 @@ export async function listIgnoredPaths(root: string): Promise<readonly string[]>
 const toExtensionPathspec = (file: string): string =>
   `:(top)*${(path.posix.extname(file) || path.posix.basename(file)).replaceAll(/[*?[\]\\]/g, String.raw`\$&`)}`;
 
-/** Returns each file's first commit date, following renames. @param files `/`-separated paths relative to `root` */
+/**
+ * Returns each file's first commit date, following renames.
+ * @param files `/`-separated paths relative to `root`
+ */
 export async function readFirstCommitDates(
   root: string,
   files: readonly string[],
@@ -88,7 +92,10 @@ const MAX_COMMITS = 20_000;
 export const readFileHistory = (cwd: string, revisions: readonly string[]): Promise<FileHistory> =>
   findRemovedFiles(cwd, [...PLAIN_LOG, `--max-count=${MAX_COMMITS}`, '--format=%x01%cs %ct', ...revisions]);
 
-/** Finds deleted and renamed files. @param args arguments for `git log`, or for `git diff` from `buildDiffArgs` */
+/**
+ * Finds deleted and renamed files.
+ * @param args arguments for `git log`, or for `git diff` from `buildDiffArgs`
+ */
 export async function findRemovedFiles(cwd: string, args: readonly string[]): Promise<FileHistory> {
   const readLog = (renameOption: string) =>
     queryGit(cwd, [...args, '--diff-filter=DR', renameOption, '--name-status', '--']);

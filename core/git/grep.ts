@@ -1,4 +1,5 @@
 /** Searches the working tree with `git grep`, which skips ignored and binary files, and exits with 1 if nothing matches. */
+
 import { HubError } from '../base/errors';
 import { hasGitSucceeded } from './process';
 import { queryGit, runGit } from './query';
@@ -44,7 +45,10 @@ export async function findMatchingLines(
   };
 }
 
-/** Lists the repository's files that contain a whole word. @throws HubError `config`, also if there are none */
+/**
+ * Lists the repository's files that contain a whole word.
+ * @throws HubError `config`, also if there are none
+ */
 export async function listFilesWithWord(cwd: string, word: string): Promise<string[] | undefined> {
   const args = ['grep', '--untracked', '--no-recurse-submodules', '-IlwF', '-e', word, '--', ':/'];
   return (await queryGit(cwd, args)).match(/.+/g) ?? undefined;

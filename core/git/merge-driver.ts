@@ -1,4 +1,5 @@
 /** The Git commands behind the `merge=ctx` driver: its settings, and Git's own line merge. */
+
 import { buildGitEnvironment } from './environment';
 import { runGitSync } from './process';
 import { queryGit } from './query';
@@ -21,7 +22,10 @@ export function saveMergeDriver(
 export const removeMergeDriver = (repository: string): Promise<string> =>
   queryGit(repository, ['config', '--local', '--remove-section', 'merge.ctx']);
 
-/** Merges line by line with `git merge-file`. @returns the merged text, and whether it is free of conflicts */
+/**
+ * Merges line by line with `git merge-file`.
+ * @returns the merged text, and whether it is free of conflicts
+ */
 export function mergeByLines(
   gitProgram: string,
   oursFile: string,

@@ -1,4 +1,5 @@
 /** Finds when files arrived on the default branch. */
+
 import { findDefaultBranch } from './default-branch';
 import { PLAIN_LOG } from './query';
 import { splitNul, tryGit } from './stream';

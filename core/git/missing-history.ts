@@ -1,4 +1,5 @@
 /** Tells what a shallow or partial clone lacks. Git would fetch a missing file on demand, but ctx never lets it. */
+
 import { onHubError } from '../base/errors';
 import { hasShallowHistory } from './file-history';
 import { queryGit } from './query';

@@ -11,6 +11,7 @@
  * | `process/git.ts` (hub) | a mirror's      | any           | output, stops Git's helpers       |
  * | `cli/ci/checkout.ts`   | a CI job's copy | the code host | time, output                      |
  */
+
 import { type ChildProcess, execFileSync, type ExecFileSyncOptions, spawn } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -174,7 +175,10 @@ export async function runGitWithLimits(command: GitCommand, limits: GitLimits): 
 export const hasGitSucceeded = ({ exitCode, stopReason }: GitResult): boolean =>
   exitCode === 0 && stopReason === undefined;
 
-/** Runs Git and blocks until it exits. @throws the error of `execFileSync` */
+/**
+ * Runs Git and blocks until it exits.
+ * @throws the error of `execFileSync`
+ */
 export const runGitSync = (program: string, args: readonly string[], options: ExecFileSyncOptions = {}): string =>
   execFileSync(program, [...FIXED_SETTINGS, ...args], options).toString();
 

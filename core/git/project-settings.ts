@@ -1,4 +1,5 @@
 /** Reads what `.context/project.yml` says about the default branch. */
+
 import path from 'node:path';
 import { onHubError } from '../base/errors';
 import { isDirectory, walkUp } from '../machine/files/folders';

@@ -1,7 +1,8 @@
 /** Runs Git queries on a project, without executing any program that the repository configures. */
+
 import { HubError } from '../base/errors';
-import { findGit, type GitResult, hasGitSucceeded, runGitWithLimits } from './process';
 import { buildGitEnvironment } from './environment';
+import { findGit, type GitResult, hasGitSucceeded, runGitWithLimits } from './process';
 
 const TIMEOUT_MS = 10_000;
 const MAX_OUTPUT_BYTES = 256 * 1024 * 1024;
@@ -33,7 +34,10 @@ export async function runGit(
   return result;
 }
 
-/** Runs a Git query and returns its output. @throws HubError `config` with Git's error message */
+/**
+ * Runs a Git query and returns its output.
+ * @throws HubError `config` with Git's error message
+ */
 export async function queryGit(cwd: string, args: readonly string[], input?: string): Promise<string> {
   const result = await runGit(cwd, args, { input });
   if (result === undefined) {

@@ -1,7 +1,8 @@
 /** Separates the commits that were just made in this working tree from those that were pulled or checked out. */
+
 import { findRepositoryRoot } from './repository';
-import { tryGit } from './stream';
 import { resolveRevision } from './revisions';
+import { tryGit } from './stream';
 
 const MAX_REFLOG_ENTRIES = 500;
 const MAX_STASHES = 20;

@@ -1,4 +1,5 @@
 /** Detects changes to a repository's branches, stashes and history, without reading the history. */
+
 import path from 'node:path';
 import { getFileStamp } from '../machine/files/file-watch';
 import { sha256Hex } from '../machine/files/sha256';

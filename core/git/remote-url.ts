@@ -1,4 +1,5 @@
 /** Interprets the address of a Git remote, without using the network. */
+
 import path from 'node:path';
 import querystring from 'node:querystring';
 import { findRepositoryRoot, isRepositoryRoot } from './repository';
@@ -17,7 +18,10 @@ interface RemoteUrl {
   readonly isAmbiguous: boolean;
 }
 
-/** Drops the user, password and query, which may be credentials. @returns undefined for a local path */
+/**
+ * Drops the user, password and query, which may be credentials.
+ * @returns undefined for a local path
+ */
 export function parseRemoteUrl(url: string): RemoteUrl | undefined {
   const text = url.trim().replaceAll('\\', '/');
   if (text === '' || LOCAL_PATH.test(text)) return undefined;

@@ -1,4 +1,5 @@
 /** Finds a repository's folders without running Git. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { isDirectory, walkUp } from '../machine/files/folders';

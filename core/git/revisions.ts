@@ -1,4 +1,5 @@
 /** Resolves names to commits, and lists branches and commits by their IDs. */
+
 import { onHubError } from '../base/errors';
 import { PLAIN_LOG, queryGit } from './query';
 import { readGit, readGitLines, tryGit } from './stream';
@@ -60,7 +61,10 @@ export interface Branch {
   readonly isUpstreamGone: boolean;
 }
 
-/** Lists the local branches, and then the remote ones. @param commits keeps the branches that contain any of these */
+/**
+ * Lists the local branches, and then the remote ones.
+ * @param commits keeps the branches that contain any of these
+ */
 export async function listBranches(root: string, commits: readonly string[] = []): Promise<readonly Branch[]> {
   const filters = commits.map((commit) => `--contains=${commit}`);
   const format = '--format=%(refname) %(upstream:track)';

@@ -1,4 +1,5 @@
 /** Tells a file that is missing from one that a sparse checkout leaves out. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../base/errors';

@@ -1,11 +1,12 @@
 /** Runs Git commands whose output must be read in full, no matter how large it is. */
+
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { HubError, onHubError } from '../base/errors';
-import { OFFLINE_VARIABLES } from './query';
 import { buildGitEnvironment } from './environment';
 import { requireGit, startGit } from './process';
+import { OFFLINE_VARIABLES } from './query';
 
 const MAX_STDERR_LENGTH = 4096;
 
@@ -59,7 +60,8 @@ export async function* streamGitLines(...args: Parameters<typeof streamGit>): As
     let start = 0;
     for (let end = chunk.indexOf('\n'); end !== -1; end = chunk.indexOf('\n', start)) {
       yield Buffer.concat([...lineParts, chunk.subarray(start, end)]).toString();
-      [lineParts, start] = [[], end + 1];
+      lineParts = [];
+      start = end + 1;
     }
     lineParts.push(chunk.subarray(start));
   }

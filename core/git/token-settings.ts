@@ -1,4 +1,5 @@
 /** Gives Git a token through its environment, so that the token is in no argument and no file. */
+
 import type { Env } from '../machine/files/platform';
 
 type GitSetting = readonly [key: string, value: string];

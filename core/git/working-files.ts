@@ -1,4 +1,5 @@
 /** Asks Git about the files of a working tree: which are tracked, ignored or unmerged, and where its own are. */
+
 import path from 'node:path';
 import { onHubError } from '../base/errors';
 import { queryGit, runGit } from './query';
@@ -49,6 +50,9 @@ export async function listUnmergedFiles(repository: string): Promise<ReadonlySet
   return new Set(records.map((record) => record.slice(record.indexOf('\t') + 1)));
 }
 
-/** Returns the absolute path of a file in the repository's Git folder. @throws HubError `config` */
+/**
+ * Returns the absolute path of a file in the repository's Git folder.
+ * @throws HubError `config`
+ */
 export const resolveGitPath = async (repository: string, name: string): Promise<string> =>
   path.resolve(repository, (await readGit(repository, ['rev-parse', '--git-path', name])).trim());

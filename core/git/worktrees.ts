@@ -1,4 +1,5 @@
 /** Lists a repository's worktrees without running Git. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { isDirectory } from '../machine/files/folders';

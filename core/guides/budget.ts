@@ -1,4 +1,5 @@
 /** Keeps a project's guides within the limits. No I/O. */
+
 import { groupBy } from '../base/group-by';
 import { MAX_GUIDE_BYTES, MAX_GUIDES, MAX_TOTAL_GUIDE_BYTES } from './limits';
 

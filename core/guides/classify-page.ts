@@ -1,4 +1,5 @@
 /** Decides whether a page is a guide. It is, unless there is a reason to leave it out. No I/O. */
+
 import { getName, getParent } from '../records/paths';
 import type { PageMarks } from './page-marks';
 import type { PageTree } from './page-tree';

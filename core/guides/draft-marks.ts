@@ -1,4 +1,5 @@
 /** Tells a title or file name that marks a draft from one that is about drafts. No I/O. */
+
 import { getName } from '../records/paths';
 import { removeExtension } from './page-names';
 

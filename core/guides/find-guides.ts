@@ -1,4 +1,5 @@
 /** Chooses a project's guides, for clones and mirrors. All I/O goes through the tree. */
+
 import { HubError } from '../base/errors';
 import { getAt } from '../base/get-at';
 import { pluralize } from '../base/units';
@@ -60,7 +61,10 @@ async function readSettings(tree: FileTree): Promise<GuideSettings> {
 const formatProblems = (problems: readonly SettingProblem[]): string[] =>
   problems.slice(0, MAX_MESSAGES).map(({ line, message }) => `${SETTINGS_FILE}:${line}: ${message}`);
 
-/** Reads only the settings. @param records the files of the decision records */
+/**
+ * Reads only the settings.
+ * @param records the files of the decision records
+ */
 export async function listPages(tree: FileTree, records: readonly string[]): Promise<Pages> {
   const { problems, ...settings } = await readSettings(tree);
   const paths = tree.paths.filter((path) => isPage(path) && !/(?:^|\/)\.context\//.test(path)).sort(compareStrings);

@@ -1,10 +1,11 @@
 /** Builds and parses links to a mirrored guide, like those to an entry. The web UI uses this file too. No I/O. */
+
 import { shellCommand } from '../base/shell-quote';
 import { escapeLine } from '../entry/untrusted-text';
-import type { PagePlace } from './guide';
 import { decodeHref } from '../markdown/site-links';
 import { encodeLinkPart, type LinkedHub, SECTION_PARAM } from '../protocol/entry-link';
 import type { GuideReadRequest } from '../protocol/guide-search';
+import type { PagePlace } from './guide';
 
 const encodeName = ({ project, path }: GuideReadRequest): string =>
   `${project}/${path.split('/').map(encodeLinkPart).join('/')}`;
@@ -12,7 +13,10 @@ const encodeName = ({ project, path }: GuideReadRequest): string =>
 /** Returns the path of a guide's page in the web UI. */
 export const toGuidePage = (guide: GuideReadRequest): string => `/g/${encodeName(guide)}`;
 
-/** Returns what `ctx show` takes. @param id see `GuideView` */
+/**
+ * Returns what `ctx show` takes.
+ * @param id see `GuideView`
+ */
 export const toPlaceId = (id: string, { line, heading }: PagePlace): string =>
   escapeLine(heading === undefined ? id + (line === undefined ? '' : `:${line}`) : `${id}#${heading}`);
 
@@ -44,7 +48,10 @@ export interface ParsedGuideLink extends Partial<LinkedHub>, GuideReadRequest, P
 const GUIDE_LINK =
   /(?::\/\/ctx-hub\.ctx-hub\/guide\/([\w-]{1,100})|(https:\/\/[^\s/@]{1,300})\/g)\/([\w.-]{1,100})\/([^\s?#<>"|)]{0,2000}\w)(\?[^\s#<>"|)]{0,2000}[\w-])?(?:#([\w%-]{1,400}))?/;
 
-/** Finds a link in pasted text. @returns `undefined` if there is none */
+/**
+ * Finds a link in pasted text.
+ * @returns `undefined` if there is none
+ */
 export function parseGuideLink(text: string): ParsedGuideLink | undefined {
   const [, hubId, address = '', project, path = '', query, fragment] = GUIDE_LINK.exec(text) ?? [];
   if (project === undefined || (hubId === undefined && !URL.canParse(address))) return undefined;

@@ -1,4 +1,5 @@
 /** Arranges a project's guides by folder, for the web UI and the editor. No I/O. */
+
 import { groupBy } from '../base/group-by';
 
 interface TitledPage {

@@ -1,4 +1,5 @@
 /** A guide is a page that ctx finds and shows. It is never a decision, never news, and never in the hub's log. */
+
 import type { Abridgment } from '../protocol/guide-search';
 import type { LineMap } from './line-map';
 import { removeExtension } from './page-names';

@@ -1,4 +1,5 @@
 /** Traces a converted document's lines back to its file, so that the converters needn't track positions. No I/O. */
+
 import { groupBy } from '../base/group-by';
 
 /** From each of these lines of the document on, the file's line number is greater by `shift`. Lines count from 1. */
@@ -14,7 +15,10 @@ function groupLines(lines: readonly string[]): ReadonlyMap<string, readonly numb
   return groupBy([...keys.keys()], (index) => keys[index] ?? '');
 }
 
-/** Pairs the lines that start alike, if both texts have equally many of them. @returns the source's index for each index */
+/**
+ * Pairs the lines that start alike, if both texts have equally many of them.
+ * @returns the source's index for each index
+ */
 function pairLines(lines: readonly string[], sourceLines: readonly string[]): ReadonlyMap<number, number | undefined> {
   const sourceGroups = groupLines(sourceLines);
   const pairs = [...groupLines(lines)].flatMap(([key, indexes]) => {

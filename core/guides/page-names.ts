@@ -1,4 +1,5 @@
 /** How a page's path is read. Every search loads this, so it has no rules. No I/O. */
+
 import { isImportable } from '../records/formats/source-locations';
 
 /** Middleman's pages can be guides, but never records. */

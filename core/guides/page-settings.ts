@@ -1,4 +1,5 @@
 /** Reads the few front matter fields that matter for a guide. The rest is for site generators, and is often invalid. No I/O. */
+
 import { tryParseJson } from '../base/try-parse-json';
 import { LEADING_COMMENTS, splitFrontMatter } from '../markdown/front-matter';
 

@@ -1,4 +1,5 @@
 /** Sums up which pages are guides and which are left out, for `ctx doctor`, searches and mirrors. No I/O. */
+
 import { groupBy } from '../base/group-by';
 import { pluralize } from '../base/units';
 import { toSingleLine } from '../entry/untrusted-text';

@@ -1,4 +1,5 @@
 /** What a page's siblings say about it. A folder's name alone may be only a topic. No I/O. */
+
 import { groupBy } from '../base/group-by';
 import { getName, getParent, listParents } from '../records/paths';
 import { hasDate, isIndexName, removeExtension, toWords } from './page-names';

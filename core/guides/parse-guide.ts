@@ -1,10 +1,12 @@
 /** Turns a file into a guide, with the decoding and the converters of records. No I/O. */
+
 import { scanBlocks } from '../base/blocks';
 import { HubError } from '../base/errors';
 import { omitImageData } from '../entry/embedded-images';
 import { removeDocumentComments } from '../markdown/comments';
 import { findConflicts } from '../markdown/conflict-markers';
 import { toLf } from '../markdown/fields';
+import { removeFrontMatterComments } from '../markdown/front-matter-comments';
 import { convertToMarkdown } from '../records/formats/markup-to-markdown';
 import { decodeSource, isOnlyPointer, normalizeText } from '../records/formats/source-text';
 import { convertFileNameToTitle } from '../records/formats/titles';
@@ -15,7 +17,6 @@ import { buildLineMap } from './line-map';
 import { isTemplatedPage } from './page-names';
 import { type PageParts, splitPage } from './page-settings';
 import { removeErb, removeSiteComments } from './site-code';
-import { removeFrontMatterComments } from '../markdown/front-matter-comments';
 
 const MAX_TITLE_LENGTH = 200;
 /** Badges and a logo may come first. */

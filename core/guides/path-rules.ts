@@ -1,4 +1,5 @@
 /** The reasons that a path gives to leave a page out. No I/O. */
+
 import { isAgentInstructions, isRuleFile } from '../records/formats/source-locations';
 import { getName, getParent, listParents } from '../records/paths';
 import { hasDate, isIndexName, removeExtension, toWords } from './page-names';

@@ -1,4 +1,5 @@
 /** Reads `guides` and `excludeGuides` in `project.yml`. No I/O. */
+
 import { HubError } from '../base/errors';
 import { toSingleLine } from '../entry/untrusted-text';
 import { findSyntaxErrorLine, parseSettings, type SettingItem } from '../records/settings';

@@ -1,4 +1,5 @@
 /** Removes what a site generator runs or hides, so that readers get only what its site shows. Runs in linear time. */
+
 import { removeComments } from '../markdown/comments';
 
 /** An end tag is made uniform first, because its spacing varies. */

@@ -2,24 +2,25 @@
  * Converts the texts of ADRs and guidelines to drafts, for `ctx import` and for mirrors. It takes two steps, because
  * the caller looks up the dates of undated records in Git between them. No I/O.
  */
+
 import { getErrorMessage } from '../base/errors';
 import type { EntryType } from '../entry/entry';
-import { classifyStatusText } from '../text/status';
 import { toSingleLine } from '../entry/untrusted-text';
 import { checkDraftStructure, cleanDraft } from '../markdown/draft';
+import { toLf } from '../markdown/fields';
+import { removeFrontMatterComments } from '../markdown/front-matter-comments';
 import { toLegacyDraft } from '../markdown/legacy-draft';
 import { deriveId, type Draft } from '../markdown/model';
 import type { Sha256 } from '../protocol/log-line';
-import { getFileNumber, getLogNumber, type RecordNumber } from '../records/number';
-import { addHeadingContext } from './guideline-headings';
-import { deriveRecordId } from '../records/identity';
-import { copyRecord } from './record-copies';
-import { parseImportFile } from './parse-file';
 import type { ParsedEntry } from '../records/formats/parsed-entries';
-import { findClaims, type ReplacementClaim } from '../records/replacement-claims';
 import { createLinkResolver, type LinkResolver } from '../records/formats/rewrite-links';
-import { removeFrontMatterComments } from '../markdown/front-matter-comments';
-import { toLf } from '../markdown/fields';
+import { deriveRecordId } from '../records/identity';
+import { getFileNumber, getLogNumber, type RecordNumber } from '../records/number';
+import { findClaims, type ReplacementClaim } from '../records/replacement-claims';
+import { classifyStatusText } from '../text/status';
+import { addHeadingContext } from './guideline-headings';
+import { parseImportFile } from './parse-file';
+import { copyRecord } from './record-copies';
 
 export interface SkippedSource {
   readonly source: string;

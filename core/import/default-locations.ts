@@ -1,4 +1,5 @@
 /** Tells from a path alone whether an import would take a file, for the ignored files that it doesn't read. No I/O. */
+
 import { isAgentInstructions } from '../records/formats/source-locations';
 import {
   findHome,

@@ -1,4 +1,5 @@
 /** Keeps a guideline's headings in its text, because "Use four spaces" means little without "Python". No I/O. */
+
 import type { ParsedEntry } from '../records/formats/parsed-entries';
 
 /** Matches headings that say nothing about the guidelines below them. */

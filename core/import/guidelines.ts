@@ -1,15 +1,16 @@
 /** Converts instruction files (AGENTS.md, CLAUDE.md, Cursor rules and others) to conventions. No I/O. */
+
 import { type MarkdownBlock, type ItemBlock, scanBlocks } from '../base/blocks';
 import { splitContent } from '../markdown/draft';
 import { applySplices } from '../markdown/insert';
-import { introducesRules } from '../markdown/unparsed-text';
 import { isIndexSection } from '../markdown/outline';
 import { parseContext } from '../markdown/parse';
-import type { ParsedEntries, ParsedEntry, SkippedText } from '../records/formats/parsed-entries';
+import { introducesRules } from '../markdown/unparsed-text';
 import { isScopeField } from '../records/formats/front-matter-fields';
 import { isTableDelimiterRow, type LabeledPart } from '../records/formats/labels';
-import { getRulesScope, isGuide, isRuleFile } from '../records/formats/source-locations';
+import type { ParsedEntries, ParsedEntry, SkippedText } from '../records/formats/parsed-entries';
 import { splitTextLines, type Section, buildSectionTree } from '../records/formats/section-tree';
+import { getRulesScope, isGuide, isRuleFile } from '../records/formats/source-locations';
 import { extractLeadingPhrase } from '../records/formats/titles';
 import { splitGlobList, splitSpacedGlobs } from '../rules/patterns/globs';
 
@@ -211,7 +212,10 @@ export function readGuidelines(
     entries.push({ ...entry, type: 'convention', key, fields: {}, title, body });
   };
 
-  /** Turns each list item and short paragraph into a rule. @param parentTitles the titles of the enclosing sections */
+  /**
+   * Turns each list item and short paragraph into a rule.
+   * @param parentTitles the titles of the enclosing sections
+   */
   const addRules = (
     sectionText: string,
     title: string,

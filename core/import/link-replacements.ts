@@ -2,12 +2,12 @@
  * Turns "Superseded by" and "Supersedes" in decision records into the references that `--replaces` writes, so
  * that every surface treats them alike. No I/O.
  */
+
 import { getDeclaredStage } from '../entry/status';
-import { classifyStatusText, type DeclaredStage } from '../text/status';
+import { formatReference, formatSupersededStatus } from '../lifecycle/references';
 import { cleanDraft } from '../markdown/draft';
 import type { Draft } from '../markdown/model';
 import { renderDraft } from '../markdown/render';
-import type { DraftFromSource, ImportNotice } from './convert-sources';
 import {
   type ClaimingRecord,
   describePendingSuccessor,
@@ -15,7 +15,8 @@ import {
   linkRecords,
   listRetiringClaims,
 } from '../records/replacements';
-import { formatReference, formatSupersededStatus } from '../lifecycle/references';
+import { classifyStatusText, type DeclaredStage } from '../text/status';
+import type { DraftFromSource, ImportNotice } from './convert-sources';
 
 interface RecordDraft extends ClaimingRecord {
   readonly draft: Draft;

@@ -1,4 +1,5 @@
 /** Matches the drafts from an import to the entries that earlier imports wrote. No I/O. */
+
 import { groupBy } from '../base/group-by';
 import { removeFormatting } from '../markdown/formatting';
 import type { Draft } from '../markdown/model';

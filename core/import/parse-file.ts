@@ -1,34 +1,11 @@
 /** Detects an imported file's format from its name and content, and parses its entries. No I/O. */
+
+import { groupBy } from '../base/group-by';
 import { removeHtmlComments } from '../markdown/comments';
 import { splitContent } from '../markdown/draft';
-import { capitalize } from '../text/labels';
 import { parseContext } from '../markdown/parse';
-import { groupBy } from '../base/group-by';
 import { readContextEntries } from '../records/formats/context-entries';
-import { normalizeText } from '../records/formats/source-text';
-import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END } from '../rules/base/agent-block';
 import { readDecisionChapter, readDecisionLog } from '../records/formats/decision-log';
-import { isStandardFieldName } from '../records/formats/field-names';
-import {
-  makeKeysUnique,
-  NO_ENTRIES,
-  type ParsedEntries,
-  type ParsedEntry,
-  type SkippedText,
-} from '../records/formats/parsed-entries';
-import { isScopeField, readFrontMatter } from '../records/formats/front-matter-fields';
-import { readGuidelines } from './guidelines';
-import type { LabeledPart } from '../records/formats/labels';
-import { toSkippedText } from '../records/formats/markdown-writer';
-import { convertToMarkdown } from '../records/formats/markup-to-markdown';
-import { addFieldHeadings } from '../records/formats/inferred-headings';
-import {
-  isGuidelineFile,
-  isInThemeFolder,
-  isIndexFile,
-  isNumberedName,
-  isDecisionsName,
-} from '../records/formats/source-locations';
 import {
   convertRecordToDecision,
   isNavigationField,
@@ -37,6 +14,30 @@ import {
   countStandardFields,
   splitRecord,
 } from '../records/formats/decision-record';
+import { isStandardFieldName } from '../records/formats/field-names';
+import { isScopeField, readFrontMatter } from '../records/formats/front-matter-fields';
+import { addFieldHeadings } from '../records/formats/inferred-headings';
+import type { LabeledPart } from '../records/formats/labels';
+import { toSkippedText } from '../records/formats/markdown-writer';
+import { convertToMarkdown } from '../records/formats/markup-to-markdown';
+import {
+  makeKeysUnique,
+  NO_ENTRIES,
+  type ParsedEntries,
+  type ParsedEntry,
+  type SkippedText,
+} from '../records/formats/parsed-entries';
+import {
+  isGuidelineFile,
+  isInThemeFolder,
+  isIndexFile,
+  isNumberedName,
+  isDecisionsName,
+} from '../records/formats/source-locations';
+import { normalizeText } from '../records/formats/source-text';
+import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END } from '../rules/base/agent-block';
+import { capitalize } from '../text/labels';
+import { readGuidelines } from './guidelines';
 
 /** Gives the list items of a theme file their ID and text as ctx reads them, including comments and link definitions. */
 function restoreConventions(entries: readonly ParsedEntry[], text: string): readonly ParsedEntry[] {

@@ -1,13 +1,14 @@
 /** Gives the copy of a decision record the facts that `core/records` reads from the original. No I/O. */
+
 import { findFencedCode, splitFence } from '../base/code-fence';
 import { getDeclaredStage } from '../entry/status';
-import { renderField } from '../text/labels';
 import { normalizeFieldName } from '../records/formats/field-names';
 import type { ParsedEntries, ParsedEntry } from '../records/formats/parsed-entries';
 import { isGuidelineFile, isIndexFile } from '../records/formats/source-locations';
 import { formatLabel, getFileNumber } from '../records/number';
 import { findHome, getName, getParent, isLogName, isSerialName, isTopicLogName } from '../records/paths';
 import { readRecordFile, type RecordFacts } from '../records/read-file';
+import { renderField } from '../text/labels';
 import { parseImportFile } from './parse-file';
 
 /** Adds the status where the copy's fields would say something else. What misled keeps a field of its own. */

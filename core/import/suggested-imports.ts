@@ -1,4 +1,5 @@
 /** Chooses what to preselect for an import. No I/O. */
+
 import type { EntryType } from '../entry/entry';
 
 interface FoundEntry {

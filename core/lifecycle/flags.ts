@@ -1,4 +1,5 @@
 /** Decides whether an entry is still flagged, from its versions and the marks on them. No I/O. */
+
 import type { Flag, StoredEntry } from '../entry/entry';
 import { getEntryKind } from '../entry/entry-kind';
 import { getDeclaredStage } from '../entry/status';

@@ -2,22 +2,23 @@
  * Gives each entry its stage, successor, number and author, from its versions and from the entries that replace it.
  * Every surface shows this result. No I/O.
  */
+
 import { type EntryMeta, type EntryType, getTitle } from '../entry/entry';
-import { isImported } from './imports';
-import { ACCEPT_TOOL, type LifecycleFields, type RelatedEntry, type Stage, type DraftEnd } from '../entry/stage';
-import { getDeclaredStage } from '../entry/status';
-import type { DeclaredStage } from '../text/status';
-import { parseRecordContent } from '../text/record-content';
-import { findReplacedReferences, findSuccessorReference } from './references';
 import type { ProjectReplacement } from '../entry/entry-warnings';
 import { findBranchUrl } from '../entry/file-via';
 import { parseMirrorMeta, isReread } from '../entry/mirror-meta';
-import { findMirroredRecord } from '../entry/record-source';
-import { isRemoval, wasNeverRecord } from './verdicts';
-import { endsDraft, findDraftEnds, isWithdrawal } from './draft-ends';
 import type { News } from '../entry/read-mark';
-import { findNews } from './news';
+import { findMirroredRecord } from '../entry/record-source';
+import { ACCEPT_TOOL, type LifecycleFields, type RelatedEntry, type Stage, type DraftEnd } from '../entry/stage';
+import { getDeclaredStage } from '../entry/status';
 import { REPLACES_MARKER } from '../text/markers';
+import { parseRecordContent } from '../text/record-content';
+import type { DeclaredStage } from '../text/status';
+import { endsDraft, findDraftEnds, isWithdrawal } from './draft-ends';
+import { isImported } from './imports';
+import { findNews } from './news';
+import { findReplacedReferences, findSuccessorReference } from './references';
+import { isRemoval, wasNeverRecord } from './verdicts';
 
 export interface Version {
   readonly origin: string;

@@ -2,6 +2,7 @@
  * Decides whether an entry is news, and since when. News is what was shared or merged after its project's first import.
  * `ctx feed`, the editor, the web UI and agents all show this result. No I/O.
  */
+
 import { isBacklog, isRepeat } from '../entry/backlog';
 import type { StoredEntry } from '../entry/entry';
 import type { News } from '../entry/read-mark';

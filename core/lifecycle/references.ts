@@ -4,13 +4,14 @@
  * reach users who aren't allowed to read the referenced project. Only files have one (`text/reference-titles.ts`).
  * Version 0.1 wrote the title before the parentheses, and that form can still be parsed. No I/O.
  */
+
+import { toPlainTitle, toSingleLine } from '../entry/untrusted-text';
+import { buildLabelPattern } from '../text/labels';
+import { REPLACES_MARKER, COPY_MARKER } from '../text/markers';
 import { getField } from '../text/parse';
-import { classifyStatusText } from '../text/status';
 import { parseRecordContent } from '../text/record-content';
 import { removeReferenceTitles } from '../text/reference-titles';
-import { REPLACES_MARKER, COPY_MARKER } from '../text/markers';
-import { buildLabelPattern } from '../text/labels';
-import { toPlainTitle, toSingleLine } from '../entry/untrusted-text';
+import { classifyStatusText } from '../text/status';
 
 export interface EntryReference {
   /** Absent if the referenced entry is in the same project. */

@@ -1,6 +1,7 @@
 /** Lists what an entry has replaced and what has replaced it, over any number of steps. No I/O. */
-import { parseRecordContent } from '../text/record-content';
+
 import type { RelatedEntry, Stage } from '../entry/stage';
+import { parseRecordContent } from '../text/record-content';
 import type { Lifecycle, Lifecycles } from './lifecycle';
 import { findSuccessorReference } from './references';
 

@@ -1,13 +1,14 @@
 /** Builds the metadata fields that record the outcome of a review, and checks their effect. No I/O. */
+
 import { HubError } from '../base/errors';
 import { shellCommand } from '../base/shell-quote';
-import { toSingleLine } from '../entry/untrusted-text';
-import type { DeclaredStage } from '../text/status';
 import { getTitle } from '../entry/entry';
+import { toSingleLine } from '../entry/untrusted-text';
 import type { MetadataFields } from '../markdown/metadata-fields';
-import { type EntryReference, formatSupersededStatus } from './references';
-import { listWrittenLines, parseEntryText } from '../text/parse';
 import { STATUS_MARKER } from '../text/markers';
+import { listWrittenLines, parseEntryText } from '../text/parse';
+import type { DeclaredStage } from '../text/status';
+import { type EntryReference, formatSupersededStatus } from './references';
 
 /** The status of the version that tells readers that an entry was deleted. */
 export const REMOVED_STATUS = 'Retired, because its project has removed it';
@@ -22,10 +23,16 @@ export const isRemoval = (content = ''): boolean => hasStatus(content, REMOVED_S
 
 export const wasNeverRecord = (content: string): boolean => hasStatus(content, NOT_A_RECORD_STATUS);
 
-/** Builds the fields that confirm an entry still applies. @param today `YYYY-MM-DD` */
+/**
+ * Builds the fields that confirm an entry still applies.
+ * @param today `YYYY-MM-DD`
+ */
 export const buildConfirmedFields = (today: string): MetadataFields => ({ confirmed: today, 'not confirmed': '' });
 
-/** Builds the fields that mark an entry as obsolete. @param replacement the entry that replaces it */
+/**
+ * Builds the fields that mark an entry as obsolete.
+ * @param replacement the entry that replaces it
+ */
 export function buildRetiredFields(today: string, reason = '', replacement?: EntryReference): MetadataFields {
   const reasonSuffix = reason.trim() === '' ? '' : `: ${reason.trim().replaceAll(/\s+/g, ' ')}`;
   const verdict = replacement === undefined ? 'Retired' : formatSupersededStatus(replacement);

@@ -1,12 +1,13 @@
 /** Lists an entry's versions with what each of them changed, for `ctx history` and the web UI. No I/O. */
-import { ACCEPT_TOOL, type RelatedEntry } from '../entry/stage';
-import { getDeclaredStage } from '../entry/status';
-import { findWritingVersion, isDraft, isMerge, type Lifecycle, type Lifecycles, type Version } from './lifecycle';
+
 import { getPersonName } from '../entry/entry';
+import { ACCEPT_TOOL, type RelatedEntry } from '../entry/stage';
 import { formatBranchSuffix } from '../entry/stage-notes';
+import { getDeclaredStage } from '../entry/status';
 import { isRepositoryClient, toSafeName } from '../entry/untrusted-text';
 import { parseRecordContent, renderRecordFields, toReadableText } from '../text/record-content';
 import { isWithdrawal } from './draft-ends';
+import { findWritingVersion, isDraft, isMerge, type Lifecycle, type Lifecycles, type Version } from './lifecycle';
 
 type Change =
   | 'shared'

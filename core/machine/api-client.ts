@@ -1,4 +1,5 @@
 /** A JSON client for the APIs of GitHub, Gitea and GitLab, with paging and retries. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { type ErrorCode, getErrorMessage, HubError } from '../base/errors';

@@ -1,4 +1,5 @@
 /** Sends one HTTP request over an open connection, and reads the response. */
+
 import { once } from 'node:events';
 import http from 'node:http';
 import type { Socket } from 'node:net';

@@ -1,4 +1,5 @@
 /** Names this machine. */
+
 import os from 'node:os';
 import { isProjectName, sanitizeName } from '../entry/entry';
 

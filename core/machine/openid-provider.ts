@@ -1,4 +1,5 @@
 /** Discovers an OpenID provider, for both the hub and its clients. The library is loaded only when it is needed. */
+
 import type { Configuration, ServerMetadata } from 'openid-client';
 import { getErrorMessage, HubError } from '../base/errors';
 import { escapeLine } from '../entry/untrusted-text';
@@ -52,7 +53,10 @@ export function describeProviderError(error: unknown): string {
   return escapeLine(text.slice(0, MAX_MESSAGE_LENGTH)).replace(/\.$/, '');
 }
 
-/** Builds the `scope` parameter. @param optionalScopes requested only if the provider lists them */
+/**
+ * Builds the `scope` parameter.
+ * @param optionalScopes requested only if the provider lists them
+ */
 export function selectScopes(
   provider: Configuration,
   optionalScopes: readonly string[],

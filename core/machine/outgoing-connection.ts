@@ -2,6 +2,7 @@
  * Opens every outgoing connection to a hub, an OpenID provider, a code host or the model's server, directly or through
  * the user's proxy. TLS runs inside the tunnel, so the proxy sees only encrypted data.
  */
+
 import { once } from 'node:events';
 import net from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';

@@ -1,4 +1,5 @@
 /** Finds the proxy for an address, in the variables that curl and Git use or in VS Code's settings. */
+
 import net from 'node:net';
 import { isLoopbackHost, type HubAddress } from '../protocol/hub-address';
 import type { Env } from './files/platform';

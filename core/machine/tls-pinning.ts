@@ -1,6 +1,7 @@
 /**
  * Verifies a hub's identity over TLS, by pinned key or host name, before a client or node sends any data to the hub.
  */
+
 import { createHash, type KeyObject } from 'node:crypto';
 import { once } from 'node:events';
 import net from 'node:net';
@@ -115,7 +116,10 @@ function startTls({ host, port }: HubAddress, usesCa: boolean, socket: net.Socke
   });
 }
 
-/** Starts TLS with a server other than a hub, and verifies its certificate. @throws the error of OpenSSL */
+/**
+ * Starts TLS with a server other than a hub, and verifies its certificate.
+ * @throws the error of OpenSSL
+ */
 export async function openCertifiedTls(
   address: HubAddress,
   signal: AbortSignal,

@@ -1,4 +1,5 @@
 /** Parses the URL of a proxy or mirror as people type it, and separates its login so that no message can show it. */
+
 import querystring from 'node:querystring';
 
 export interface UrlWithLogin {

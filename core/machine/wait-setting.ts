@@ -1,4 +1,5 @@
 /** The setting with which a user whose hub is far away lets reads wait longer for it. */
+
 import type { Env } from './files/platform';
 
 const WAIT_VARIABLE = 'CTX_WAIT_SECONDS';

@@ -1,4 +1,5 @@
 /** Replaces `fetch`, which ignores the user's proxy and the system's certificate authorities. */
+
 import type { IncomingMessage } from 'node:http';
 import { sendRequest } from './http-exchange';
 import { describeRejection, openConnection, ProxyError, toAddress } from './outgoing-connection';

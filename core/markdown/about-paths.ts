@@ -1,4 +1,5 @@
 /** Reads the files and folders that an entry's `About` field lists. No I/O. */
+
 import { getField } from '../text/parse';
 
 /** Matches `:10`, `:10-20` and `#L10-L20`. */

@@ -1,8 +1,9 @@
 /** Adds drafts to a type's files in one pass, skipping duplicates, and returns a result for each draft. No I/O. */
-import { checkContent, type EntryType } from '../entry/entry';
+
+import { createLineCounter } from '../base/blocks';
 import { HubError } from '../base/errors';
 import { groupBy } from '../base/group-by';
-import { createLineCounter } from '../base/blocks';
+import { checkContent, type EntryType } from '../entry/entry';
 import { getParsedTitle } from './draft';
 import { applySplices, closeEntry, insertEntries, detectLineEnding } from './insert';
 import { toLegacyDraft } from './legacy-draft';
@@ -53,7 +54,10 @@ interface TargetFile {
   readonly mayReplace?: ((id: string, content: string) => boolean) | undefined;
 }
 
-/** Reparses the edited text to verify that no other entry changed. @throws HubError `invalid` */
+/**
+ * Reparses the edited text to verify that no other entry changed.
+ * @throws HubError `invalid`
+ */
 function applyVerifiedSplices(
   originalFile: ParsedText,
   splices: readonly Splice[],
@@ -182,7 +186,10 @@ function createIdConflictError(file: string, line: number, id: string): HubError
   );
 }
 
-/** Adds drafts to one file. @returns the new text if it changed, and one outcome per draft */
+/**
+ * Adds drafts to one file.
+ * @returns the new text if it changed, and one outcome per draft
+ */
 function addToFile(originalFile: ParsedText, checkedDrafts: readonly CheckedDraft[], target: TargetFile) {
   const { file, matchContent } = target;
   const replacements = selectReplacingDrafts(originalFile, checkedDrafts, target);

@@ -1,13 +1,14 @@
 /** Reads and changes labeled paragraphs in a body where they are, and leaves the text around them as it is. No I/O. */
+
 import { HubError } from '../base/errors';
 import type { EntryType } from '../entry/entry';
 import { getTypeInfo } from '../entry/entry-types';
-import { omitGroupLabels } from './completeness';
 import type { Field } from '../text/fields';
 import { renderField } from '../text/labels';
-import type { Draft } from './model';
 import { findLiteralText } from '../text/literal-text';
 import { readEntryText } from '../text/parse';
+import { omitGroupLabels } from './completeness';
+import type { Draft } from './model';
 
 export const readBodyFields = (type: EntryType, body = ''): readonly Field[] =>
   getTypeInfo(type).form === 'heading' && body.includes('**') ? readEntryText(body, findLiteralText(body)).fields : [];

@@ -1,9 +1,10 @@
 /** Finds comments in Markdown, including entry ID comments. Runs in linear time. */
+
 import { scanBlocks } from '../base/blocks';
+import { blankLooseFence } from '../base/code-fence';
 import { findCodeSpans } from '../text/code-spans';
 import type { Span } from '../text/fields';
 import { isInside } from './outline';
-import { blankLooseFence } from '../base/code-fence';
 
 function findCodeRanges(text: string): readonly Span[] {
   return scanBlocks(text).flatMap((block): readonly Span[] => {

@@ -1,9 +1,10 @@
 /** Decides whether an entry says enough to be saved or shared: a title and one sentence. No I/O. */
+
 import { getTypeInfo } from '../entry/entry-types';
+import type { Field } from '../text/fields';
+import { toFieldKey, isBookkeepingField } from '../text/labels';
 import { removeHtmlComments } from './comments';
 import { isPlaceholder } from './fields';
-import { toFieldKey, isBookkeepingField } from '../text/labels';
-import type { Field } from '../text/fields';
 import type { Draft } from './model';
 import { hasHeadingEntries } from './parse';
 

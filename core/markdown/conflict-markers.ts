@@ -1,4 +1,5 @@
 /** Finds unresolved Git merge conflicts. No I/O. */
+
 import { findLineSpans } from '../base/blocks';
 import type { Span } from '../text/fields';
 

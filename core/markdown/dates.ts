@@ -1,9 +1,10 @@
 /**
  * Parses dates in common formats: `2024-03-04`, `26/03/2018`, `4. März 2024`, `March 4th, 2024`, `2024年3月4日`. No I/O.
  */
-import { isCalendarDay } from '../entry/entry';
-import { lazy } from '../base/lazy';
+
 import { NO_BREAK_SPACES } from '../base/blocks';
+import { lazy } from '../base/lazy';
+import { isCalendarDay } from '../entry/entry';
 import { removeAccents } from './fields';
 
 export interface FoundDate {
@@ -46,13 +47,20 @@ const ENGLISH_MONTHS = 'january february march april may june july august septem
   ' ',
 );
 
-/** Loading the other languages takes longer than reading a hundred dates. @returns 0 for any other word */
+/**
+ * Loading the other languages takes longer than reading a hundred dates.
+ * @returns 0 for any other word
+ */
 function getMonthNumber(name: string): number {
   const index = ENGLISH_MONTHS.findIndex((month) => month === name || month.slice(0, 3) === name);
   return index === -1 ? (getMonthNumbers().get(name) ?? 0) : index + 1;
 }
 
-/** Formats a date. @param month a number or a name @returns `undefined` if the date doesn't exist */
+/**
+ * Formats a date.
+ * @param month a number or a name
+ * @returns `undefined` if the date doesn't exist
+ */
 function formatValidDay(year: string, month: string, day = '1'): string | undefined {
   const monthNumber = /^\d/.test(month) ? month : String(getMonthNumber(normalizeWord(month)));
   const fullYear = year.length < 4 ? `20${year.slice(-2)}` : year;

@@ -1,15 +1,16 @@
 /** Finds problems in a `.context` file, for the extension and `ctx doctor`. No I/O. */
-import { getTypeInfo } from '../entry/entry-types';
+
 import type { OpaqueBlock } from '../base/blocks';
+import { getTypeInfo } from '../entry/entry-types';
+import { parseEntryText } from '../text/parse';
 import { hasExplanation, omitGroupLabels } from './completeness';
 import { parseContent } from './draft';
 import { findEntryHeadings } from './entry-headings';
 import { isPlaceholder } from './fields';
 import type { ContextDocument, ContextEntry, Problem } from './model';
-import { findUnparsedText, createProblem, FORMAT_HINTS } from './unparsed-text';
 import { type Outline, buildOutline } from './outline';
 import { hasHeadingEntries } from './parse';
-import { parseEntryText } from '../text/parse';
+import { findUnparsedText, createProblem, FORMAT_HINTS } from './unparsed-text';
 
 function findEntryProblems({ type, title, titleSpan, fields, content }: ContextEntry): Problem[] {
   // Under a label of the author's own, as in "**Cons**: none", a short answer is meant.

@@ -1,21 +1,22 @@
 /** Parses, cleans and validates user or agent input to produce a {@link Draft}. No I/O. */
-import { type EntryType, isEntryId, normalizeContent } from '../entry/entry';
-import { getTypeInfo } from '../entry/entry-types';
+
+import { findLineSpans, scanBlocks } from '../base/blocks';
 import { HubError } from '../base/errors';
 import { groupBy } from '../base/group-by';
-import { type UntrustedEntry, removeInvisible } from '../entry/untrusted-text';
 import { MAX_ID_LENGTH } from '../base/limits';
-import { findLineSpans, scanBlocks } from '../base/blocks';
+import { type EntryType, isEntryId, normalizeContent } from '../entry/entry';
+import { getTypeInfo } from '../entry/entry-types';
+import { type UntrustedEntry, removeInvisible } from '../entry/untrusted-text';
+import { renderField } from '../text/labels';
+import { removeReferenceTitles } from '../text/reference-titles';
 import { readBodyFields, replaceBodyFields } from './body-fields';
 import { removeHtmlComments } from './comments';
 import { hasExplanation } from './completeness';
 import { findCommentedOutEntries, findCommentedOutItems, isSeparator } from './entry-bounds';
 import { toDraftFieldName, isPlaceholder, toLf } from './fields';
-import { renderField } from '../text/labels';
 import type { Draft } from './model';
 import { isInside, isOpaque, parseRegionMarker } from './outline';
 import { hasHeadingEntries, parseContext } from './parse';
-import { removeReferenceTitles } from '../text/reference-titles';
 import { renderDraft } from './render';
 import { separateTags } from './tags';
 
@@ -211,7 +212,10 @@ function checkNothingIsLost(draft: Draft): void {
   }
 }
 
-/** Checks that a cleaned draft is well formed and complete. @throws HubError `invalid` */
+/**
+ * Checks that a cleaned draft is well formed and complete.
+ * @throws HubError `invalid`
+ */
 export function checkDraft(draft: Draft, formatLabel = formatFieldLabel): void {
   checkCompleteness(draft, formatLabel);
   checkDraftStructure(draft, formatLabel);

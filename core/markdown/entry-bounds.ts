@@ -2,12 +2,13 @@
  * Defines which text belongs to an entry, for sharing, editing and deleting (docs/reference/file-format.md).
  * Commented-out entries, the file's footer and other entries' link definitions don't. No I/O.
  */
-import { groupBy } from '../base/group-by';
+
 import { findLineSpans, type HeadingBlock, type MarkdownBlock } from '../base/blocks';
-import { findLinkReferences, isFootnote, type LinkDefinition, type LinkReference } from './link-definitions';
+import { groupBy } from '../base/group-by';
 import type { Span } from '../text/fields';
-import { filterWithinSpan, findFirstIndexFrom, isInside, type Outline } from './outline';
 import { buildLabelPattern } from '../text/labels';
+import { findLinkReferences, isFootnote, type LinkDefinition, type LinkReference } from './link-definitions';
+import { filterWithinSpan, findFirstIndexFrom, isInside, type Outline } from './outline';
 
 const SEPARATOR = /^ {0,3}-[ \t]*-[ \t]*-[-\t ]*$/;
 
@@ -116,7 +117,10 @@ function findSeparator(text: string, block: MarkdownBlock): number | undefined {
   return isSeparator(text.slice(line.start, line.end)) ? line.start : undefined;
 }
 
-/** Returns the offset of the line that starts a file's footer. @param visibleEnd where its last visible text ends */
+/**
+ * Returns the offset of the line that starts a file's footer.
+ * @param visibleEnd where its last visible text ends
+ */
 function findFooterStart(text: string, visibleEnd: number, blocks: readonly MarkdownBlock[]): number | undefined {
   const separator = blocks.flatMap((block) => findSeparator(text, block) ?? []).at(-1);
   // `***` and `___` don't separate entries, so they count only below the last `---`.

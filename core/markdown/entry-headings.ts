@@ -1,11 +1,12 @@
 /**
  * Finds decision and learning headings: `## [2024-03-04] Title` and common handwritten variants. Runs in linear time.
  */
+
+import type { HeadingBlock } from '../base/blocks';
 import { type EntryType, isCalendarDay } from '../entry/entry';
 import { getTypeInfo } from '../entry/entry-types';
-import type { HeadingBlock } from '../base/blocks';
-import { findDate } from './dates';
 import { toFieldKey, buildLabelPattern } from '../text/labels';
+import { findDate } from './dates';
 import { findSectionEnds, getHeadingText, isInside, type Outline } from './outline';
 
 /** Matches a leading date, either in brackets (the format that ctx writes) or without them. */

@@ -1,4 +1,5 @@
 /** Helpers for the names and values of a draft's fields. */
+
 import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
 import { toFieldKey, capitalize } from '../text/labels';
 

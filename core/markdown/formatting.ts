@@ -1,8 +1,9 @@
 /** Compares Markdown while ignoring what a formatter such as Prettier or markdownlint would change. No I/O. */
-import { BACKTICK_FENCE, splitFence } from '../base/code-fence';
+
 import { scanBlocks } from '../base/blocks';
-import { toLf } from './fields';
+import { BACKTICK_FENCE, splitFence } from '../base/code-fence';
 import { removeReferenceTitles } from '../text/reference-titles';
+import { toLf } from './fields';
 
 const normalizeProse = (text: string): string =>
   text

@@ -1,4 +1,5 @@
 /** Removes the comments from front matter. It goes by lines, because front matter is often invalid. Runs in linear time. */
+
 import { LEADING_COMMENTS, splitFrontMatter } from './front-matter';
 
 /** Matches what precedes a line's value: its indent and dashes, and its name. */
@@ -69,7 +70,10 @@ function isProse(lines: readonly string[], body: string): boolean {
   return !hasTitle && (!hasSettings || lines[0] === '');
 }
 
-/** Front matter that has nothing but comments is removed as a whole. @param text with LF line endings */
+/**
+ * Front matter that has nothing but comments is removed as a whole.
+ * @param text with LF line endings
+ */
 export function removeFrontMatterComments(text: string): string {
   const [header = ''] = LEADING_COMMENTS.exec(text) ?? [];
   const { frontMatter = '', isToml = false, body = '' } = splitFrontMatter(text.slice(header.length)) ?? {};

@@ -69,7 +69,10 @@ export function findLooseFrontMatter(lines: readonly string[], startIndex: numbe
   return { start, end, hasOpeningLine, isStandard: startIndex === 0 && findFrontMatter(lines)?.start === start };
 }
 
-/** @param text with LF line endings @returns undefined unless the text starts with complete front matter */
+/**
+ * @param text with LF line endings
+ * @returns undefined unless the text starts with complete front matter
+ */
 export function splitFrontMatter(text: string): FrontMatterParts | undefined {
   const isToml = text.trimStart().startsWith(TOML_DELIMITER);
   const delimiter = isToml ? TOML_DELIMITER : YAML_DELIMITER;

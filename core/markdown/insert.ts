@@ -2,11 +2,13 @@
  * Computes where to insert new entries in a hand-edited file, in one pass. Each insertion is one splice, and all other
  * bytes are preserved (docs/reference/protocol/client-files.md#entry-ids-and-edits). No I/O.
  */
-import { getTypeInfo } from '../entry/entry-types';
-import type { EntryType } from '../entry/entry';
+
+import { type MarkdownBlock, type HeadingBlock, type ItemBlock, getLineNumberAt } from '../base/blocks';
 import { HubError } from '../base/errors';
 import { groupBy } from '../base/group-by';
-import { type MarkdownBlock, type HeadingBlock, type ItemBlock, getLineNumberAt } from '../base/blocks';
+import type { EntryType } from '../entry/entry';
+import { compareNewestFirst } from '../entry/entry-time';
+import { getTypeInfo } from '../entry/entry-types';
 import { findConflicts } from './conflict-markers';
 import { findContentEnd, isSeparator } from './entry-bounds';
 import { findEntryHeadings } from './entry-headings';
@@ -23,7 +25,6 @@ import {
 } from './outline';
 import { buildDocument, findHeadingEntryId, hasHeadingEntries, parseContext } from './parse';
 import { renderDraft } from './render';
-import { compareNewestFirst } from '../entry/entry-time';
 
 /** The default section for conventions and tasks. */
 const DEFAULT_SECTION = 'General';
@@ -58,7 +59,10 @@ function getGapBefore(text: string, offset: number): string {
   return trimmedText === '' ? '' : '\n'.repeat(Math.max(0, 2 - lineEndingCount));
 }
 
-/** Rejects an unclosed fence or comment, which would swallow an appended entry. @throws HubError `bad_data` */
+/**
+ * Rejects an unclosed fence or comment, which would swallow an appended entry.
+ * @throws HubError `bad_data`
+ */
 function assertNoUnclosedBlock(text: string, blocks: readonly MarkdownBlock[]): void {
   const unclosedBlock = blocks.find((block) => isOpaque(block) && !block.isClosed && block.depth === 0);
   if (unclosedBlock === undefined) return;
@@ -174,7 +178,10 @@ function renderList(drafts: readonly Draft[], bullet = '-', separator = '\n'): s
   return drafts.map((draft, index) => getGapAfter(drafts[index - 1]) + renderDraft(draft, bullet)).join('');
 }
 
-/** Inserts after the section's last list item, or starts a new list. @param end the start of the next section */
+/**
+ * Inserts after the section's last list item, or starts a new list.
+ * @param end the start of the next section
+ */
 function insertIntoSection(
   text: string,
   drafts: readonly Draft[],
@@ -314,7 +321,10 @@ export function findTask<T extends IdentifiedTask>(tasks: readonly T[], query: s
 
 const CHECKBOX_MARKS: Readonly<Record<TaskState, string>> = { open: ' ', done: 'x', skipped: '-' };
 
-/** Returns the splice that updates a task's checkbox. @param text the file that the task was parsed from */
+/**
+ * Returns the splice that updates a task's checkbox.
+ * @param text the file that the task was parsed from
+ */
 export function setTaskState(text: string, { span }: ContextEntry, state: TaskState): Splice {
   const markOffset = text.indexOf('[', span.start) + 1;
   return { span: { start: markOffset, end: markOffset + 1 }, text: CHECKBOX_MARKS[state] };

@@ -1,7 +1,8 @@
 /** Recognizes an entry that 0.4.0 or earlier wrote from the same input, so that adding it again changes nothing. */
+
+import { toFieldKey } from '../text/labels';
 import { readBodyFields } from './body-fields';
 import { parseContent } from './draft';
-import { toFieldKey } from '../text/labels';
 import type { Draft } from './model';
 
 /**

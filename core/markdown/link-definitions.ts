@@ -1,4 +1,5 @@
 /** Finds link and footnote definitions, such as `[spec]: https://…`, and the references to them. No I/O. */
+
 import type { MarkdownBlock } from '../base/blocks';
 import { findCodeSpans } from '../text/code-spans';
 import type { Span } from '../text/fields';

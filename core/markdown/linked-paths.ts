@@ -1,10 +1,11 @@
 /** Finds the files that an entry points to: its source, its `About` paths, relative links and paths in prose. No I/O. */
+
 import { blankFencedCode } from '../base/code-fence';
 import { PATH_WORD } from '../entry/path-words';
 import { getSourcePath } from '../text/parse';
+import { parseRecordContent } from '../text/record-content';
 import { listAboutItems, LINE_SUFFIX } from './about-paths';
 import { decodeHref, expandTemplateLinks, toWikiHref, WIKI_LINK } from './site-links';
-import { parseRecordContent } from '../text/record-content';
 
 export interface LinkedPath {
   /** Relative to the entry's project, with `/` separators, and without `.` or `..` segments. */

@@ -2,14 +2,15 @@
  * Merges two versions of a `.context` file entry by entry when Git's line-based merge produces a conflict. The merge
  * preserves entries that either side added, as well as edits to adjacent entries. No I/O.
  */
-import type { EntryType } from '../entry/entry';
+
 import { findLineSpans } from '../base/blocks';
+import type { EntryType } from '../entry/entry';
+import { compareNewestFirst, type DatedEntry } from '../entry/entry-time';
+import type { Span } from '../text/fields';
+import { parseIdComment } from './comments';
 import { parseHeadingDate } from './entry-headings';
 import { toLf } from './fields';
-import type { Span } from '../text/fields';
 import { hasHeadingEntries, getEntryHeading, parseContext } from './parse';
-import { compareNewestFirst, type DatedEntry } from '../entry/entry-time';
-import { parseIdComment } from './comments';
 
 interface MergeResult {
   readonly text: string;

@@ -3,15 +3,16 @@
  * date, and the reason that the entry needs review. These fields are part of the content, so every version of ctx
  * preserves and displays them. No I/O.
  */
+
 import type { EntryType } from '../entry/entry';
+import { planFieldChange } from '../text/edit';
+import { type MetadataFieldName, removeLabel, renderLabel } from '../text/labels';
+import { findLiteralText } from '../text/literal-text';
+import { readEntryText } from '../text/parse';
 import { toLf } from './fields';
 import { detectLineEnding } from './insert';
 import type { ContextEntry, Draft, Splice } from './model';
 import { hasHeadingEntries } from './parse';
-import { type MetadataFieldName, removeLabel, renderLabel } from '../text/labels';
-import { findLiteralText } from '../text/literal-text';
-import { readEntryText } from '../text/parse';
-import { planFieldChange } from '../text/edit';
 
 export type MetadataFields = Readonly<Partial<Record<MetadataFieldName, string>>>;
 

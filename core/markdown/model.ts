@@ -1,7 +1,8 @@
 /** The result of parsing a `.context` file. Offsets are in UTF-16 code units of the text as read, including a BOM. */
+
 import type { EntryType } from '../entry/entry';
-import type { Field, Span } from '../text/fields';
 import type { Sha256 } from '../protocol/log-line';
+import type { Field, Span } from '../text/fields';
 
 export type TaskState = 'open' | 'done' | 'skipped';
 

@@ -1,4 +1,5 @@
 /** Builds the outline used to find entries: top-level headings and list items, sections, and regions to ignore. */
+
 import {
   type MarkdownBlock,
   type HeadingBlock,
@@ -7,9 +8,9 @@ import {
   scanBlocks,
   normalizeMarkerSpaces,
 } from '../base/blocks';
+import type { Span } from '../text/fields';
 import { removeAccents } from './fields';
 import type { ContextSection } from './model';
-import type { Span } from '../text/fields';
 
 export interface Outline {
   readonly blocks: readonly MarkdownBlock[];
@@ -77,7 +78,10 @@ export function findFirstIndexFrom(blocks: readonly Span[], offset: number): num
 export const filterWithinSpan = <T extends Span>(blocks: readonly T[], { start, end }: Span): readonly T[] =>
   blocks.slice(findFirstIndexFrom(blocks, start), findFirstIndexFrom(blocks, end));
 
-/** Whether an offset is inside any of the spans. @param spans sorted and non-overlapping */
+/**
+ * Whether an offset is inside any of the spans.
+ * @param spans sorted and non-overlapping
+ */
 export function isInside(offset: number, spans: readonly Span[]): boolean {
   const precedingSpan = spans[findFirstIndexFrom(spans, offset + 1) - 1];
   return precedingSpan !== undefined && offset < precedingSpan.end;

@@ -1,10 +1,13 @@
 /** Parses a `.context` file into entries and sections, with offsets. Never fails: unrecognized content is ignored. */
-import { getTypeInfo } from '../entry/entry-types';
-import { type EntryType, normalizeContent } from '../entry/entry';
+
 import { type MarkdownBlock, type HeadingBlock, type ItemBlock, findLineSpans, type OpaqueBlock } from '../base/blocks';
+import { type EntryType, normalizeContent } from '../entry/entry';
+import { getTypeInfo } from '../entry/entry-types';
+import { findFields, type Span } from '../text/fields';
+import { STATUS_MARKER } from '../text/markers';
+import { removeReferenceTitles } from '../text/reference-titles';
 import { parseIdComment, type IdComment } from './comments';
 import { findConflicts } from './conflict-markers';
-import { type EntryHeading, findEntryHeadings, isEntryDate } from './entry-headings';
 import {
   type EntryBounds,
   type EntryExtent,
@@ -14,8 +17,8 @@ import {
   findHeadingExtent,
   subtractBlocks,
 } from './entry-bounds';
+import { type EntryHeading, findEntryHeadings, isEntryDate } from './entry-headings';
 import { toLf } from './fields';
-import { findFields, type Span } from '../text/fields';
 import { findLinkDefinitions, type LinkDefinition } from './link-definitions';
 import type { ContextDocument, ContextEntry, TaskState } from './model';
 import {
@@ -27,8 +30,6 @@ import {
   buildSections,
   filterWithinSpan,
 } from './outline';
-import { removeReferenceTitles } from '../text/reference-titles';
-import { STATUS_MARKER } from '../text/markers';
 import { separateTags, type TextWithTags } from './tags';
 
 export const hasHeadingEntries = (type: EntryType): boolean => getTypeInfo(type).form === 'heading';
@@ -81,7 +82,10 @@ export const hasContent = (entry: ContextEntry, content: string): boolean =>
 
 const joinContent = (title: string, body: string): string => (body === '' ? title : `${title}\n\n${body}`);
 
-/** @param readBody returns the normalized text of some spans @param legacySpan the body as 0.4.0 reads it */
+/**
+ * @param readBody returns the normalized text of some spans
+ * @param legacySpan the body as 0.4.0 reads it
+ */
 function readContents(
   text: string,
   title: string,

@@ -1,10 +1,11 @@
 /** Removes an entry from a hand-edited file, and preserves all other text. No I/O. */
-import { HubError } from '../base/errors';
-import { type ParsedText, parseText } from './add-drafts';
+
 import { THEMATIC_BREAK } from '../base/block-starts';
+import { HubError } from '../base/errors';
+import type { Span } from '../text/fields';
+import { type ParsedText, parseText } from './add-drafts';
 import { applySplice, detectLineEnding } from './insert';
 import type { ContextEntry, Splice } from './model';
-import type { Span } from '../text/fields';
 import { hasHeadingEntries } from './parse';
 
 const LINE_ENDING = /\r\n|\n|\r/g;
@@ -69,7 +70,10 @@ function listRemovals(source: ParsedText, entry: ContextEntry): Splice[] {
   return [...(isSeparatorOfFooter ? [] : [{ span: removedSpan, text: '' }]), onlyEntry, withSeparator];
 }
 
-/** @returns the file's new text @throws HubError `bad_data` if removing the entry would change another one */
+/**
+ * @returns the file's new text
+ * @throws HubError `bad_data` if removing the entry would change another one
+ */
 export function removeEntry(source: ParsedText, entry: ContextEntry): string {
   const expectedEntries = source.document.entries.filter((candidate) => candidate !== entry);
   for (const splice of listRemovals(source, entry)) {

@@ -2,11 +2,12 @@
  * Renders an entry as Markdown for its `.context` file (docs/reference/protocol/client-files.md#project-directory),
  * with no trailing newline.
  */
-import { getTypeInfo } from '../entry/entry-types';
+
 import type { EntryType } from '../entry/entry';
+import { getTypeInfo } from '../entry/entry-types';
+import { renderField, toFieldKey } from '../text/labels';
 import { readBodyFields } from './body-fields';
 import { renderIdComment } from './comments';
-import { renderField, toFieldKey } from '../text/labels';
 import type { Draft } from './model';
 import { hasHeadingEntries } from './parse';
 
@@ -33,7 +34,10 @@ function renderBullet({ type, title, date, id, body, priority }: Draft, bullet: 
   return [...lineParts, renderIdComment(id)].join(' ') + indentedBody;
 }
 
-/** Renders a draft. @param bullet the marker used by the target list */
+/**
+ * Renders a draft.
+ * @param bullet the marker used by the target list
+ */
 export function renderDraft(draft: Draft, bullet = '-'): string {
   return hasHeadingEntries(draft.type) ? renderHeadingEntry(draft) : renderBullet(draft, bullet);
 }

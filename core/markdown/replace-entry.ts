@@ -1,4 +1,5 @@
 /** Replaces an entry's Markdown with an edited copy, and preserves all other text. No I/O. */
+
 import { HubError } from '../base/errors';
 import { checkContent } from '../entry/entry';
 import { type ParsedText, parseText } from './add-drafts';

@@ -1,4 +1,5 @@
 /** Reads the links that only a site generator or a wiki understands. The web UI uses this file too. No I/O. */
+
 import { blankFencedCode } from '../base/code-fence';
 
 /** Matches `[[Setup]]`, `[[Setup#Tools]]` and `[[Setup|how to start]]`. A table escapes the bar. */

@@ -1,4 +1,5 @@
 /** Parses a task's `#name` and `#name:value` tags. Tags stay in the local file and aren't shared. */
+
 import { findCodeSpans } from '../text/code-spans';
 import { isInside } from './outline';
 
@@ -49,7 +50,10 @@ function selectTagWords(words: readonly Word[]): ReadonlySet<Word> {
   return new Set(words.filter(isTag));
 }
 
-/** Separates a task's tags from its text. @param text one task, with LF line endings */
+/**
+ * Separates a task's tags from its text.
+ * @param text one task, with LF line endings
+ */
 export function separateTags(text: string): TextWithTags {
   if (!text.includes('#')) return { text, tags: [] };
   const tags: string[] = [];

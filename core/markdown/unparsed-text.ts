@@ -1,11 +1,12 @@
 /**
  * Finds text in a `.context` file that was meant to be an entry but doesn't parse as one, and suggests a fix. No I/O.
  */
-import type { EntryType } from '../entry/entry';
+
 import type { MarkdownBlock, HeadingBlock } from '../base/blocks';
+import type { EntryType } from '../entry/entry';
+import type { Span } from '../text/fields';
 import { findLinkDefinitions } from './link-definitions';
 import type { ContextDocument, Problem, ProblemCode } from './model';
-import type { Span } from '../text/fields';
 import {
   findSectionEnds,
   findFirstIndexFrom,

@@ -1,11 +1,12 @@
 /** Changes parts of an entry in its file's text, and preserves all other text. No I/O. */
+
 import { HubError } from '../base/errors';
+import type { Span } from '../text/fields';
 import { type ParsedText, parseText } from './add-drafts';
 import { findHiddenTextProblems } from './diagnose';
 import { applySplice, applySplices, detectLineEnding, setTaskState } from './insert';
 import { getBodyIndent, type MetadataFields, setMetadataFields } from './metadata-fields';
 import type { ContextEntry, TaskState } from './model';
-import type { Span } from '../text/fields';
 import { removeOldTitleCopy } from './replace-entry';
 
 export interface Correction {

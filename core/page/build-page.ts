@@ -2,13 +2,15 @@
  * Lays out untrusted Markdown as a code host would. It builds every element itself, so the text can create only those
  * that this folder lists. Agents read the raw text, so what a code host hides is collapsed instead.
  */
+
 import { slug } from 'github-slugger';
 import type { Token, Tokens } from 'marked';
 import { BoundedLexer } from '../entry/bounded-lexer';
-import { MAX_MARKDOWN_DEPTH } from '../entry/untrusted-markdown';
 import { decodeText } from '../entry/text-symbols';
+import { MAX_MARKDOWN_DEPTH } from '../entry/untrusted-markdown';
 import { expandTemplateLinks } from '../markdown/site-links';
 import { capitalize } from '../text/labels';
+import { removeStart, splitFields } from './field-tokens';
 import { Footnotes } from './footnotes';
 import { type FrontMatterRow, listFrontMatterRows, listSiteSettings } from './front-matter-rows';
 import { type ElementToken, nestElements, toKeptAttributes } from './html-tokens';
@@ -27,7 +29,6 @@ import { Outline } from './outline';
 import { findBlockAt, type PageBlock } from './page-blocks';
 import { type FootnoteToken, lexPage, type VerbatimToken, type WikiLinkToken } from './page-tokens';
 import { type CodeBlock, element, type PageNode, toAnchorId } from './tree';
-import { removeStart, splitFields } from './field-tokens';
 
 export interface PageSource {
   /**

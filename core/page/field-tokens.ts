@@ -1,4 +1,5 @@
 /** Divides a paragraph's tokens among the fields that `core/text` finds in it. */
+
 import type { Token, Tokens } from 'marked';
 import { type Field, findFields } from '../text/fields';
 

@@ -1,4 +1,5 @@
 /** Numbers a page's footnotes in the order of their first use. */
+
 import type { Token } from 'marked';
 import type { FootnoteToken } from './page-tokens';
 import { element, type PageNode, toAnchorId } from './tree';

@@ -2,9 +2,10 @@
  * Turns the HTML in an entry into tokens for a few harmless elements. The author's markup is never passed on, and any
  * other tag becomes text. This module has no side effects.
  */
+
 import type { Token } from 'marked';
-import { MAX_MARKDOWN_DEPTH } from '../entry/untrusted-markdown';
 import { decodeText } from '../entry/text-symbols';
+import { MAX_MARKDOWN_DEPTH } from '../entry/untrusted-markdown';
 
 export interface ElementToken {
   readonly type: 'element';

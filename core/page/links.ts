@@ -1,4 +1,5 @@
 /** Builds a page's links and images. An author's address becomes a link only if it is HTTPS, or the product resolves it. */
+
 import { type Citation, findCitations } from '../code-links/citations';
 import { EMBEDDED_IMAGE_NOTE, isOmittedImage } from '../entry/embedded-images';
 import { hidesDestination } from '../entry/link-labels';

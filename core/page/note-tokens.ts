@@ -1,4 +1,5 @@
 /** Reads the notes of site generators, such as `!!! warning "Title"` and `:::tip`. This module has no side effects. */
+
 import type { Token, TokenizerExtension } from 'marked';
 import { capitalize } from '../text/labels';
 

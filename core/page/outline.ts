@@ -1,4 +1,5 @@
 /** Collects a page's headings, and builds its outline. */
+
 import GithubSlugger from 'github-slugger';
 import { replaceSymbols } from '../entry/text-symbols';
 import { element, type PageNode, toAnchorId } from './tree';

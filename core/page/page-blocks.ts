@@ -1,4 +1,5 @@
 /** Finds the part of a page that a line of its Markdown becomes. This module has no side effects. */
+
 import type { Token, Tokens } from 'marked';
 
 /** A block, a list item or a table row. */

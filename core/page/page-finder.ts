@@ -2,6 +2,7 @@
  * Finds the guide or record that a link means, also if it was written for the project's website. It reads no site's
  * configuration, and tries the usual forms in turn. It knows only the pages that the reader can read. No I/O.
  */
+
 import { groupBy } from '../base/group-by';
 import { lazy } from '../base/lazy';
 import type { GuideName } from '../guides/guide';
@@ -114,7 +115,10 @@ export class PageFinder {
     ),
   );
 
-  /** @param from the path of the page that has the link @returns the path of the page that it leads to */
+  /**
+   * @param from the path of the page that has the link
+   * @returns the path of the page that it leads to
+   */
   find(href: string, from: string): string | undefined {
     const { file, isWikiLink } = splitHref(href);
     if (isWikiLink) return file === '' ? from : this.findByName(file, from);

@@ -1,8 +1,9 @@
 /** Reads an entry's Markdown for its page, including GitHub's footnotes and wiki links. This module has no side effects. */
+
 import { Marked, type Token, type TokenizerExtension } from 'marked';
 import { omitImageData } from '../entry/embedded-images';
-import { toWikiHref, WIKI_LINK } from '../markdown/site-links';
 import { lexEntry, MAX_RENDERED_LENGTH } from '../entry/entry-tokens';
+import { toWikiHref, WIKI_LINK } from '../markdown/site-links';
 import { noteExtension } from './note-tokens';
 
 export interface FootnoteToken {

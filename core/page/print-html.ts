@@ -1,4 +1,5 @@
 /** Prints a page tree as HTML. */
+
 import type { CodeBlock, PageNode } from './tree';
 
 export const escapeHtml = (text: string): string =>

@@ -1,4 +1,5 @@
 /** Finds the section of a guide or a record that a reference such as `docs/jobs.md#retries` means. No I/O. */
+
 import GithubSlugger, { slug } from 'github-slugger';
 import { createLineCounter, scanBlocks } from '../base/blocks';
 import { type PagePlace, parseGuideReference } from '../guides/guide';

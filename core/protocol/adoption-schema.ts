@@ -2,6 +2,7 @@
  * The data in an adoption entry (docs/reference/protocol/entries.md#adoption). Parsing limits and escapes the text that
  * is displayed.
  */
+
 import * as z from 'zod';
 import { toSingleLine } from '../entry/untrusted-text';
 

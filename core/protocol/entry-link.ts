@@ -67,7 +67,10 @@ function parseLinkQuery(text: string): Pick<ParsedEntryLink, 'id' | 'heading'> {
   return { ...(id !== undefined && { id }), ...(heading !== undefined && { heading }) };
 }
 
-/** Finds a link in pasted text. @returns `undefined` if there is none */
+/**
+ * Finds a link in pasted text.
+ * @returns `undefined` if there is none
+ */
 export function parseEntryLink(text: string): ParsedEntryLink | undefined {
   const [, hubId, number] = /:\/\/ctx-hub\.ctx-hub\/entry\/([\w-]{1,100})\/(\d{1,15})\b/.exec(text) ?? [];
   if (hubId !== undefined) return { hubId, sequence: Number(number), ...parseLinkQuery(text) };

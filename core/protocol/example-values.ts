@@ -1,4 +1,5 @@
 /** Recognizes what documents show where a secret could be: placeholders, names of keys, IDs and images. */
+
 import { isPronounceable, isTechnicalTerm } from './technical-name';
 
 const PLACEHOLDER =

@@ -1,4 +1,5 @@
 /** The requests for mirrored guides (docs/reference/protocol/wire.md#guides). Every search loads this, so it has no schemas. */
+
 import { arrayOf, isString, objectOf, optional } from '../base/shape';
 import { isProjectName } from '../entry/entry';
 

@@ -1,4 +1,5 @@
 /** Parses a user-supplied hub address into the canonical form used for storage, display and connections. No I/O. */
+
 import { HubError } from '../base/errors';
 import { DEFAULT_PORT } from '../base/limits';
 
@@ -53,7 +54,10 @@ function normalizeHost(text: string): string | undefined {
   return text !== '' && URL.canParse(url) ? new URL(url).hostname.replace(/^\[|\]$/g, '') : undefined;
 }
 
-/** Formats `host:port`. @param host without IPv6 brackets */
+/**
+ * Formats `host:port`.
+ * @param host without IPv6 brackets
+ */
 export const createHubAddress = (host: string, port: number): string =>
   `${host.includes(':') ? `[${host}]` : host}:${port}`;
 

@@ -2,6 +2,7 @@
  * A hub's proof of its identity, for clients that can't see its key because a proxy terminates TLS
  * (docs/reference/protocol/wire.md#trust).
  */
+
 import * as z from 'zod';
 
 export const IDENTITY_PATH = '/v1/identity';

@@ -1,4 +1,5 @@
 /** Builds and recognizes invitation links. The web UI uses this file, so it must not depend on Node's modules. */
+
 import { shellCommand } from '../base/shell-quote';
 
 const LINK_PREFIX = 'vscode://ctx-hub.ctx-hub/join?';

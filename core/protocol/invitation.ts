@@ -2,6 +2,7 @@
  * Formats and parses invitations: `<addresses>/<code>.<trust>.<check>` (docs/reference/protocol/wire.md#joining). An
  * invitation contains the hub's addresses, a way to verify its identity, and a single-use code. No I/O.
  */
+
 import { HubError } from '../base/errors';
 import { LINK_SECRET } from './browser-sign-in';
 import { parseHubAddress } from './hub-address';
@@ -32,7 +33,10 @@ export interface AccessString extends Omit<Invitation, 'code'> {
   readonly token: string;
 }
 
-/** Parses an access string. @returns `undefined` for any other text, including an invitation */
+/**
+ * Parses an access string.
+ * @returns `undefined` for any other text, including an invitation
+ */
 export function parseAccessString(text: string): AccessString | undefined {
   const [addressList = '', tokenWithTrust = ''] = extractJoinText(text).split('/');
   const { token, trust } = splitTrust(tokenWithTrust);
@@ -47,7 +51,10 @@ export function rejectBrowserLink(text: string): void {
   throw new HubError('usage', 'This link only signs in to the web UI.', { advice });
 }
 
-/** Parses an invitation. @throws HubError `usage` if it is invalid; the message never echoes the input */
+/**
+ * Parses an invitation.
+ * @throws HubError `usage` if it is invalid; the message never echoes the input
+ */
 export function parseInvitation(text: string): Invitation {
   rejectBrowserLink(text);
   const invitation = text.length > MAX_INVITATION_LENGTH ? '' : extractJoinText(text);

@@ -2,6 +2,7 @@
  * Recognizes the parts of a link that look like a secret, but grant nothing. A link's own words, as in `/login` or
  * `/secrets`, make everything after them suspect, and percent signs make plain words look random.
  */
+
 import { isReadableName } from './generated-names';
 
 /** Only this much of a link is examined before a value, so that the scan stays linear. */

@@ -2,9 +2,10 @@
  * Encodes log lines, locates their parts without parsing JSON, and computes the digest that chains each line to the
  * previous one (docs/reference/protocol/entries.md#line). Operates on bytes. No I/O. See ADR-1.
  */
-import { entryKey, type Mark, type StoredEntry } from '../entry/entry';
+
 import { MAX_ID_LENGTH } from '../base/limits';
 import { tryParseJson } from '../base/try-parse-json';
+import { entryKey, type Mark, type StoredEntry } from '../entry/entry';
 
 export const LF = 0x0a;
 /** The byte used to overwrite retracted or redacted content. */
@@ -204,7 +205,10 @@ function readNumber(bytes: Uint8Array, start: number, end: number): number {
   return value;
 }
 
-/** Returns the index of a JSON string's closing quote, or -1. @param start the index after the opening quote */
+/**
+ * Returns the index of a JSON string's closing quote, or -1.
+ * @param start the index after the opening quote
+ */
 export function findStringEnd(bytes: Uint8Array, start: number): number {
   let offset = bytes.indexOf(QUOTE, start);
   while (offset !== -1) {

@@ -1,8 +1,9 @@
 /** What a hub tells its clients about a mirrored project. Only operators see the repository's address and Git's errors. */
+
 import * as z from 'zod';
-import { projectSchema } from './schemas';
-import { HELD_STATES } from '../entry/held-files';
 import { ENTRY_TYPES } from '../entry/entry';
+import { HELD_STATES } from '../entry/held-files';
+import { projectSchema } from './schemas';
 
 const singleLineSchema = z.string().regex(/^\P{Cc}{0,255}$/u, 'must be one line of at most 255 characters');
 

@@ -2,6 +2,7 @@
  * Formats and parses a hub's public address: `<addresses>/<trust>` (docs/reference/protocol/wire.md#sign-in). The
  * address isn't a secret. It tells a client where the hub is, and how to verify it.
  */
+
 import { HubError } from '../base/errors';
 import { parseHubAddress } from './hub-address';
 import { extractJoinText } from './invitation-link';

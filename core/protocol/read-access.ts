@@ -1,4 +1,5 @@
 /** Read permissions for users and clients. */
+
 import { ENTRY_TYPES, type EntryType } from '../entry/entry';
 
 /** Limits on the entries that a client may read or is requesting. An absent field means no limit. */
@@ -49,7 +50,10 @@ export interface Subscription extends ReadLimits {
   readonly days?: number | undefined;
 }
 
-/** Normalizes access settings so that equivalent settings compare equal. @returns `undefined` if there are no limits */
+/**
+ * Normalizes access settings so that equivalent settings compare equal.
+ * @returns `undefined` if there are no limits
+ */
 export function normalizeAccess({ pending, types, origins }: ClientAccess): ClientAccess | undefined {
   const access = {
     ...(pending === undefined ? {} : { pending }),
@@ -99,7 +103,10 @@ export function formatReadLimits({ types, origins }: ClientAccess): string {
   return parts.filter((part) => part !== undefined).join('; ');
 }
 
-/** Explains that a client is awaiting approval. @param clientId the public part of the client's token */
+/**
+ * Explains that a client is awaiting approval.
+ * @param clientId the public part of the client's token
+ */
 export function formatPendingApproval(clientId: string): string {
   return `This client is awaiting operator approval and can publish but not read (to approve it, run this on the hub's machine: ctx hub client approve ${clientId}).`;
 }

@@ -1,4 +1,5 @@
 /** A link lets one repository's CI jobs sign in to the hub with their host's ID token. */
+
 import * as z from 'zod';
 
 export const LINK_HOSTS = ['github', 'gitlab'] as const;

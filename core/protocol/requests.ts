@@ -1,7 +1,6 @@
 /** Schemas for client requests and the entries and marks they contain (docs/reference/protocol/wire.md#wire). */
+
 import * as z from 'zod';
-import { cursorSchema, parseWithSchema, projectSchema } from './schemas';
-import { ENTRY_TYPES, isTimestamp, MARK_KINDS, type META_KEYS } from '../entry/entry';
 import {
   MAX_BATCH_ENTRIES,
   MAX_MARK_IDS,
@@ -9,9 +8,11 @@ import {
   MAX_SUBSCRIBED_PROJECTS,
   MAX_SYNC_IDS,
 } from '../base/limits';
-import { ROLES } from './roles';
-import { envelopeFields, type DeepReadonly } from './responses';
+import { ENTRY_TYPES, isTimestamp, MARK_KINDS, type META_KEYS } from '../entry/entry';
 import { linkSchema } from './repository-link';
+import { envelopeFields, type DeepReadonly } from './responses';
+import { ROLES } from './roles';
+import { cursorSchema, parseWithSchema, projectSchema } from './schemas';
 
 /** Entry fields shared by several schemas, so that they all validate entries the same way. */
 export const metaSchema = z.strictObject({
@@ -199,6 +200,9 @@ const requestSchema = z.discriminatedUnion('kind', requestSchemas, { error: 'unk
 export type Request = DeepReadonly<z.infer<typeof requestSchema>>;
 export type RequestKind = Request['kind'];
 
-/** Validates a request. @throws HubError `invalid`, identifying the invalid field */
+/**
+ * Validates a request.
+ * @throws HubError `invalid`, identifying the invalid field
+ */
 export const parseRequest = (value: unknown): Request =>
   parseWithSchema(requestSchema, value, 'invalid', 'Invalid request');

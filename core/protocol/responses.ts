@@ -3,16 +3,17 @@
  * for client messages. Messages in both directions are JSON text frames. Unknown fields are ignored in messages but
  * rejected in published entries.
  */
+
 import * as z from 'zod';
-import { cursorSchema, parseWithSchema, reportedAccessSchema } from './schemas';
-import { ROLES } from './roles';
-import type { WithheldVersion } from '../entry/version-chains';
-import { ENTRY_TYPES, isEntryId, isTimestamp, META_KEYS, type PublishedEntry, type StoredEntry } from '../entry/entry';
 import { HubError, isWireCode, type ErrorCode, type WireCode } from '../base/errors';
-import { escapeLine } from '../entry/untrusted-text';
 import { DAY_MS } from '../base/units';
+import { ENTRY_TYPES, isEntryId, isTimestamp, META_KEYS, type PublishedEntry, type StoredEntry } from '../entry/entry';
+import { escapeLine } from '../entry/untrusted-text';
+import type { WithheldVersion } from '../entry/version-chains';
 import { mirrorInfoSchema, mirrorSourceSchema, heldFilesSchema } from './mirror';
 import { linkSchema } from './repository-link';
+import { ROLES } from './roles';
+import { cursorSchema, parseWithSchema, reportedAccessSchema } from './schemas';
 
 export const SUBPROTOCOL = 'ctx-hub.v1';
 export const PROTOCOL_VERSION = 1;
@@ -39,9 +40,15 @@ export const envelopeFields = <Kind extends string>(kind: Kind) => ({
 
 /** The fields of a published entry, in wire order. */
 const PUBLISHED_FIELDS = [
-  ...['id', 'type', 'content', 'timestamp', 'origin'],
-  ...['meta', ...META_KEYS],
-  ...['supersedes', 'allow_secret'],
+  'id',
+  'type',
+  'content',
+  'timestamp',
+  'origin',
+  'meta',
+  ...META_KEYS,
+  'supersedes',
+  'allow_secret',
 ];
 
 /** Encodes `publish` in the only form that ctx 0.1.0 hubs accept (docs/reference/protocol/wire.md#publish). */
@@ -437,7 +444,10 @@ export function parseServerMessage(value: unknown): ServerMessage {
 const MESSAGE_KINDS = Object.keys(messageSchemas) as readonly ServerMessage['kind'][];
 const schemaCache = new Map<ServerMessage['kind'], z.ZodType>();
 
-/** Parses a `/v1/status` response body. @throws HubError `unsupported_version` if the format is unrecognized */
+/**
+ * Parses a `/v1/status` response body.
+ * @throws HubError `unsupported_version` if the format is unrecognized
+ */
 export function parseStatus(body: string): StatusInfo {
   const { status } = JSON.parse(body) as { readonly status?: unknown };
   return parseWithSchema(statusInfoSchema(), status, 'unsupported_version', "Cannot parse the hub's status");

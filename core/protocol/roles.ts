@@ -1,4 +1,5 @@
 /** User names and roles. */
+
 import { getPersonName, isProjectName, REPOSITORY_CLIENT_PREFIX } from '../entry/entry';
 
 export const ROLES = ['reader', 'writer', 'operator'] as const;

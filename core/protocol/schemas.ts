@@ -1,9 +1,10 @@
 /** Defines the schemas shared by messages and files, and formats validation errors for display. */
+
 import * as z from 'zod';
-import type { ClientAccess } from './read-access';
-import { ENTRY_TYPES, isProjectName } from '../entry/entry';
 import { type ErrorCode, HubError } from '../base/errors';
+import { ENTRY_TYPES, isProjectName } from '../entry/entry';
 import { DIGEST_PATTERN } from './log-line';
+import type { ClientAccess } from './read-access';
 
 export const cursorSchema = z.object({ sequence: z.int().min(0), digest: z.string().regex(DIGEST_PATTERN) });
 
@@ -45,7 +46,11 @@ export function describeSchemaError(error: z.ZodError): string {
     .join('; ');
 }
 
-/** Validates a value. @param errorPrefix the start of the error message @throws HubError with the given code */
+/**
+ * Validates a value.
+ * @param errorPrefix the start of the error message
+ * @throws HubError with the given code
+ */
 export function parseWithSchema<T>(schema: z.ZodType<T>, value: unknown, code: ErrorCode, errorPrefix: string): T {
   const result = schema.safeParse(value);
   if (result.success) return result.data;

@@ -2,10 +2,12 @@
  * Detects secrets in text. Patterns for well-known services match only the start of a secret, so they also find
  * truncated secrets. Each pattern has a maximum match length, so the scan runs in linear time.
  */
-import type { PublishedEntry } from '../entry/entry';
+
 import { HubError } from '../base/errors';
 import { groupBy } from '../base/group-by';
+import type { PublishedEntry } from '../entry/entry';
 import { removeAllInvisible } from '../entry/untrusted-text';
+import { LINK_SECRET } from './browser-sign-in';
 import {
   blankImageData,
   isJqFilter,
@@ -16,12 +18,11 @@ import {
   isTypedId,
 } from './example-values';
 import { isAnchor, isLabeledId, isNameTemplate, isPodName, isResourceName } from './generated-names';
-import { isHarmlessLinkPart, isInGoogleDocumentLink } from './link-values';
-import { LINK_SECRET } from './browser-sign-in';
 import { INVITATION_CODE } from './invitation';
-import { parseToken, TOKEN_LENGTH } from './token';
+import { isHarmlessLinkPart, isInGoogleDocumentLink } from './link-values';
 import { isTechnicalName } from './technical-name';
 import { isMethodName, isTechnicalProse } from './technical-prose';
+import { parseToken, TOKEN_LENGTH } from './token';
 
 /**
  * Requires a prefix to start a word, because some prefixes also occur at the end of ordinary words, such as `sk-` in

@@ -1,4 +1,5 @@
 /** The request for entries whose meaning is similar to a query (docs/reference/protocol/wire.md#semantic-search). */
+
 import * as z from 'zod';
 import { ENTRY_TYPES } from '../entry/entry';
 import { ENTRY_KINDS } from '../entry/entry-kind';
@@ -35,7 +36,10 @@ export interface SimilarEntries {
   readonly indexing: boolean;
 }
 
-/** Finds the entries that are among the most similar for any of the filters. @throws HubError */
+/**
+ * Finds the entries that are among the most similar for any of the filters.
+ * @throws HubError
+ */
 export type SimilarFinder = (text: string, filters: readonly SimilarFilter[]) => Promise<SimilarEntries>;
 
 /** Doesn't use a schema, because building one would add to the time of every search. */

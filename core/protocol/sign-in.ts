@@ -1,4 +1,5 @@
 /** Schemas for signing in with an ID token, over HTTP (docs/reference/protocol/wire.md#sign-in). */
+
 import * as z from 'zod';
 import { isTimestamp } from '../entry/entry';
 import { joiningMachineSchema } from './requests';

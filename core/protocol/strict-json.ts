@@ -3,9 +3,10 @@
  * rejects duplicate keys, dangerous keys and lone surrogates. `JSON.parse` has no such restrictions, so the text is
  * first checked in a linear scan.
  */
-import { BACKSLASH, COMMA, QUOTE } from './log-line';
+
 import { HubError } from '../base/errors';
 import { tryParseJson } from '../base/try-parse-json';
+import { BACKSLASH, COMMA, QUOTE } from './log-line';
 
 const MAX_JSON_DEPTH = 8;
 /** The maximum number of keys per object. */
@@ -26,7 +27,10 @@ function rejectJson(reason: string): never {
   throw new HubError('invalid', `Invalid JSON message: ${reason}.`);
 }
 
-/** Returns the index of a string's closing quote. @param start the index after the opening quote */
+/**
+ * Returns the index of a string's closing quote.
+ * @param start the index after the opening quote
+ */
 function findClosingQuote(text: string, start: number): number {
   let offset = text.indexOf('"', start);
   while (offset !== -1) {
@@ -100,7 +104,10 @@ function assertWellFormed(key: string, value: unknown): void {
 /** Matches an escaped surrogate. In well-formed text, only an escape sequence can produce a lone surrogate. */
 const SURROGATE_ESCAPE = /\\u[dD][89a-fA-F]/;
 
-/** Parses untrusted JSON. @throws HubError `invalid`, stating the violated rule without echoing the input */
+/**
+ * Parses untrusted JSON.
+ * @throws HubError `invalid`, stating the violated rule without echoing the input
+ */
 export function parseStrictJson(text: string): unknown {
   enforceLimits(text);
   const value = tryParseJson(text);

@@ -3,6 +3,7 @@
  * cases and digits as often as a secret does, and they appear right beside words such as "token". A text counts only if
  * all of it can be read as standards and plain words, so a secret can't hide behind one.
  */
+
 import { isPronounceable, isTechnicalTerm } from './technical-name';
 
 const MAX_LENGTH = 80;

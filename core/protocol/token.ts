@@ -2,6 +2,7 @@
  * Formats and parses tokens: `ctx_<kind>_<id>_<secret>_<check>` (docs/reference/protocol/wire.md#tokens). Callers
  * supply the randomness and hash the secret for storage. No I/O.
  */
+
 import { crc32 } from 'node:zlib';
 import { HubError } from '../base/errors';
 
@@ -31,7 +32,10 @@ export function formatToken(token: Token): string {
   return `${body}_${crc32Hex(body)}`;
 }
 
-/** Parses a token. @returns `undefined` if the format or checksum is invalid */
+/**
+ * Parses a token.
+ * @returns `undefined` if the format or checksum is invalid
+ */
 export function parseToken(text: string): Token | undefined {
   if (text.length !== TOKEN_LENGTH) return undefined;
   const match = TOKEN_PATTERN.exec(text);

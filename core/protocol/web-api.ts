@@ -1,12 +1,13 @@
 /** Request and response types for the web UI's API (docs/reference/protocol/wire.md#web-ui). */
+
 import type { EntryKind } from '../entry/entry-kind';
 import type { EntryType } from '../entry/entry-types';
-import type { Role } from './roles';
+import type { HeldState } from '../entry/held-files';
 import type { Correction } from '../entry/search-corrections';
 import type { LifecycleFields, RelatedEntry, Stage } from '../entry/stage';
-import type { MirrorInfo } from './mirror';
-import type { HeldState } from '../entry/held-files';
 import type { Standing } from '../entry/standing';
+import type { MirrorInfo } from './mirror';
+import type { Role } from './roles';
 
 /**
  * The web UI's hostname for browsers on the hub's machine. Browsers send `localhost` cookies to every local server,

@@ -1,4 +1,5 @@
 /** Groups the documents that may be decision records by folder, from their paths alone. No I/O. */
+
 import { groupBy } from '../base/group-by';
 import { isImportable, SAMPLE_FOLDER } from './formats/source-locations';
 import { getNameNumber } from './number';

@@ -1,6 +1,7 @@
 /** Writes the content in which a decision record travels. `parseRecordContent` reads it. No I/O. */
-import { AUTHOR_SEPARATOR, DOCUMENT_LABEL } from '../text/record-content';
+
 import { formatReference, formatSupersededStatus } from '../lifecycle/references';
+import { AUTHOR_SEPARATOR, DOCUMENT_LABEL } from '../text/record-content';
 import type { DecisionRecord, RecordLocation } from './record';
 
 /** Everything after which a pattern's `^` matches. */

@@ -1,4 +1,5 @@
 /** Judges whether a folder holds decision records, and which of its files they are. No I/O. */
+
 import { type Candidate, isGeneralFolder } from './candidates';
 import { getNameNumber } from './number';
 import { getName, getParent, isDatedName, isLogName, isSerialName, toNameWords } from './paths';
@@ -84,7 +85,10 @@ function judgeFiles({ kind, home, name }: Candidate, files: readonly ReadCandida
   }
 }
 
-/** @param first any of the folder's candidates @param files a sample of its documents */
+/**
+ * @param first any of the folder's candidates
+ * @param files a sample of its documents
+ */
 export function judgeFolder(first: Candidate, files: readonly ReadCandidate[]): Verdict {
   const { kind, home } = first;
   const verdict = judgeFiles(

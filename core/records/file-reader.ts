@@ -1,4 +1,5 @@
 /** Reads the facts of a tree's files, each at most once, and through a cache if there is one. */
+
 import { HubError } from '../base/errors';
 import { lazy } from '../base/lazy';
 import { MAX_CONTENT_BYTES } from '../base/limits';

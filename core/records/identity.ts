@@ -1,4 +1,5 @@
 /** A record's identity: the ID that its place gives it, and the entry that it already has. No I/O. */
+
 import { groupBy } from '../base/group-by';
 import { toPlainTitle } from '../entry/untrusted-text';
 import { deriveId } from '../markdown/model';

@@ -1,4 +1,5 @@
 /** Reads the settings that name a folder of decision records. No I/O. */
+
 import path from 'node:path';
 import { HubError } from '../base/errors';
 import { decodeSource } from './formats/source-text';

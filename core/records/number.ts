@@ -1,8 +1,9 @@
 /** Reads, compares and prints the number of a decision record, as in `ADR-12`, however it is spelled. No I/O. */
+
 import { getTitle } from '../entry/entry';
-import { parseRecordContent } from '../text/record-content';
-import { getSourcePath, listWrittenLines } from '../text/parse';
 import { RECORD_MARKER } from '../text/markers';
+import { getSourcePath, listWrittenLines } from '../text/parse';
+import { parseRecordContent } from '../text/record-content';
 
 export interface RecordNumber {
   /** The lowercase word before the number, such as `rfc`. Empty if there is none. */

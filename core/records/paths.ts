@@ -1,4 +1,5 @@
 /** What a path alone says about decision records. It loads no parser, so that hooks can use it. No I/O. */
+
 import { normalizeFieldName } from './formats/field-names';
 import {
   isImportable,
@@ -74,7 +75,10 @@ function classifyFolder(name: string): FolderKind | undefined {
 const STATUS_FOLDER =
   /^(?:super[sc]eded|replaced|deprecated|rejected|declined|obsolete|withdrawn|retired|abandoned|archived?|proposed|drafts?|pending|in review|deferred|accepted|approved|adopted|active|implemented|completed|done|final)$/;
 
-/** Some teams record a status by moving the file to a folder such as `_superseded`. @returns its word */
+/**
+ * Some teams record a status by moving the file to a folder such as `_superseded`.
+ * @returns its word
+ */
 export const getFolderStatus = (name: string): string | undefined =>
   STATUS_FOLDER.exec(
     toNameWords(name).replace(/^(?:adrs?|rfcs?|proposals|decisions) | (?:adrs|rfcs|proposals|decisions)$/, ''),

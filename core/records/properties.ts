@@ -1,4 +1,5 @@
 /** Reads who made a decision, and which files it applies to. No I/O. */
+
 import { isPlaceholder } from '../markdown/fields';
 import { normalizeFieldName } from './formats/field-names';
 import type { LabeledPart } from './formats/labels';

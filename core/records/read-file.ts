@@ -1,12 +1,14 @@
 /** Reads one file's document, and the facts beside it. No I/O. */
+
 import { blankLooseFence } from '../base/code-fence';
 import { HubError } from '../base/errors';
-import { markReplacementLimits } from '../text/replacement-limits';
-import { classifyStatusText } from '../text/status';
 import { removeDocumentComments } from '../markdown/comments';
 import type { FoundDate } from '../markdown/dates';
 import { toLf } from '../markdown/fields';
 import { splitFrontMatter } from '../markdown/front-matter';
+import { removeFrontMatterComments } from '../markdown/front-matter-comments';
+import { markReplacementLimits } from '../text/replacement-limits';
+import { classifyStatusText } from '../text/status';
 import type { Candidate } from './candidates';
 import { readContextEntries } from './formats/context-entries';
 import { readDecisionChapter, readDecisionLog } from './formats/decision-log';
@@ -24,15 +26,14 @@ import { getLogNumber } from './number';
 import { getName, getParent, isSerialName } from './paths';
 import { readAbout, readAuthors } from './properties';
 import type { DecisionRecord } from './record';
+import { type DateOrder, findDateOrder } from './record-date';
 import { findClaims } from './replacement-claims';
 import type { ClaimingRecord } from './replacements';
 import { countRecordLinks, isIndexText, isRecordTemplate, listSections } from './shape';
 import { findStatusText, listNoticeHeadings, readStatus } from './status';
 import { findHeadNotice, clarifyStatus } from './status-corrections';
-import { type DateOrder, findDateOrder } from './record-date';
 import { summarize } from './summary';
 import { readTitle } from './title';
-import { removeFrontMatterComments } from '../markdown/front-matter-comments';
 
 type StatusFacts = Pick<ClaimingRecord, 'status' | 'stage' | 'claims'>;
 

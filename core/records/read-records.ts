@@ -1,8 +1,9 @@
 /** Finds and reads a project's decision records, for mirrors, clones and import. All I/O goes through the tree. */
+
 import { groupBy } from '../base/group-by';
-import { classifyStatusText } from '../text/status';
-import { capitalize } from '../text/labels';
 import { compareStrings } from '../markdown/fields';
+import { capitalize } from '../text/labels';
+import { classifyStatusText } from '../text/status';
 import { type Candidate, listAncestors, listCandidates } from './candidates';
 import { createFileJudge, isAboutFolder, judgeFolder, type ReadCandidate } from './discover';
 import { type FactsCache, FileReader } from './file-reader';
@@ -10,7 +11,6 @@ import { isUnsupportedFormat } from './formats/source-locations';
 import { listNamedFolders, type NamedFolder } from './named-folders';
 import { formatLabel, getFolderSeries } from './number';
 import { getParent, isUnreadableDocument } from './paths';
-import { chooseDay, type DateOrder, findCommonOrder } from './record-date';
 import type { RecordFacts } from './read-file';
 import type {
   DecisionRecord,
@@ -21,6 +21,7 @@ import type {
   RecordNote,
   SkippedFile,
 } from './record';
+import { chooseDay, type DateOrder, findCommonOrder } from './record-date';
 import { describePendingSuccessor, type LinkedRecord, linkRecords } from './replacements';
 
 export interface ReadOptions {

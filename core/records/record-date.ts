@@ -1,4 +1,5 @@
 /** Decides whether a date such as `6/9/23` starts with the day or the month. No I/O. */
+
 import { DAY_MS } from '../base/units';
 import { findDate, type FoundDate } from '../markdown/dates';
 

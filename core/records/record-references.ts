@@ -1,4 +1,5 @@
 /** Reads the ways in which one decision record refers to another: by link, file name, number or title. No I/O. */
+
 import type { LinkResolver } from './formats/rewrite-links';
 import { NUMBER, readLeadingNumber, RECORD_WORD, type RecordNumber, toSeries } from './number';
 
@@ -80,7 +81,10 @@ function readReference(text: string, links: LinkResolver, isExplicit: boolean): 
     : { text: numberText, number };
 }
 
-/** Reads the list of references that a text starts with. @returns them, and the length of the list */
+/**
+ * Reads the list of references that a text starts with.
+ * @returns them, and the length of the list
+ */
 export function readReferences(text: string, links: LinkResolver, { isExplicit, allowsTitle }: ReadOptions) {
   const references: RecordReference[] = [];
   let offset = /^(?:the )?(?:(?:earlier|previous|new|newer|old) )?/i.exec(text)?.[0].length ?? 0;

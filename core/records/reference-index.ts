@@ -1,11 +1,12 @@
 /** Looks up the decision record that a reference means, in constant time. No I/O. */
+
 import path from 'node:path';
 import { RECORD_EXTENSION } from '../entry/record-source';
-import { getFileNumber, isGeneralSeries, type RecordNumber } from './number';
 import { normalizeFieldName } from './formats/field-names';
-import type { RecordReference } from './record-references';
 import { isDecisionsName, isIndexFile } from './formats/source-locations';
 import { removeTitleNumber } from './formats/titles';
+import { getFileNumber, isGeneralSeries, type RecordNumber } from './number';
+import type { RecordReference } from './record-references';
 
 export interface IndexedRecord {
   readonly source: string;

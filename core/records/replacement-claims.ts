@@ -1,9 +1,10 @@
 /** Finds what a decision record says about the records that it replaces, or that replace it. No I/O. */
+
 import { blankFencedCode } from '../base/code-fence';
 import { groupBy } from '../base/group-by';
+import { isPlaceholder } from '../markdown/fields';
 import { isPartialReplacement } from '../text/partial-replacement';
 import { LIMITING_WORDS } from '../text/replacement-limits';
-import { isPlaceholder } from '../markdown/fields';
 import type { ParsedEntry } from './formats/parsed-entries';
 import type { LinkResolver } from './formats/rewrite-links';
 import { readReferences, type RecordReference } from './record-references';

@@ -1,7 +1,8 @@
 /** Works out which records replace each other, from what each of them says. No I/O. */
-import type { DeclaredStage } from '../text/status';
+
 import { toSingleLine } from '../entry/untrusted-text';
 import { compareStrings } from '../markdown/fields';
+import type { DeclaredStage } from '../text/status';
 import { type IndexedRecord, ReferenceIndex } from './reference-index';
 import type { ReplacementClaim } from './replacement-claims';
 

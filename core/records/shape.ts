@@ -1,4 +1,5 @@
 /** Tells records, templates and indexes apart by their text. No I/O. */
+
 import { isStatusMenu } from '../text/record-head';
 import { classifyStatusText } from '../text/status';
 import { isPlaceholderTitle, isTemplate, isTemplateName, type RecordParts } from './formats/decision-record';

@@ -2,6 +2,7 @@
  * Removes misleading words from a status, and finds the notices that it lacks. These steps are separate from
  * `readStatus`, because skipping them gives one of `DecisionRecord.formerReadings`. No I/O.
  */
+
 import { getRecordHead, isStatusMenu } from '../text/record-head';
 
 /** In "Extended by ADR 92, which adds notes. Superseded by ADR 93", the paragraph has turned to the extension. */

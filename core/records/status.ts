@@ -1,14 +1,15 @@
 /** Reads a record's status from the statement itself, and not from the remarks around it. No I/O. */
+
 import { getDeclaredStage } from '../entry/status';
-import { classifyStatusText, type DeclaredStage, unwrapLines } from '../text/status';
-import { capitalize, renderField } from '../text/labels';
 import { isPlaceholder } from '../markdown/fields';
+import { capitalize, renderField } from '../text/labels';
+import { splitSentences } from '../text/plain';
+import { classifyStatusText, type DeclaredStage, unwrapLines } from '../text/status';
 import { findMissingStatus, type RecordParts } from './formats/decision-record';
 import { classifyFieldName } from './formats/field-names';
 import { findEmbeddedStatus } from './formats/labels';
 import { findHome, getFolderStatus, getParent } from './paths';
 import { toPlainText } from './plain-text';
-import { splitSentences } from '../text/plain';
 
 interface RecordStatus {
   /** One short line that `classifyStatusText` reads as the stage. */

@@ -1,11 +1,12 @@
 /** Finds the sentences in which a record says what was decided. No I/O. */
+
 import { scanBlocks } from '../base/blocks';
 import { isPlaceholder } from '../markdown/fields';
 import { capitalize } from '../text/labels';
+import { splitSentences } from '../text/plain';
 import type { RecordParts } from './formats/decision-record';
 import { classifyFieldName, isSummaryHeading, normalizeFieldName } from './formats/field-names';
 import { toPlainText } from './plain-text';
-import { splitSentences } from '../text/plain';
 
 const ENOUGH_WORDS = 18;
 const MAX_WORDS = 50;

@@ -1,4 +1,5 @@
 /** Reads a record's title and number from its heading, its front matter or its name. No I/O. */
+
 import { parseDatedText } from '../markdown/dates';
 import { isPlaceholderTitle, type RecordParts } from './formats/decision-record';
 import { classifyFieldName } from './formats/field-names';

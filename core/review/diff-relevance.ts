@@ -1,9 +1,8 @@
 /** Finds the entries relevant to a code change and summarizes them for reviewers. No I/O. */
+
+import { groupBy } from '../base/group-by';
 import { getTitle } from '../entry/entry';
 import { chooseFence, toSingleLine } from '../entry/untrusted-text';
-import { groupBy } from '../base/group-by';
-import { TEXT_FILE_PATTERN } from './missing-files';
-import type { ReviewFinding } from './findings';
 import {
   type Hit,
   type CorpusStats,
@@ -15,6 +14,8 @@ import {
   computeTermWeight,
   splitWords,
 } from '../search/search';
+import type { ReviewFinding } from './findings';
+import { TEXT_FILE_PATTERN } from './missing-files';
 
 interface DiffTopic extends Query {
   /** The weight of each term in the change, highest first. Only the top terms are used for searching. */

@@ -1,13 +1,14 @@
 /** Determines which local entries need review, and why. No I/O. */
-import { formatLocalDay } from '../markdown/draft';
-import { getField } from '../text/parse';
-import type { EntryType, Flag } from '../entry/entry';
-import { formatFlag, formatReplacedBy, toTitleLine } from '../entry/untrusted-text';
+
 import { DAY_MS } from '../base/units';
+import type { EntryType, Flag } from '../entry/entry';
 import { getShareNote, isLeftBehind, type ShareFields } from '../entry/share-notes';
 import type { LifecycleFields } from '../entry/stage';
-import { findMissingFiles, type FileHistory, type MissingFile } from './missing-files';
 import { getDeclaredStage } from '../entry/status';
+import { formatFlag, formatReplacedBy, toTitleLine } from '../entry/untrusted-text';
+import { formatLocalDay } from '../markdown/draft';
+import { getField } from '../text/parse';
+import { findMissingFiles, type FileHistory, type MissingFile } from './missing-files';
 
 interface EntryIdentity {
   readonly id: string;

@@ -1,4 +1,5 @@
 /** Checks a decision log for numbers that are used twice, and for proposals that were forgotten. No I/O. */
+
 import { groupBy } from '../base/group-by';
 import { DAY_MS } from '../base/units';
 import type { Forgotten, Stage } from '../entry/stage';
@@ -92,7 +93,10 @@ export function toForgotten(
   return later !== undefined && days >= MIN_DAYS ? { days, later } : undefined;
 }
 
-/** Counts the accepted records that have overtaken one proposal, if there are enough. @param entries its project's */
+/**
+ * Counts the accepted records that have overtaken one proposal, if there are enough.
+ * @param entries its project's
+ */
 export const countOvertaking = ({ path, label }: StagedRecord, entries: readonly StagedRecord[]): number | undefined =>
   [...findOvertaken(listSeries(entries.filter(hasPath)))].find(
     ([other]) => other.path === path && other.label === label,

@@ -2,9 +2,10 @@
  * Uses Git history to check whether the files mentioned in an entry still exist. Uncertain cases aren't reported,
  * because a false warning is worse than no warning. No I/O.
  */
-import { getField, parseEntryText } from '../text/parse';
+
 import { groupBy } from '../base/group-by';
 import { omitFields } from '../text/edit';
+import { getField, parseEntryText } from '../text/parse';
 
 /** A file that was deleted or renamed and no longer exists. */
 export interface MissingFile {
@@ -44,7 +45,10 @@ export class FileHistory {
       : undefined;
   }
 
-  /** Follows a chain of renames to its end. @param visitedFiles guards against cycles from renames on different branches */
+  /**
+   * Follows a chain of renames to its end.
+   * @param visitedFiles guards against cycles from renames on different branches
+   */
   private followRenames(file: MissingFile, visitedFiles: readonly MissingFile[] = []): MissingFile {
     const { path, newPath = '' } = file;
     const nextRename = this.missingFilesByName

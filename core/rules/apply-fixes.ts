@@ -1,4 +1,5 @@
 /** Applies the fixes of violations to a text, and leaves every other character as it is. */
+
 import { groupBy } from '../base/group-by';
 import type { TextSpan } from '../syntax/lexer';
 import type { RuleViolation } from './check';

@@ -1,17 +1,18 @@
 /** Finds rule violations in a file's text. The CLI, agent hooks and the language server all use this module. */
-import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END, isInstructionFile } from './base/agent-block';
+
 import { groupBy } from '../base/group-by';
 import { lazy } from '../base/lazy';
 import { toSingleLine } from '../entry/untrusted-text';
 import { hasGeneratedCodeHeader } from '../syntax/generated-code';
-import type { Check, FileCheck, LineEdit, LineMatch, ScannedFile, WholeFileFinding } from './checks/check-kind';
+import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END, isInstructionFile } from './base/agent-block';
 import { normalizeNewlines } from './base/decode';
-import { findIgnoreComments, IGNORE_MARKER, type IgnoreComment } from './ignore-comments';
-import { getFileChecks, hasPatterns, refersToRule, type Rule } from './formats/model';
-import { type FileFindings, findAddedFindings } from './new-lines';
+import type { Check, FileCheck, LineEdit, LineMatch, ScannedFile, WholeFileFinding } from './checks/check-kind';
 import { createIncrementalSearch, createPatternSearch, type PatternSearch } from './checks/pattern-search';
-import { getRulesForPath, type RuleSet } from './rule-set';
+import { getFileChecks, hasPatterns, refersToRule, type Rule } from './formats/model';
+import { findIgnoreComments, IGNORE_MARKER, type IgnoreComment } from './ignore-comments';
+import { type FileFindings, findAddedFindings } from './new-lines';
 import { createFileRegions, type SkipCounts, type SkipReason } from './patterns/skip';
+import { getRulesForPath, type RuleSet } from './rule-set';
 
 export interface CheckedText {
   /** Relative to the project, with forward slashes. */

@@ -1,4 +1,5 @@
 /** Turns a fixed text back into a file's bytes, and makes sure that only the fixed parts change. */
+
 import { HubError } from '../base/errors';
 import { toSingleLine } from '../entry/untrusted-text';
 import type { TextFix } from './apply-fixes';

@@ -1,5 +1,7 @@
 /** Evaluates the rules about changes and commits. It reads nothing, so it can also be replayed over past commits. */
+
 import { groupBy } from '../base/group-by';
+import { createFileViolation, type RuleIgnore, type RuleViolation } from './check';
 import {
   type ChangeCheck,
   type CheckedChange,
@@ -7,7 +9,6 @@ import {
   type PathChange,
   type TriggeringLines,
 } from './checks/change-check';
-import { createFileViolation, type RuleIgnore, type RuleViolation } from './check';
 import type { Check } from './checks/check-kind';
 import {
   type CheckedCommit,
@@ -17,9 +18,9 @@ import {
   UPDATE_AUTHOR,
 } from './checks/commit-check';
 import { type AuthoredFiles, findExemptFiles } from './checks/exempt-authors';
-import { findIgnoreComments } from './ignore-comments';
 import { MAX_LINES_KIND } from './checks/max-lines-check';
 import { refersToRule, type Rule } from './formats/model';
+import { findIgnoreComments } from './ignore-comments';
 import { findRuleException, type RuleSet } from './rule-set';
 
 export interface BranchCommit extends CheckedCommit {

@@ -2,6 +2,7 @@
  * Finds `ctx-ignore <rule>: <reason>` comments. Any comment syntax works, because ctx doesn't parse the source
  * language.
  */
+
 import { toRuleName } from './formats/model';
 
 export interface IgnoreComment {

@@ -1,4 +1,5 @@
 /** Decides which findings are new by comparing two versions of a file. Takes linear time, unlike a full diff. */
+
 import { groupBy } from '../base/group-by';
 
 /** A version of a file, and its findings. */

@@ -1,6 +1,9 @@
 /** Tests a rule's examples. An example is a snippet, or else a commit message or a path, depending on the checks. */
+
 import { toSingleLine } from '../entry/untrusted-text';
 import { getLanguageName } from '../syntax/lexer';
+import { normalizeNewlines } from './base/decode';
+import { type CheckedText, checkText } from './check';
 import type { PathChange } from './checks/change-check';
 import {
   compareMatchingLines,
@@ -8,13 +11,11 @@ import {
   findTriggeringLines,
   type LineCondition,
 } from './checks/changed-lines';
-import { type CheckedText, checkText } from './check';
 import type { Check } from './checks/check-kind';
 import { isExtendedKind } from './checks/check-kinds';
-import { normalizeNewlines } from './base/decode';
 import { CHANGE_TYPES } from './checks/forbid-change-check';
-import { expandBraces } from './patterns/globs';
 import { hasPatterns, type Rule, type RuleProblem } from './formats/model';
+import { expandBraces } from './patterns/globs';
 import { createRuleSet } from './rule-set';
 
 /** One file for each common style of comment, for globs that don't reveal a language. */

@@ -2,6 +2,7 @@
  * Builds the rule index in `AGENTS.md`. The index lists the rules that apply to every change, and tells agents where to
  * find the remaining rules. Paths start with `./`, because agents may run that form of `ctx rules` without approval.
  */
+
 import { groupBy } from '../base/group-by';
 import { pluralize } from '../base/units';
 import { type AgentBlock, formatAgentBlock, RULE_INDEX_MARKER } from './base/agent-block';

@@ -1,9 +1,10 @@
 /** Determines which rules are in effect in a project and which of them apply to a given path. */
-import type { RuleException } from './formats/config';
-import { measureGlobs } from './patterns/globs';
+
 import { MAX_RULES } from './base/limits';
-import { getFileChecks, refersToRule, type Rule, type RuleProblem, RULES_CONFIG_FILE } from './formats/model';
 import { listLinePatterns } from './checks/pattern-search';
+import type { RuleException } from './formats/config';
+import { getFileChecks, refersToRule, type Rule, type RuleProblem, RULES_CONFIG_FILE } from './formats/model';
+import { measureGlobs } from './patterns/globs';
 import { createPatternFilter, type PatternFilter } from './patterns/patterns';
 
 export interface RuleSet {

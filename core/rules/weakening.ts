@@ -1,11 +1,12 @@
 /** Compares a project's rules before and after a change, to find the ways in which the change weakens its own check. */
+
 import { toSingleLine } from '../entry/untrusted-text';
 import type { CheckDefinition } from './checks/check-base';
 import { CHECK_KINDS, getBaseKind } from './checks/check-kinds';
 import type { RuleException, RulesConfig } from './formats/config';
 import { getFollowedFile } from './formats/followed-file';
-import { expandBraces } from './patterns/globs';
 import { hasChecks, type Rule, type RuleProblem, RULES_CONFIG_FILE } from './formats/model';
+import { expandBraces } from './patterns/globs';
 import type { RuleSet } from './rule-set';
 
 /** A project's rules at one point in time. */

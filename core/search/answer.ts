@@ -2,6 +2,7 @@
  * Turns a search's candidates into its results and notices. A catalog or the hub gathers the candidates, and the CLI,
  * both MCP servers, the editor and the web UI only present the answer, so they agree. No I/O.
  */
+
 import type { EntryReports } from '../entry/entry-warnings';
 import { getRuleEntryId } from '../entry/rule-id';
 import { type Correction, listCorrections } from '../entry/search-corrections';

@@ -1,4 +1,5 @@
 /** Says what an option is, if a decision's sentence has only its number or letter. No I/O. */
+
 import { scanBlocks } from '../base/blocks';
 import { toSingleLine } from '../entry/untrusted-text';
 import { MAX_CONVERTED_CHARS, splitSentences } from '../text/plain';

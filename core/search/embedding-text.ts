@@ -1,16 +1,17 @@
 /** Chooses the text that the hub's model reads, and leaves out what an English model would misjudge. No I/O. */
+
 import { blankFencedCode } from '../base/code-fence';
 import { getTitle } from '../entry/entry';
 import { getEntryKind, getPreviewText } from '../entry/entry-kind';
-import type { SearchableEntry } from './rank';
-import { parseRecordContent, splitDocument } from '../text/record-content';
+import { renderLabel } from '../text/labels';
 import {
   EMBEDDED_FIELD_LABEL,
   EMBEDDED_METADATA_LABEL,
   EMBEDDED_SECTION_START,
   EMBEDDED_SOURCE_LABEL,
 } from '../text/markers';
-import { renderLabel } from '../text/labels';
+import { parseRecordContent, splitDocument } from '../text/record-content';
+import type { SearchableEntry } from './rank';
 
 /** More than the model reads. */
 const MAX_TEXT_LENGTH = 800;

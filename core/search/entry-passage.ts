@@ -1,4 +1,5 @@
 /** Chooses what an entry's result says: what was decided, and then the passage that matches best. No I/O. */
+
 import { getTitle } from '../entry/entry';
 import { getEntryKind, getPreviewText } from '../entry/entry-kind';
 import { removeQuestions } from '../text/edit';

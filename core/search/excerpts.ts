@@ -1,12 +1,13 @@
 /** Extracts fields and short plain-text excerpts from an entry's text, in linear time. */
-import { nameOptions } from './chosen-option';
-import { removeLineLabel } from './field-labels';
-import { isBookkeepingField } from '../text/labels';
-import { listPageFields, parseRecordContent, toPageMarkdown } from '../text/record-content';
-import { parseEntryText } from '../text/parse';
+
 import { getTitle } from '../entry/entry';
 import { toSingleLine } from '../entry/untrusted-text';
+import { isBookkeepingField } from '../text/labels';
+import { parseEntryText } from '../text/parse';
 import { toPlainText, MAX_CONVERTED_CHARS, toPlainLine } from '../text/plain';
+import { listPageFields, parseRecordContent, toPageMarkdown } from '../text/record-content';
+import { nameOptions } from './chosen-option';
+import { removeLineLabel } from './field-labels';
 
 /** A reference doesn't fit in the short status, so it stays in the fields, where it becomes a link. */
 const shortenStatus = (status: string): string =>

@@ -1,4 +1,5 @@
 /** Tells a reader about the expired drafts that a search leaves out. No I/O. */
+
 import { pluralize } from '../base/units';
 import { createEntryTest, type EntryQuery, type Filterable } from '../view/entry-query';
 import { searchInMemory } from './in-memory-search';

@@ -2,13 +2,18 @@
  * Keeps search from matching the labels of standard fields, such as `**Status**:`. Most entries have them, so they say
  * nothing about an entry's topic. A label that an author chose is part of the text. No I/O.
  */
+
 import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
 import { capitalize, FIELD_NAMES, buildLabelPattern } from '../text/labels';
 
 export const STANDARD_LABELS: readonly string[] = [
   ...new Set(ENTRY_TYPES.flatMap((type) => getTypeInfo(type).fields)),
   ...FIELD_NAMES,
-  ...['consequences', 'applies to', 'authors', 'links', 'document'],
+  'consequences',
+  'applies to',
+  'authors',
+  'links',
+  'document',
 ].map(capitalize);
 
 const LABEL = String.raw`[ \t]*${buildLabelPattern(STANDARD_LABELS.join('|'))}`;

@@ -2,10 +2,11 @@
  * Matches German word forms and the parts of compound nouns. German shares its alphabet with English, where these looser
  * matches would be wrong, so they apply only to lines that look German. A query is too short to tell its language.
  */
+
+import { lazy } from '../base/lazy';
 import { runGermanStemmer } from './snowball';
 import { toSearchTerms } from './terms';
 import { foldWord, memoizeByWord, stemWord } from './words';
-import { lazy } from '../base/lazy';
 
 const COMMON_WORDS = `aber alle auch auf aus bei beim das dass dem den der des ein eine einem einen einer immer ist jede
   jeden jeder kein keine keinen mit muss nach nicht nie nur oder ohne sind und vom von vor wenn werden wir wird zu zum zur`;
@@ -37,7 +38,10 @@ const foldSpelling = (text: string): string => text.replaceAll(/(?<=[aou])e/g, '
 /** Runs Snowball, and also handles the plurals `Regeln` and `Ergebnisse`, whose e English stemming has removed. */
 const stripEnding = (term: string): string => runGermanStemmer(term.replace(/(?<=el)n$|(?<=nis)s$/, ''));
 
-/** Returns the stem that all forms of a German word share. @param term a search term, which has its English stem */
+/**
+ * Returns the stem that all forms of a German word share.
+ * @param term a search term, which has its English stem
+ */
 export const toGermanStem = (term: string): string | undefined =>
   STEMMABLE_WORD.test(term) ? foldSpelling(stemWord(stripEnding(term))) : undefined;
 

@@ -1,4 +1,5 @@
 /** Narrows a set of guides to the best candidates for a search, from their stored terms. No I/O. */
+
 import { type GuideView, isTableOfContents } from '../guides/guide';
 import { containsPhrases } from './field-labels';
 import { type Query, toTitleKey } from './query';

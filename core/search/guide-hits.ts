@@ -1,4 +1,5 @@
 /** Lists of results in which guides stand among entries. No I/O. */
+
 import { type GuideView, isGuideView } from '../guides/guide';
 import type { Hit, Searchable } from './rank';
 

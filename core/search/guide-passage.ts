@@ -1,7 +1,9 @@
 /** Finds the passage of a guide that matches a search best, and its line in the file. No I/O. */
+
 import { type HeadingBlock, type MarkdownBlock, scanBlocks } from '../base/blocks';
 import type { GuideView } from '../guides/guide';
 import { toFileLine } from '../guides/line-map';
+import { measureCoverage } from './heading-fit';
 import {
   buildPassage,
   findBestMatch,
@@ -11,7 +13,6 @@ import {
   type SectionFactors,
   weighTerms,
 } from './passage';
-import { measureCoverage } from './heading-fit';
 import type { Hit, Match } from './rank';
 import { findLine, readSentences } from './sentences';
 

@@ -2,6 +2,7 @@
  * Raises the pages whose title or heading is the question. BM25 saturates, so by itself it can't tell a page that is
  * about the question from one that mentions it often. No I/O.
  */
+
 import { getTitle } from '../entry/entry';
 import { toProse } from '../text/record-content';
 import { isGuideHit, type MixedHit, type SearchResult } from './guide-hits';

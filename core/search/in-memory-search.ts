@@ -1,5 +1,12 @@
 /** Scores in-memory entries against a query. */
+
+import { getAt } from '../base/get-at';
+import { lazy } from '../base/lazy';
+import { getTitle } from '../entry/entry';
+import { isGuideView } from '../guides/guide';
+import { getRecordNumber, hasRecordNumber } from '../records/number';
 import { removeLabels } from './field-labels';
+import { namesGuide } from './guide-candidates';
 import { type Query, type QueryWord, createTermFinder, toTitleKey } from './query';
 import {
   type Candidate,
@@ -19,14 +26,8 @@ import {
   type Searchable,
   HEADLINE_BOOST,
 } from './rank';
-import { getRecordNumber, hasRecordNumber } from '../records/number';
 import { type Alternative, correctWords, findCompletions, listVocabulary } from './spelling';
-import { getTitle } from '../entry/entry';
-import { isGuideView } from '../guides/guide';
-import { namesGuide } from './guide-candidates';
-import { getAt } from '../base/get-at';
 import { toWordTerm } from './terms';
-import { lazy } from '../base/lazy';
 
 /**
  * The minimum fraction of a query's weight that a strong match has. An entry below this threshold matches only a common

@@ -2,6 +2,7 @@
  * Finds a page's headings and code fences without reading the text between them. `scanBlocks` is exact, but too slow for
  * every candidate of a search. A mistake here, such as a heading in a comment, only affects a guess. No I/O.
  */
+
 import { splitFence } from '../base/code-fence';
 
 const LANDMARK = /^(?:(#{1,6}) |[ \t]*(?:```|~~~)|(=|-)\2{2,}[ \t]*$).{0,400}/gm;

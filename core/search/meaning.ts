@@ -1,4 +1,5 @@
 /** Merges keyword matches with the entries that the hub's model finds similar to the query. No I/O. */
+
 import { getTitle } from '../entry/entry';
 import type { SimilarEntries } from '../protocol/semantic-search';
 import { looksEnglish, toEmbeddingText } from './embedding-text';

@@ -1,4 +1,5 @@
 /** Finds an entry by the words of a teammate's newer version, or of a draft edit, too. No I/O. */
+
 import { searchInMemory } from './in-memory-search';
 import type { Query } from './query';
 import type { CorpusStats, Hit, Searchable, SearchFilter } from './rank';

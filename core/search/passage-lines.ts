@@ -1,4 +1,5 @@
 /** Widens a matching passage to what a reader needs around it, and lays it out in lines. No I/O. */
+
 import { getAt } from '../base/get-at';
 import { escapeLine, toSingleLine } from '../entry/untrusted-text';
 import type { Sentence } from './sentences';
@@ -107,7 +108,10 @@ class Widening {
     return next.header === last || (!last.isCode && last.text.endsWith(':'));
   }
 
-  /** Adds the next paragraph, item or code block, or as much of it as fits. @returns whether all of it fits */
+  /**
+   * Adds the next paragraph, item or code block, or as much of it as fits.
+   * @returns whether all of it fits
+   */
   private growDown(includesSubsections: boolean): boolean {
     const { headings = [] } = this;
     const next = this.sentences[this.range.end];

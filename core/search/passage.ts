@@ -1,7 +1,8 @@
 /** Finds the passage of a text that matches a search best. No I/O. */
+
 import { getTitle } from '../entry/entry';
-import { renderLabel } from '../text/labels';
 import { toSingleLine } from '../entry/untrusted-text';
+import { renderLabel } from '../text/labels';
 import { type PassageLine, toLabel, widenPassage } from './passage-lines';
 import type { Match } from './rank';
 import type { Sentence } from './sentences';

@@ -1,4 +1,5 @@
 /** The order in which agents get entries: this project's own, then the rules it follows, then everything else. No I/O. */
+
 import { getStage } from '../entry/stage';
 import type { RuleProvenance } from '../view/entry-view';
 import { isGuideHit, type MixedHit } from './guide-hits';

@@ -1,7 +1,8 @@
 /** Parses queries, and finds their terms in text. */
+
+import { findQueryNumbers, type RecordNumber } from '../records/number';
 import { removeLabels } from './field-labels';
 import { createGermanMatcher, findGermanLines, looksGerman } from './german';
-import { findQueryNumbers, type RecordNumber } from '../records/number';
 import {
   findOtherSpellings,
   splitQueryWords,

@@ -1,14 +1,15 @@
 /** Scores entries with BM25, then selects and orders the results. Loads only as many entries as needed. */
+
 import { type EntryType, type Flag, getTitle } from '../entry/entry';
 import { type EntryKind, getEntryKind } from '../entry/entry-kind';
 import { isLeftBehind, type ShareFields } from '../entry/share-notes';
 import { getStage, type LifecycleFields } from '../entry/stage';
 import type { Abridgment } from '../protocol/guide-search';
+import { findQuestionsLine } from '../text/markers';
 import type { DeclaredStage } from '../text/status';
 import { containsPhrases } from './field-labels';
-import type { Alternative } from './spelling';
 import type { Keyword, TermFinder } from './query';
-import { findQuestionsLine } from '../text/markers';
+import type { Alternative } from './spelling';
 
 /** The fields of an entry or a guide that search uses. */
 export interface Searchable extends ShareFields, LifecycleFields {
@@ -239,7 +240,10 @@ function* iterateByRank<E extends Searchable>(
   }
 }
 
-/** Returns the best entries in order. @param loadEntry called for only as many candidates as are needed to fill the results */
+/**
+ * Returns the best entries in order.
+ * @param loadEntry called for only as many candidates as are needed to fill the results
+ */
 export function rankCandidates<E extends Searchable>(
   candidates: readonly Candidate[],
   loadEntry: (entryIndex: number) => E | undefined,
@@ -313,7 +317,10 @@ export function computeTermWeight(documentFrequency: number, entryCount: number)
   return Math.log(1 + (corpusSize - documentFrequency + 0.5) / (documentFrequency + 0.5));
 }
 
-/** Returns a term's weight. @param matchCount how many of the scored entries, of which there are `scoredCount`, have it */
+/**
+ * Returns a term's weight.
+ * @param matchCount how many of the scored entries, of which there are `scoredCount`, have it
+ */
 export function weighTerm(termIndex: number, matchCount: number, scoredCount: number, stats: CorpusStats) {
   const { omitted = EMPTY_CORPUS_STATS } = stats;
   const listedFrequency = matchCount + (omitted.documentFrequencies[termIndex] ?? 0);

@@ -1,4 +1,5 @@
 /** Removes the markup from a passage that plain Markdown doesn't have: HTML, images and site generators' tags. No I/O. */
+
 import { toPlainLine } from '../text/plain';
 
 /** Any other name in angle brackets is more likely a placeholder, as in `<your token>`. */

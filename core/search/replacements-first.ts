@@ -1,4 +1,5 @@
 /** Orders search results so that an entry comes after the entry that replaced it. No I/O. */
+
 import type { EntryReports } from '../entry/entry-warnings';
 import { getStage, type RelatedEntry } from '../entry/stage';
 import { type Hit, isEntry, type Searchable } from './rank';

@@ -1,4 +1,5 @@
 /** Converts a query to the filters that an index can apply. They only narrow the rows, and the query's test decides. */
+
 import { MAX_CREATION_DELAY_MS } from '../entry/entry-time';
 import type { SimilarFilter } from '../protocol/semantic-search';
 import type { EntryQuery } from '../view/entry-query';
@@ -12,7 +13,10 @@ export const toSearchFilter = ({
   until,
   includesEarlierVersions,
 }: EntryQuery): SearchFilter => ({
-  ...{ types, kind, project, includesSuperseded: includesEarlierVersions },
+  types,
+  kind,
+  project,
+  includesSuperseded: includesEarlierVersions,
   since: since && new Date(since.getTime() - MAX_CREATION_DELAY_MS).toISOString(),
   until: until?.toISOString(),
 });
@@ -20,6 +24,9 @@ export const toSearchFilter = ({
 const toDay = (time: Date | undefined): string | undefined => time?.toISOString().slice(0, 'YYYY-MM-DD'.length);
 
 export const toSimilarFilter = ({ types, kind, project, since, until }: EntryQuery): SimilarFilter => ({
-  ...{ types, kind, since: toDay(since), until: toDay(until) },
+  types,
+  kind,
+  since: toDay(since),
+  until: toDay(until),
   origins: project === undefined ? undefined : [project],
 });

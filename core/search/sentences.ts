@@ -1,9 +1,10 @@
 /** Splits Markdown into plain sentences, each with the headings that it stands under. No I/O. */
+
 import { getLineNumberAt, type ItemBlock, type MarkdownBlock, scanBlocks } from '../base/blocks';
 import { removeFenceLines, splitFence } from '../base/code-fence';
 import { toLetters } from '../guides/line-map';
-import { splitSentences } from '../text/plain';
 import { buildLabelPattern } from '../text/labels';
+import { splitSentences } from '../text/plain';
 import {
   createShortcutRemover,
   decodeEntities,

@@ -1,12 +1,13 @@
 /** Chooses the line that the JSON of a search result has as `match`. No I/O. */
+
 import { getTitle } from '../entry/entry';
+import { getEntryKind, getPreviewText } from '../entry/entry-kind';
+import { isBookkeepingField, readLabelKey, removeLabel } from '../text/labels';
+import { toProse } from '../text/record-content';
 import { containsPhrases, removeLineLabel } from './field-labels';
 import type { TermFinder } from './query';
 import type { Hit, SearchableEntry } from './rank';
 import { splitWords } from './words';
-import { getEntryKind, getPreviewText } from '../entry/entry-kind';
-import { toProse } from '../text/record-content';
-import { isBookkeepingField, readLabelKey, removeLabel } from '../text/labels';
 
 /** The maximum number of lines to scan per entry, because there can be many results and each can be long. */
 const MAX_SCANNED_LINES = 200;
@@ -38,8 +39,11 @@ export function findBestLine({ entry, match, via }: Hit<SearchableEntry>): strin
     const termCount = new Set(findTerms(removeLineLabel(line))).size;
     const phraseCount = phrases.filter((phrase) => containsPhrases(`\n${line}`, [phrase])).length;
     // A phrase match outweighs all term matches combined.
-    if ((phraseCount - bestPhraseCount || termCount - bestTermCount) > 0 && isInformative(line))
-      [bestLine, bestPhraseCount, bestTermCount] = [line.trim(), phraseCount, termCount];
+    if ((phraseCount - bestPhraseCount || termCount - bestTermCount) > 0 && isInformative(line)) {
+      bestLine = line.trim();
+      bestPhraseCount = phraseCount;
+      bestTermCount = termCount;
+    }
   }
   if (via === 'meaning') return removeLineLabel(bestLine).trim();
   return isDraft && bestLine !== '' ? `(draft) ${bestLine}` : bestLine;

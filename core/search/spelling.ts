@@ -1,4 +1,5 @@
 /** Finds the words that a user may have meant by an unfinished or mistyped word. No I/O. */
+
 import { lazy } from '../base/lazy';
 import type { Correction } from '../entry/search-corrections';
 import type * as EnglishWords from './english-words';

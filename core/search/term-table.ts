@@ -2,6 +2,7 @@
  * Counts the terms of many texts, so that a search can pick its candidates without reading them. The table is plain
  * data, and an unchanged text's row can be copied to the next table. No I/O.
  */
+
 import { removeLabels } from './field-labels';
 import { toGermanStem, findGermanLines, toCompoundNeedle, toGermanForms, createFormMatcher } from './german';
 import { type Searchable, splitSearchFields, HEADLINE_BOOST, getSearchLabels, type Postings } from './rank';

@@ -1,10 +1,14 @@
 /** Explains that a search is limited to a project that doesn't exist. No I/O. */
+
 import { toSingleLine } from '../entry/untrusted-text';
 import { listRespellings } from './spelling';
 
 const MAX_NAME_LENGTH = 100;
 
-/** Returns a warning, or `undefined` if the project is known. @param projects the projects that the reader can see */
+/**
+ * Returns a warning, or `undefined` if the project is known.
+ * @param projects the projects that the reader can see
+ */
 export function describeUnknownProject(name: string, projects: readonly string[]): string | undefined {
   if (projects.includes(name)) return undefined;
   const text = name.slice(0, MAX_NAME_LENGTH).toLowerCase();

@@ -1,9 +1,10 @@
 /** Tells when a search has found only entries that share a few words with the query. No I/O. */
+
+import { getTitle } from '../entry/entry';
 import { toSingleLine } from '../entry/untrusted-text';
+import { toProse } from '../text/record-content';
 import type { Keyword } from './query';
 import { getSearchLabels, type Hit, type Searchable } from './rank';
-import { getTitle } from '../entry/entry';
-import { toProse } from '../text/record-content';
 
 /** A result that has less of the query's weight than this is probably about something else. */
 const MIN_COVERAGE = 0.69;

@@ -5,6 +5,7 @@
  * Don't change a word's basic terms. Older versions of ctx share the cache, and compute the same terms to erase an entry
  * from its index. Add new kinds of terms in terms.ts instead.
  */
+
 import { stemmer } from 'stemmer';
 import { lazy } from '../base/lazy';
 
@@ -71,7 +72,10 @@ export function stemWord(word: string): string {
   return ENGLISH_WORD.test(foldedWord) ? stemmer(foldedWord) : foldedWord;
 }
 
-/** Creates a function that lists a pattern's matches. @param buildPattern builds the pattern from a letter or digit's class */
+/**
+ * Creates a function that lists a pattern's matches.
+ * @param buildPattern builds the pattern from a letter or digit's class
+ */
 export function createSplitter(buildPattern: (letterClass: string) => string): (text: string) => readonly string[] {
   const latinPattern = new RegExp(buildPattern(LATIN_LETTER_OR_DIGIT), 'g');
   let unicodePattern: RegExp | undefined;

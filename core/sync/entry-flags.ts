@@ -1,4 +1,5 @@
 /** Tracks the latest flag on each version of an entry. */
+
 import { changesFlag, entryKey, type Flag, isFlagKind } from '../entry/entry';
 import type { SequencedMark } from './validate-incoming';
 

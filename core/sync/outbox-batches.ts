@@ -1,8 +1,9 @@
 /** Selects outbox batches to send and interprets the hub's responses. No I/O. */
-import { utf8Length, type PublishedEntry } from '../entry/entry';
+
 import { HubError, type ErrorCode } from '../base/errors';
-import { fromWireError, type HubLimits, type PublishResult } from '../protocol/responses';
 import { shellCommand } from '../base/shell-quote';
+import { utf8Length, type PublishedEntry } from '../entry/entry';
+import { fromWireError, type HubLimits, type PublishResult } from '../protocol/responses';
 
 export interface SharedResult {
   readonly entry: PublishedEntry;

@@ -1,4 +1,5 @@
 /** Exponential backoff with full jitter, so that many clients do not reconnect at the same moment. */
+
 import type { Random } from '../base/program-io';
 
 const FIRST_BACKOFF_MS = 500;

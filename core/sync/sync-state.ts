@@ -1,6 +1,7 @@
 /** A sync client's observable state, as plain data for status lines, views and tests. */
-import type { Cursor } from '../protocol/log-line';
+
 import type { HubError } from '../base/errors';
+import type { Cursor } from '../protocol/log-line';
 
 export type SyncPhase = 'idle' | 'connecting' | 'replaying' | 'live' | 'waiting' | 'stopped';
 

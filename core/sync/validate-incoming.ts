@@ -2,6 +2,9 @@
  * Validates entries received from a hub, so that a malicious entry can't inject a file path, forge a header or claim a
  * false log position.
  */
+
+import { MAX_META_VALUE_BYTES } from '../base/limits';
+import { isAdoptionEntry } from '../entry/adoption-id';
 import {
   isClientName,
   isEntryId,
@@ -15,9 +18,7 @@ import {
   type Mark,
   type StoredEntry,
 } from '../entry/entry';
-import { isAdoptionEntry } from '../entry/adoption-id';
 import { DIGEST_PATTERN } from '../protocol/log-line';
-import { MAX_META_VALUE_BYTES } from '../base/limits';
 
 /**
  * Whether an entry follows every rule in docs/reference/protocol/entries.md#entry. False for marks, unknown types and

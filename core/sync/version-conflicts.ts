@@ -2,11 +2,12 @@
  * Detects conflicts between queued versions and versions on the hub. On the hub, the last version to arrive wins. No
  * I/O.
  */
+
 import type { PublishedEntry } from '../entry/entry';
 import { buildVersionChains } from '../entry/version-chains';
+import { isWithdrawal } from '../lifecycle/draft-ends';
 import { isDraft } from '../lifecycle/lifecycle';
 import { isRemoval } from '../lifecycle/verdicts';
-import { isWithdrawal } from '../lifecycle/draft-ends';
 
 export interface KnownVersion {
   readonly id: string;

@@ -1,4 +1,5 @@
 /** How each language writes comments and strings. To add a language, add a row to `LANGUAGES`. */
+
 import { SQL_DIALECTS, STANDARD_SQL } from './sql';
 import {
   BACKTICK_NAME,

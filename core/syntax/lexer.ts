@@ -1,4 +1,5 @@
 /** Finds the comments and strings in source code, in linear time and without parsing it. */
+
 import { type Language, LANGUAGES } from './languages';
 import type { Mode, SyntaxKind, SyntaxToken } from './tokens';
 

@@ -1,4 +1,5 @@
 /** SQL's dialects disagree on where comments and strings end, and a file's name doesn't say which one it uses. */
+
 import {
   BACKTICK_NAME,
   close,

@@ -1,4 +1,5 @@
 /** Recognizes test code by the usual conventions of each language. docs/reference/rule-reference.md lists them. */
+
 import { findCommentsAndStrings, type TextSpan } from './lexer';
 
 const TEST_FOLDER =

@@ -1,4 +1,5 @@
 /** Finds code spans in a paragraph. Runs in linear time, even with unmatched backticks. */
+
 import type { Span } from './fields';
 
 export function findCodeSpans(text: string): readonly Span[] {

@@ -1,8 +1,9 @@
 /** Changes the field that readers use, in a file or in shared text, and keeps all other text. No I/O. */
+
 import type { Field } from './fields';
 import { type MetadataFieldName, renderLabel } from './labels';
-import { type EntryText, parseEntryText, getField } from './parse';
 import { STATUS_MARKER, mayHaveField } from './markers';
+import { type EntryText, parseEntryText, getField } from './parse';
 
 /**
  * Returns the splice that sets a field. An empty value removes it. The label gets its standard spelling, because

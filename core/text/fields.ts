@@ -1,4 +1,5 @@
 /** Finds the `**Name**: value` paragraphs in a text. No I/O. */
+
 import { buildLabelPattern, toFieldKey } from './labels';
 
 export interface Span {

@@ -1,4 +1,5 @@
 /** The grammar of a field's label, and the fields that any entry can have. `entry-types.ts` has each type's own. */
+
 import { startsWithFence } from '../base/code-fence';
 
 /**
@@ -29,7 +30,10 @@ export const METADATA_FIELD_NAMES = FIELD_NAMES.filter(
   (name): name is MetadataFieldName => FIELDS[name] === 'metadata',
 );
 
-/** Whether a field says nothing about the entry's subject. @param key its name in lowercase */
+/**
+ * Whether a field says nothing about the entry's subject.
+ * @param key its name in lowercase
+ */
 export const isBookkeepingField = (key: string): boolean =>
   FIELD_NAMES.some((name) => name === key && FIELDS[name] !== 'origin');
 

@@ -1,4 +1,5 @@
 /** Finds the parts of an entry in which a label is only text, for readers and writers alike. No I/O. */
+
 import { type MarkdownBlock, scanBlocks } from '../base/blocks';
 import { findCodeSpans } from './code-spans';
 import type { Span } from './fields';

@@ -1,12 +1,13 @@
 /** An entry's text, parsed. Readers and writers both find its fields here, so that they agree. No I/O. */
+
 import { lazy } from '../base/lazy';
 import { type Field, findFields } from './fields';
-import { blankSpans, findLiteralText, type LiteralText } from './literal-text';
-import { type DeclaredStage, classifyField, classifyEntry } from './status';
-import { findOptionStatuses } from './option-statuses';
-import { SOURCE_MARKER, mayHaveField } from './markers';
-import { parseRecordContent } from './record-content';
 import { type MetadataFieldName, STATUS_NAME } from './labels';
+import { blankSpans, findLiteralText, type LiteralText } from './literal-text';
+import { SOURCE_MARKER, mayHaveField } from './markers';
+import { findOptionStatuses } from './option-statuses';
+import { parseRecordContent } from './record-content';
+import { type DeclaredStage, classifyField, classifyEntry } from './status';
 
 export interface EntryText {
   readonly raw: string;

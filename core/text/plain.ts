@@ -1,4 +1,5 @@
 /** Converts Markdown to the plain text of titles, lists and excerpts, in linear time. No I/O. */
+
 import { splitFence } from '../base/code-fence';
 
 /** The number of characters at the start of a text that are converted. */

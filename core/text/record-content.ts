@@ -3,6 +3,7 @@
  * `formatRecordContent` writes it. Each fact is a field of one line, and the document is quoted, so that none of its
  * lines is a field. No I/O.
  */
+
 import type { Span } from './fields';
 
 export const DOCUMENT_LABEL = '**Document**:';

@@ -1,4 +1,5 @@
 /** Finds the parts of a record in which it speaks about itself, and not about its subject. No I/O. */
+
 import { blankFencedCode } from '../base/code-fence';
 import { startsOption } from './option-statuses';
 import { classifyStatusText } from './status';

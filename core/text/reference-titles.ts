@@ -3,6 +3,7 @@
  * the file or its diff, and isn't part of the entry's content. So it isn't shared, searched or compared: on the hub, it
  * would outlive a retraction, and could name an entry that was never shared. No I/O.
  */
+
 import { blankFencedCode } from '../base/code-fence';
 
 /** A formatter may wrap the line at any space. */

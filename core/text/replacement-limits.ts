@@ -2,6 +2,7 @@
  * Finds the replacements that the rest of their sentence limits, as in "Supersedes ADR 94, but only for uploads", and
  * marks them with "(in part)", which the readers of statuses and claims understand. No I/O.
  */
+
 import { lazy } from '../base/lazy';
 import { IN_PART, REPLACED } from './partial-replacement';
 

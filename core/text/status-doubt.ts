@@ -2,6 +2,7 @@
  * Compares a record's words with the stage that it was given. Readers do this themselves, because released clients
  * reject a record with an unknown field. No I/O.
  */
+
 import { lazy } from '../base/lazy';
 import { getField } from './parse';
 import { REPLACED } from './partial-replacement';

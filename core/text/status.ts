@@ -4,15 +4,16 @@
  * uses this module. Two indexes store the result, so after changing it, increase `INDEX_VERSION` in index-writer.ts and
  * `FORMAT` in index-folder.ts. No I/O.
  */
+
 import { blankFencedCode } from '../base/code-fence';
-import type { Field } from './fields';
 import { lazy } from '../base/lazy';
+import type { Field } from './fields';
+import { buildLabelPattern } from './labels';
 import { startsOption } from './option-statuses';
 import { isAmendment, isPartialReplacement, markPartialReplacement } from './partial-replacement';
 import { markReplacementLimits } from './replacement-limits';
 import * as words from './status-words';
 import { buildPhrasePattern, foldText } from './status-words';
-import { buildLabelPattern } from './labels';
 
 /** What a status means. An entry's stage also depends on its other versions and on Git, so it can be a draft. */
 export type DeclaredStage = 'current' | 'proposed' | 'obsolete';
@@ -162,7 +163,10 @@ const classifyWords = memoize((text) =>
 );
 const readStatusCached = memoize(readStatus);
 
-/** Classifies free-form status text, such as a dated list. @returns `undefined` if no status word is recognized */
+/**
+ * Classifies free-form status text, such as a dated list.
+ * @returns `undefined` if no status word is recognized
+ */
 export const classifyStatusText = (statusText: string): DeclaredStage | undefined =>
   readStatusCached(statusText.slice(0, MAX_SCAN_LENGTH));
 

@@ -2,12 +2,13 @@
  * The released JSON of an entry (docs/reference/protocol/command-output.md#command-output). Each serializer names its
  * fields, so a new field of `EntryView` becomes public only when it is added here. No I/O.
  */
-import type { LifecycleFields, StagedEntry, VersionText } from '../entry/stage';
-import { getDeclaredStage } from '../entry/status';
-import type { EntryView, ReceivedView } from './entry-view';
-import { parseRecordContent } from '../text/record-content';
-import { type Standing, toStanding } from '../entry/standing';
+
 import type { NewerVersion } from '../entry/share-state';
+import type { LifecycleFields, StagedEntry, VersionText } from '../entry/stage';
+import { type Standing, toStanding } from '../entry/standing';
+import { getDeclaredStage } from '../entry/status';
+import { parseRecordContent } from '../text/record-content';
+import type { EntryView, ReceivedView } from './entry-view';
 
 export function pickLifecycleFields(entry: LifecycleFields): LifecycleFields {
   const { stage, number, first_id, author, imported, edited, merged, draft, successor, conflicts_with } = entry;
@@ -73,16 +74,33 @@ export function toEntryJson(entry: EntryView): object {
   const { origin, client, sequence, received_at, clock_skew_ms, supersedes, superseded_by } = entry;
   const { flag, replaced_for, share_state, newer_version } = entry;
   return {
-    ...{ source, id, name, type, kind, ...toReleasedText(entry), date, file, line, tags, section, state, rule },
-    ...{ shared_as, origin, client, sequence, received_at, clock_skew_ms, supersedes, superseded_by },
-    ...{
-      flag,
-      replaced_for,
-      share_state,
-      newer_version: toNewerVersionJson(newer_version),
-      changed_source: entry.changed_source,
-      ...pickLifecycleFields(entry),
-    },
+    source,
+    id,
+    name,
+    type,
+    kind,
+    ...toReleasedText(entry),
+    date,
+    file,
+    line,
+    tags,
+    section,
+    state,
+    rule,
+    shared_as,
+    origin,
+    client,
+    sequence,
+    received_at,
+    clock_skew_ms,
+    supersedes,
+    superseded_by,
+    flag,
+    replaced_for,
+    share_state,
+    newer_version: toNewerVersionJson(newer_version),
+    changed_source: entry.changed_source,
+    ...pickLifecycleFields(entry),
     ...toRecordJson(entry),
   };
 }
@@ -92,10 +110,22 @@ export function toFeedJson(entry: ReceivedView, unread: boolean, needsUpdate: bo
   const { id, type, kind, origin, client, sequence, supersedes, predecessors, flag, received_at, clock_skew_ms } =
     entry;
   return {
-    ...{ id, type, kind, origin, client, sequence, ...toReleasedText(entry), supersedes },
+    id,
+    type,
+    kind,
+    origin,
+    client,
+    sequence,
+    ...toReleasedText(entry),
+    supersedes,
     news_at: entry.news?.at,
     replaces: predecessors.map((predecessor) => predecessor.sequence),
-    ...{ flag, received_at, clock_skew_ms, unread, needs_update: needsUpdate, ...pickLifecycleFields(entry) },
+    flag,
+    received_at,
+    clock_skew_ms,
+    unread,
+    needs_update: needsUpdate,
+    ...pickLifecycleFields(entry),
     ...toRecordJson(entry),
   };
 }

@@ -1,4 +1,5 @@
 /** Selects entries. Clients and the hub turn their options into an {@link EntryQuery}. No I/O. */
+
 import { getPersonName } from '../entry/entry';
 import type { EntryKind } from '../entry/entry-kind';
 import type { EntryType } from '../entry/entry-types';
@@ -75,7 +76,10 @@ const bindFilter =
   (entry: Filterable, project: string): boolean =>
     value === undefined || FILTERS[name](entry, value, project);
 
-/** Creates the test that an entry must pass. @param project the reader's project */
+/**
+ * Creates the test that an entry must pass.
+ * @param project the reader's project
+ */
 export function createEntryTest(query: EntryQuery, project = ''): (entry: Filterable) => boolean {
   const wantsCheckout = query.source === 'local' && query.includesRecords === true;
   const tests = listActiveFilters(query).map((name) =>

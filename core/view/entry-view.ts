@@ -1,25 +1,26 @@
 /** An entry as readers get it. Every surface shows this result, and none adjusts it. No I/O. */
+
 import { findFutureSkew } from '../entry/clock-skew';
 import { type Flag, type StoredEntry, getTitle } from '../entry/entry';
 import type { EntryKind } from '../entry/entry-kind';
 import { getCreationTime, getIdTime, getEntryTime } from '../entry/entry-time';
 import type { EntryType } from '../entry/entry-types';
 import type { ProjectReplacement } from '../entry/entry-warnings';
+import type { HeldState } from '../entry/held-files';
 import { type ArrivedEntry, type News, toArrivedEntry } from '../entry/read-mark';
+import { RECORD_EXTENSION } from '../entry/record-source';
 import { type ShareFields, isLeftBehind } from '../entry/share-notes';
 import type { ShareState, NewerVersion } from '../entry/share-state';
 import { type LifecycleFields, type Stage, getStage } from '../entry/stage';
 import { getDeclaredStage } from '../entry/status';
-import type { DeclaredStage } from '../text/status';
-import { parseRecordContent } from '../text/record-content';
-import { getSourcePath } from '../text/parse';
+import { escapeLine } from '../entry/untrusted-text';
 import { type Replacement, type Lifecycle, type Version, toProjectReplacements } from '../lifecycle/lifecycle';
 import type { TaskState } from '../markdown/model';
-import { RECORD_EXTENSION } from '../entry/record-source';
 import { getRecordNumber, formatLabel } from '../records/number';
-import { escapeLine } from '../entry/untrusted-text';
+import { getSourcePath } from '../text/parse';
+import { parseRecordContent } from '../text/record-content';
+import type { DeclaredStage } from '../text/status';
 import { describeStatus } from './status-remarks';
-import type { HeldState } from '../entry/held-files';
 
 export interface RuleProvenance {
   /** Where the rule is defined or pinned, relative to the project. */
@@ -173,9 +174,26 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
       kind: rule === undefined ? type : 'rule',
       stage: file.isDraft === true && stage !== 'obsolete' ? 'draft' : stage,
     } as const),
-    ...{ id, type, title, content, declaredStage, date, tags, section, state, file: file.file, line, rule, origin },
-    ...{ number: first?.sequence, first_id: first?.id, author, imported, edited },
-    ...{ mirrored, record: shared?.fields.record },
+    id,
+    type,
+    title,
+    content,
+    declaredStage,
+    date,
+    tags,
+    section,
+    state,
+    file: file.file,
+    line,
+    rule,
+    origin,
+    number: first?.sequence,
+    first_id: first?.id,
+    author,
+    imported,
+    edited,
+    mirrored,
+    record: shared?.fields.record,
     createdAt,
     news: shared?.news,
     shared_as: numberedVersions.length === 0 ? undefined : numberedVersions.map(({ sequence }) => sequence),
@@ -207,8 +225,14 @@ function describeReceived({ version, lifecycle, location, inCheckout }: VersionF
     ...(inCheckout && { isRecord: true }),
     ...findFutureSkew(version),
     ...(isNewest ? fields : { stage, author, imported, superseded_by: newestId }),
-    ...{ type: version.type, title: getTitle(content), content, declaredStage: getDeclaredStage(text) },
-    ...{ number, first_id: firstId, date: timestamp.slice(0, 'YYYY-MM-DD'.length), tags: [] },
+    type: version.type,
+    title: getTitle(content),
+    content,
+    declaredStage: getDeclaredStage(text),
+    number,
+    first_id: firstId,
+    date: timestamp.slice(0, 'YYYY-MM-DD'.length),
+    tags: [],
   };
 }
 
@@ -246,7 +270,10 @@ export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
     ...describeRecord(entry),
     ...describeStatus(entry, lifecycle.replacements),
     ...(isProjectArchived === true && !isRuleInEffect && { archived: true as const }),
-    ...{ name, flag, share_state: share?.state, newer_version: share?.newerVersion },
+    name,
+    flag,
+    share_state: share?.state,
+    newer_version: share?.newerVersion,
     replacements: lifecycle.replacements,
     replaced_for: otherReplacements.length === 0 ? undefined : otherReplacements,
     predecessors: predecessors.map(({ versions }) => ({

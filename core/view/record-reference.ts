@@ -1,8 +1,9 @@
 /** Tells which record a label or a path means. No I/O. */
+
 import { RECORD_EXTENSION } from '../entry/record-source';
+import { isRemoval } from '../lifecycle/verdicts';
 import { fitsLabel, parseLabel, type RecordNumber, formatLabel } from '../records/number';
 import { type EntryView, isInCheckout } from './entry-view';
-import { isRemoval } from '../lifecycle/verdicts';
 
 export interface RecordReference {
   readonly project?: string | undefined;

@@ -1,4 +1,5 @@
 /** Finds the reason that an entry's status gives for its retirement. No I/O. */
+
 import type { LifecycleFields, StagedEntry } from '../entry/stage';
 import { getStage } from '../entry/stage';
 import { toSingleLine } from '../entry/untrusted-text';

@@ -1,4 +1,5 @@
 /** What readers are told about a record's status, beyond its stage. No I/O. */
+
 import type { LifecycleFields, RelatedEntry, Stage } from '../entry/stage';
 import { toSingleLine } from '../entry/untrusted-text';
 import { parseRecordContent } from '../text/record-content';

@@ -1,4 +1,5 @@
 /** Completes `ADR-` in a comment with one of the project's records, which the user can find by its title. */
+
 import * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
 import { MAX_CODE_BYTES } from '../../core/client/project/code-file';

@@ -1,4 +1,5 @@
 /** Puts a cited entry's title at the end of its line, and strikes through the citations of obsolete entries. */
+
 import * as vscode from 'vscode';
 import { getAt } from '../../core/base/get-at';
 import { groupBy } from '../../core/base/group-by';

@@ -1,13 +1,14 @@
 /** Hovers and Go to Definition for citations. Unlike the language server's, they can open an entry's page. */
+
 import * as vscode from 'vscode';
 import { findCitations } from '../../core/code-links/citations';
+import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
 import type { EntryView } from '../../core/view/entry-view';
 import { escapeMarkdown } from '../feed/entry-markdown';
 import { describeCitedEntry, isAtCitation, findDefinition } from '../language/citation-hints';
 import type { Project } from '../project/project';
 import { toCitationRange } from './citation-decorations';
 import { type DocumentLinks, isShownInCode } from './document-links';
-import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
 
 /** An entry that has no `origin` is the project's own. */
 export type OpenedEntry = Pick<EntryView, 'id' | 'type' | 'title' | 'origin' | 'number' | 'first_id'>;

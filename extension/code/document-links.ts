@@ -1,4 +1,5 @@
 /** Keeps the links between open files and their projects' entries, and says when they may have changed. */
+
 import * as vscode from 'vscode';
 import { onHubError } from '../../core/base/errors';
 import { CodeLinks } from '../../core/client/catalog/code-links';

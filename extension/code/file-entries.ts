@@ -1,4 +1,5 @@
 /** Shows the titles of the entries that are about a file above its first line, or above the lines that they name. */
+
 import * as vscode from 'vscode';
 import { groupByEntry } from '../../core/code-links/file-links';
 import { describeLinks, formatLabeledTitle } from '../../core/code-links/link-text';
@@ -14,8 +15,8 @@ import { createOpenCommand } from '../feed/entry-item';
 import { entryUri, showEntry } from '../feed/entry-uri';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
-import { CitationDecorations } from './citation-decorations';
 import { registerCitationCompletion } from './citation-completion';
+import { CitationDecorations } from './citation-decorations';
 import { type OpenedEntry, registerCitationProviders } from './citation-providers';
 import { DocumentLinks, isShownInCode } from './document-links';
 import { groupLensEntries } from './lens-entries';

@@ -1,4 +1,5 @@
 /** Decides which entries a file's lenses name, and in which order. Does not import `vscode`. */
+
 import { groupBy } from '../../core/base/group-by';
 import { type FileLink, groupByEntry, isCode } from '../../core/code-links/file-links';
 import type { EntryView } from '../../core/view/entry-view';

@@ -1,10 +1,11 @@
 /** Registers a `ctx mcp` server for each workspace project, so that the editor's agents work without configuration. */
+
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { findRepository } from '../../core/client/records/find-project';
+import { toProjectName } from '../../core/entry/entry';
 import { userHome } from '../../core/machine/files/platform';
 import { getEditorProxyVariables } from '../../core/machine/proxy-settings';
-import { toProjectName } from '../../core/entry/entry';
 import type { HubService } from '../hub/hub-service';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';

@@ -1,8 +1,9 @@
 /** Sets up AI agents. */
+
 import * as vscode from 'vscode';
-import type { Project } from '../project/project';
 import { queueNotification } from '../common/notification-queue';
 import { showInfo, setContext, showSuccess } from '../common/vscode-helpers';
+import type { Project } from '../project/project';
 import { type App, ensureContextFolder } from './app';
 import { findBuiltInAgent } from './editor-forks';
 import { completeWalkthroughStep } from './walkthrough';

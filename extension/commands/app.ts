@@ -1,9 +1,11 @@
 /** Services used by all commands, and helpers for choosing which project a command applies to. */
+
 import * as vscode from 'vscode';
 import { createContextFiles } from '../../core/client/project/context-file';
+import type { FileEntries } from '../code/file-entries';
+import { showInfo } from '../common/vscode-helpers';
 import type { FeedController } from '../feed/feed-controller';
 import type { FeedView } from '../feed/feed-view';
-import type { FileEntries } from '../code/file-entries';
 import type { OpenPages } from '../feed/open-pages';
 import type { ProjectsView } from '../feed/projects-view';
 import type { HubService } from '../hub/hub-service';
@@ -12,7 +14,6 @@ import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import type { RulesFeature } from '../rules/rules-feature';
 import { CONNECT_ACTIONS, type Sharing } from '../share/sharing';
-import { showInfo } from '../common/vscode-helpers';
 
 export interface App {
   readonly context: vscode.ExtensionContext;

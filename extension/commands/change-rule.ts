@@ -1,17 +1,18 @@
 /** Edit, Turn Off, Turn On and Delete, from a rule's menu or its page. */
+
 import * as vscode from 'vscode';
 import { HubError } from '../../core/base/errors';
+import { toRuleEntryId } from '../../core/entry/rule-id';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { sha256Hex } from '../../core/machine/files/sha256';
 import { toMessageText } from '../common/safe-text';
 import { showSuccess, showWarning } from '../common/vscode-helpers';
 import { TURN_OFF_COMMAND } from '../language/rules/editor-protocol';
 import type { TurnOffArguments } from '../language/rules/quick-fixes';
-import { closeRulePages, openRuleMatch } from '../rules/rule-pages';
 import type { RuleDetails } from '../rules/rule-info';
+import { closeRulePages, openRuleMatch } from '../rules/rule-pages';
 import { type App, requireTrust } from './app';
 import { getRuleTarget } from './rule-files';
-import { toRuleEntryId } from '../../core/entry/rule-id';
-import { sha256Hex } from '../../core/machine/files/sha256';
 
 async function requireRule({ rules }: App, argument: unknown): Promise<RuleDetails> {
   const { root, ruleId } = getRuleTarget(argument) ?? {};

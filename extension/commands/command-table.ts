@@ -1,19 +1,20 @@
 /** Maps each command ID to its handler and preconditions. */
+
 import * as vscode from 'vscode';
 import type { EntryType } from '../../core/entry/entry';
+import { parseFieldArguments } from '../common/field-prompts';
+import { type CommandHandler, showInfo } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
 import { showLocalEntry } from '../feed/entry-uri';
 import { SHOW_ALL } from '../feed/feed-filter';
 import type { ImportRow } from '../feed/feed-model';
-import type { UnsharedRow } from '../feed/needs-you-items';
 import { type SelectedGuide, toGuideAddress } from '../feed/guide-uri';
+import type { UnsharedRow } from '../feed/needs-you-items';
 import { type FileAddress, openLinkedFile } from '../feed/page-links';
 import type { RuleAddress } from '../language/rule-links';
 import type { Project } from '../project/project';
 import type { FileRange } from '../rules/rule-page-html';
 import { openRuleMatch } from '../rules/rule-pages';
-import { type CommandHandler, showInfo } from '../common/vscode-helpers';
-import { parseFieldArguments } from '../common/field-prompts';
 import { setUpAgents } from './agents';
 import { type App, chooseTrustedProject, requireConnected } from './app';
 import { deleteRule, editRule, turnOffRule, turnOnRule } from './change-rule';
@@ -27,18 +28,18 @@ import * as follow from './follow-rules';
 import { toggleGuideSearch } from './guide-search';
 import * as hub from './hub-commands';
 import { runImport } from './import-entries';
+import { inviteTeammate } from './invite';
 import { mirrorRepository } from './mirror';
 import { newRule, turnIntoRule, turnRowIntoRule } from './new-rule';
-import { openRule, updateRuleIndexCommand } from './rule-files';
 import { acceptEntry, deleteEntry, editEntry, retireEntry, withdrawDraft } from './own-entries';
 import { resolveEntry } from './resolve-entry';
-import { updateImports } from './stale-imports';
+import { openRule, updateRuleIndexCommand } from './rule-files';
 import { showSearch } from './search';
 import { toggleSemanticSearch } from './semantic-search';
 import { retryPending, shareEdited, shareUnshared, shareUnsharedRow } from './share-checklist';
 import * as share from './share-commands';
 import { shareRule } from './share-rule';
-import { inviteTeammate } from './invite';
+import { updateImports } from './stale-imports';
 
 type ProjectCommand = (app: App, project: Project) => unknown;
 

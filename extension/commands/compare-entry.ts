@@ -1,9 +1,11 @@
 /** Compare and Show History, which open VS Code's diff editor. */
+
 import * as vscode from 'vscode';
+import type { EntryHistory } from '../../core/client/catalog/catalog';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { describeVersionChange } from '../../core/lifecycle/version-history';
-import { toExcerpt, toQuickPickText, withoutIcons } from '../common/safe-text';
 import { showPassingNotice } from '../common/passing-notice';
+import { toExcerpt, toQuickPickText, withoutIcons } from '../common/safe-text';
 import { toStableCommand } from '../common/stable-command';
 import { showInfo } from '../common/vscode-helpers';
 import { type SelectedEntry, toSelectedEntry } from '../feed/entry-actions';
@@ -14,7 +16,6 @@ import { MISSING_ENTRY_MESSAGE } from '../feed/entry-uri';
 import { formatDay } from '../feed/page-sections';
 import type { App } from './app';
 import { NOT_SHARED_MESSAGE } from './feed-commands';
-import type { EntryHistory } from '../../core/client/catalog/catalog';
 
 async function readShared({ projects }: App, { source, entry }: SelectedEntry) {
   const page = await readEntry(projects, { ...entry, source });

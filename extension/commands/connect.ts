@@ -1,14 +1,14 @@
 /** Connects a project to the local hub, or to a remote hub using an invitation or the admin token. */
+
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { buildFolderClientName, getDefaultNames, requireConnection } from '../../core/client/state/connection-file';
-import { findOrphanedOutboxes } from '../../core/client/setup/moved-project';
+import { HubError, getErrorMessage, onHubError } from '../../core/base/errors';
+import { createHubDir } from '../../core/client/project/hub-directory';
 import { getDefaultProjectName } from '../../core/client/project/project-directory';
 import { readProjectFile, isProjectFileCommitted } from '../../core/client/project/project-file';
-import { PROJECT_FILE } from '../../core/git/project-settings';
 import { ProjectChoiceError } from '../../core/client/setup/choose-project';
 import { describeInvitation, joinWithInvitation } from '../../core/client/setup/join';
-import { type JoinedHub, readJoinedHubs } from '../../core/client/state/joined-hubs';
+import { findOrphanedOutboxes } from '../../core/client/setup/moved-project';
 import {
   readPreviousConnection,
   registerWithAdminToken,
@@ -16,27 +16,28 @@ import {
   registerWithJoinedHub,
   type Registration,
 } from '../../core/client/setup/registration';
-import { isProjectName, getTitle } from '../../core/entry/entry';
-import { HubError, getErrorMessage, onHubError } from '../../core/base/errors';
-import { parseHubAddress } from '../../core/protocol/hub-address';
-import { parseInvitation } from '../../core/protocol/invitation';
-import type { Project } from '../project/project';
-import { pickMany } from '../common/pick-many';
-import { showConfirmation, showInfo, getSetting, showSuccess } from '../common/vscode-helpers';
-import { queueNotification } from '../common/notification-queue';
-import { toMessageText } from '../common/safe-text';
-import { type App, chooseTrustedProject, createEntryFiles, requireTrust } from './app';
-import { parsePublicAddress } from '../../core/protocol/public-address';
-import { isSignInExpired } from '../project/connection-status';
-import { followMovedHub } from './follow-move';
+import { buildFolderClientName, getDefaultNames, requireConnection } from '../../core/client/state/connection-file';
 import { type DepartedHub, explainDepartedHub } from '../../core/client/state/departed-hub';
-import { signInToHub } from './sign-in';
+import { type JoinedHub, readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { listAddresses } from '../../core/client/transport/address-failover';
 import { findRenewalFailure } from '../../core/client/transport/sign-in-renewal';
-import { openEditorCheckout } from '../project/open-checkout';
-import { listDirectory } from '../../core/machine/files/regular-file';
-import { createHubDir } from '../../core/client/project/hub-directory';
+import { isProjectName, getTitle } from '../../core/entry/entry';
+import { PROJECT_FILE } from '../../core/git/project-settings';
 import { requireCheckedOut } from '../../core/git/sparse-checkout';
+import { listDirectory } from '../../core/machine/files/regular-file';
+import { parseHubAddress } from '../../core/protocol/hub-address';
+import { parseInvitation } from '../../core/protocol/invitation';
+import { parsePublicAddress } from '../../core/protocol/public-address';
+import { queueNotification } from '../common/notification-queue';
+import { pickMany } from '../common/pick-many';
+import { toMessageText } from '../common/safe-text';
+import { showConfirmation, showInfo, getSetting, showSuccess } from '../common/vscode-helpers';
+import { isSignInExpired } from '../project/connection-status';
+import { openEditorCheckout } from '../project/open-checkout';
+import type { Project } from '../project/project';
+import { type App, chooseTrustedProject, createEntryFiles, requireTrust } from './app';
+import { followMovedHub } from './follow-move';
+import { signInToHub } from './sign-in';
 
 const { env } = process;
 

@@ -1,4 +1,5 @@
 /** Hands the procedure for drafting rules to the user's agent. ctx itself calls no model. */
+
 import * as vscode from 'vscode';
 import { showInfo } from '../common/vscode-helpers';
 import type { Project } from '../project/project';

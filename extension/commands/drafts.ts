@@ -1,4 +1,5 @@
 /** Starts an entry that the user finishes in its file: the project's next ADR, or a template in `.context`. */
+
 import { v7 as uuid } from 'uuid';
 import * as vscode from 'vscode';
 import { prepareFileForDraft } from '../../core/client/project/context-file';

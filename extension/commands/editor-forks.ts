@@ -19,7 +19,10 @@ export class CursorServers {
 
   private constructor(private readonly api: CursorMcpApi) {}
 
-  /** @param editorApi the `vscode` module @returns `undefined` in other editors */
+  /**
+   * @param editorApi the `vscode` module
+   * @returns `undefined` in other editors
+   */
   static find(editorApi: object): CursorServers | undefined {
     const { registerServer, unregisterServer } =
       (editorApi as { readonly cursor?: { readonly mcp?: Partial<CursorMcpApi> } }).cursor?.mcp ?? {};

@@ -1,31 +1,32 @@
 /** Copies a link to an entry or a guide, and opens the links that teammates send. */
+
 import * as vscode from 'vscode';
 import { getErrorMessage, onHubError } from '../../core/base/errors';
 import { catchUp } from '../../core/client/cache/catch-up';
-import { projectPaths } from '../../core/client/project/project-directory';
 import { findLinkedProject, loadLinkedHub } from '../../core/client/catalog/entry-links';
 import { createGuideLink } from '../../core/client/catalog/guide-pages';
-import { type ParsedGuideLink, parseGuideLink } from '../../core/guides/guide-link';
-import { MISSING_GUIDE_MESSAGE, readGuide } from '../feed/guide-renderer';
-import { type GuideAddress, type SelectedGuide, showGuide } from '../feed/guide-uri';
-import { setPlace } from '../feed/page-places';
-import { readAccess } from '../project/query-access';
-import { toggleConsent } from './query-consent';
-import { toMessageText } from '../common/safe-text';
+import { projectPaths } from '../../core/client/project/project-directory';
 import { getTitle } from '../../core/entry/entry';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { type ParsedGuideLink, parseGuideLink } from '../../core/guides/guide-link';
 import {
   describeRenumberedLink,
   encodeLinkPart,
   formatEntryLink,
   parseEntryLink,
 } from '../../core/protocol/entry-link';
+import { toMessageText } from '../common/safe-text';
 import { showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
+import { findHistory } from '../feed/entry-page';
 import { readEntry, findReader } from '../feed/entry-reader';
 import { entryUri, showEntry } from '../feed/entry-uri';
+import { MISSING_GUIDE_MESSAGE, readGuide } from '../feed/guide-renderer';
+import { type GuideAddress, type SelectedGuide, showGuide } from '../feed/guide-uri';
+import { setPlace } from '../feed/page-places';
+import { readAccess } from '../project/query-access';
 import { type App, requireTrust } from './app';
-import { findHistory } from '../feed/entry-page';
+import { toggleConsent } from './query-consent';
 
 const { env } = process;
 const SYNC_TIMEOUT_MS = 5_000;

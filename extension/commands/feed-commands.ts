@@ -1,4 +1,5 @@
 /** Commands for an entry's row or page. */
+
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';

@@ -1,4 +1,5 @@
 /** Commands that choose what the feed shows. */
+
 import * as vscode from 'vscode';
 import type { EntryName } from '../../core/entry/entry';
 import { ENTRY_KINDS, getKindInfo } from '../../core/entry/entry-kind';

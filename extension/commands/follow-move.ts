@@ -1,4 +1,5 @@
 /** The editor's side of following a hub to a new address. */
+
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
 import { describeLeftBehind, followHub, type MoveOptions, type MoveTarget } from '../../core/client/setup/move-hub';
@@ -10,7 +11,10 @@ const confirm: MoveOptions['confirm'] = ({ address, doubt }, projectDirs) => {
   return showConfirmation(`Move to ${toMessageText(address)}?`, detail, 'Move');
 };
 
-/** Moves this machine's projects if their hub is now at this address. @returns the hub's ID if it is */
+/**
+ * Moves this machine's projects if their hub is now at this address.
+ * @returns the hub's ID if it is
+ */
 export async function followMovedHub(target: MoveTarget): Promise<string | undefined> {
   const progress = { location: vscode.ProgressLocation.Window, title: 'Contacting the hub' };
   const options = { env: process.env, signal: new AbortController().signal, confirm };

@@ -1,4 +1,5 @@
 /** Commands for following sources, reviewing their updates and unfollowing them. */
+
 import * as vscode from 'vscode';
 import { getErrorMessage, HubError } from '../../core/base/errors';
 import { pluralize } from '../../core/base/units';
@@ -7,6 +8,7 @@ import { classifyGitAddress } from '../../core/rules/following/git-address';
 import { FOLLOWED_RULES_DIR, RULES_CONFIG_FILE } from '../../core/rules/formats/model';
 import { toMessageText, toQuickPickText } from '../common/safe-text';
 import { createAction, showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
+import type { SelectedEntry } from '../feed/entry-actions';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
 import { confirmChanges } from '../rules/confirm-rule-page';
@@ -16,12 +18,14 @@ import type { PendingUpdate } from '../rules/rule-info';
 import type { RuleProject } from '../rules/rule-project';
 import { type App, ensureContextFolder, requireTrust } from './app';
 import { getRuleTarget, refreshAgentIndex } from './rule-files';
-import type { SelectedEntry } from '../feed/entry-actions';
 
 const withProgress = <T>(title: string, work: () => Promise<T>): Thenable<T> =>
   vscode.window.withProgress({ location: vscode.ProgressLocation.Window, title }, work);
 
-/** Shows an update, and writes exactly that update if the user accepts it. @param retry fetches and reviews it again */
+/**
+ * Shows an update, and writes exactly that update if the user accepts it.
+ * @param retry fetches and reviews it again
+ */
 async function reviewAndAccept(
   app: App,
   project: RuleProject,

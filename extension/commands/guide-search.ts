@@ -1,4 +1,5 @@
 /** Other projects' guides in the editor: which hubs a search asks for them, and turning that on or off. */
+
 import { HubError } from '../../core/base/errors';
 import { HubGuideSearch } from '../../core/client/catalog/hub-guides';
 import { allowQueries } from '../../core/client/catalog/query-access';

@@ -2,22 +2,23 @@
  * Hub commands: start and stop the local hub, open the web UI, choose subscriptions, send pending entries and copy
  * diagnostics.
  */
+
 import os from 'node:os';
 import * as vscode from 'vscode';
+import { pluralize } from '../../core/base/units';
 import { replaceConnection } from '../../core/client/cache/cache-lifecycle';
-import { requireConnection } from '../../core/client/state/connection-file';
 import { createWebUiLink, buildSignInLink } from '../../core/client/setup/web-ui-link';
+import { requireConnection } from '../../core/client/state/connection-file';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { WEB_UI_HOST } from '../../core/protocol/web-api';
-import { pluralize } from '../../core/base/units';
-import { isLocalHubStopped } from '../project/connection-status';
-import type { Project } from '../project/project';
-import { describeConnection } from '../project/status-bar';
 import { pickMany } from '../common/pick-many';
 import { showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
-import { type App, requireTrust } from './app';
+import { isLocalHubStopped } from '../project/connection-status';
 import { openEditorCheckout } from '../project/open-checkout';
+import type { Project } from '../project/project';
+import { describeConnection } from '../project/status-bar';
+import { type App, requireTrust } from './app';
 
 const { env } = process;
 

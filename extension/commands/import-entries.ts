@@ -1,4 +1,5 @@
 /** The command that imports existing ADRs and agent guidelines by running `ctx import`. */
+
 import type * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
@@ -6,14 +7,14 @@ import { pluralize } from '../../core/base/units';
 import type { EntryType } from '../../core/entry/entry';
 import type { StaleSource } from '../../core/import/stale-source';
 import { isRecord, suggestImports } from '../../core/import/suggested-imports';
+import { queueNotification } from '../common/notification-queue';
+import { pickMany } from '../common/pick-many';
+import { createAction, DISMISS_ACTION, showInfo, showSuccess } from '../common/vscode-helpers';
+import { showLocalEntry } from '../feed/entry-uri';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import { createConnectActions } from '../share/sharing';
-import { showLocalEntry } from '../feed/entry-uri';
-import { pickMany } from '../common/pick-many';
-import { queueNotification } from '../common/notification-queue';
-import { createAction, DISMISS_ACTION, showInfo, showSuccess } from '../common/vscode-helpers';
 import { type App, ensureContextFolder } from './app';
 import { showShareChecklist } from './share-checklist';
 

@@ -1,9 +1,10 @@
 /** Invite a Teammate: opens a private hub if its owner agrees, and copies a message with the invitation. */
+
 import * as vscode from 'vscode';
 import { formatUtcTime } from '../../core/base/units';
 import { enableOneFilePerEntry, ONE_FILE_OFFER, takeOneFileOffer } from '../../core/client/project/entry-files';
-import { transliterate } from '../../core/machine/lookup/typed-names';
 import { sanitizeName } from '../../core/entry/entry';
+import { transliterate } from '../../core/machine/lookup/typed-names';
 import { formatInvitationMessage } from '../../core/protocol/invitation-link';
 import { isPersonName, RESERVED_NAMES } from '../../core/protocol/roles';
 import { queueNotification } from '../common/notification-queue';

@@ -1,18 +1,19 @@
 /** Mirror This Repository: shows what `ctx hub mirror` would do for the project, asks, runs it, and connects the clone. */
+
 import * as vscode from 'vscode';
+import { HubError } from '../../core/base/errors';
+import { shellCommand } from '../../core/base/shell-quote';
 import { HOUR_MS, pluralize } from '../../core/base/units';
+import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { readMainRemoteUrl } from '../../core/git/default-branch';
 import { readFolderPrefix } from '../../core/git/file-history';
+import { requireGit } from '../../core/git/process';
+import { findRepositoryRoot } from '../../core/git/repository';
+import { findHead } from '../../core/git/revisions';
 import { showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import type { App } from './app';
-import { HubError } from '../../core/base/errors';
-import { shellCommand } from '../../core/base/shell-quote';
-import { readJoinedHubs } from '../../core/client/state/joined-hubs';
-import { findRepositoryRoot } from '../../core/git/repository';
-import { requireGit } from '../../core/git/process';
-import { findHead } from '../../core/git/revisions';
 import { registerWithLocalHub } from './connect';
 import { completeWalkthroughStep } from './walkthrough';
 

@@ -1,10 +1,13 @@
 /** Creates a rule from selected code or from an entry. The user says what breaks it, and sees its matches first. */
+
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { getSharedContent } from '../../core/markdown/parse';
 import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/base/limits';
 import { toMessageText } from '../common/safe-text';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
+import type { SelectedEntry } from '../feed/entry-actions';
+import { readEntry } from '../feed/entry-reader';
 import { classifyContextFile } from '../language/context-file';
 import { revealExistingViolations } from '../language/rule-links';
 import { showIgnoredWarning } from '../project/ignored-warning';
@@ -21,8 +24,6 @@ import { saveAndFindEntry } from '../share/local-entry';
 import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
 import { withStoredEntry } from './feed-commands';
 import { refreshAgentIndex } from './rule-files';
-import type { SelectedEntry } from '../feed/entry-actions';
-import { readEntry } from '../feed/entry-reader';
 
 /** @param validate throws if the text is invalid. It isn't called for empty text. */
 function askSetting(
@@ -40,7 +41,10 @@ function askSetting(
   return vscode.window.showInputBox({ ...options, validateInput, ignoreFocusOut: true });
 }
 
-/** Asks for the globs and the pattern. @returns undefined if the user canceled */
+/**
+ * Asks for the globs and the pattern.
+ * @returns undefined if the user canceled
+ */
 async function askGlobsAndPattern(draft: RuleDraft): Promise<RuleDraft | undefined> {
   // Load the regular expression engine on demand, to keep it out of activation.
   const { compileGlobs, splitGlobList } = await import('../../core/rules/patterns/globs');

@@ -1,22 +1,23 @@
 /** Edit, Accept, Withdraw, Retire and Delete for a project's own entries. */
+
 import fs from 'node:fs';
 import * as vscode from 'vscode';
+import type { Change, ChangeResult } from '../../core/client/operations/change';
+import { ACCEPTANCE_LABELS, formatDraftName, WITHDRAWAL_NOTE } from '../../core/entry/stage-notes';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { toMessageText } from '../common/safe-text';
+import { askText, SavedText } from '../common/text-prompt';
 import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { openEditorCheckout } from '../project/open-checkout';
-import { askText, SavedText } from '../common/text-prompt';
+import type { Project } from '../project/project';
 import { describePlanAudience } from '../share/audience';
-import { saveEntryFiles } from '../share/local-entry';
 import { showFollowUpOffers, showRestoreOffer } from '../share/follow-up-offers';
+import { saveEntryFiles } from '../share/local-entry';
+import { confirmStep } from '../share/sharing';
 import { foldOtherEntries } from '../share/writing-view';
 import { type App, requireTrust } from './app';
-import { ACCEPTANCE_LABELS, formatDraftName, WITHDRAWAL_NOTE } from '../../core/entry/stage-notes';
-import { toMessageText } from '../common/safe-text';
-import { confirmStep } from '../share/sharing';
-import type { Project } from '../project/project';
-import type { Change, ChangeResult } from '../../core/client/operations/change';
 
 const GONE_MESSAGE = "This entry is no longer in the project's files.";
 

@@ -1,4 +1,5 @@
 /** Asks the user whether a hub may see their queries. */
+
 import { allowQueries, type QueryAccess } from '../../core/client/catalog/query-access';
 import { explainConsent } from '../../core/client/state/query-consent';
 import { showConfirmation } from '../common/vscode-helpers';

@@ -1,4 +1,5 @@
 /** Asks what to do with a shared entry or change that the default branch doesn't have, and tells its readers. */
+
 import * as vscode from 'vscode';
 import type { Change } from '../../core/client/operations/change';
 import { toPlainTitle } from '../../core/entry/untrusted-text';

@@ -1,4 +1,5 @@
 /** Helpers for the commands that open or change a project's rule files. */
+
 import { getErrorMessage } from '../../core/base/errors';
 import { showWarning } from '../common/vscode-helpers';
 import { showLocalEntry } from '../feed/entry-uri';

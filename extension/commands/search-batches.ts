@@ -1,4 +1,5 @@
 /** Builds the initial query and the result batches for the search quick pick. Does not import `vscode`. */
+
 import { parseAllWordsQuery, parseQuery, type Query } from '../../core/search/search';
 
 export const MAX_SEARCH_HITS = 50;

@@ -1,4 +1,5 @@
 /** Adds what only a hub can find to the results on the screen: related entries, and other projects' guides. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import type * as vscode from 'vscode';
 import type { HubGuideSearch } from '../../core/client/catalog/hub-guides';

@@ -1,4 +1,5 @@
 /** The rows and the title of the search quick pick. */
+
 import * as vscode from 'vscode';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { getKindInfo } from '../../core/entry/entry-kind';
@@ -7,9 +8,9 @@ import { describeCorrections } from '../../core/entry/search-corrections';
 import { getEditorLabel } from '../../core/entry/stage';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import type { GuideView } from '../../core/guides/guide';
+import { summarizeHit } from '../../core/search/entry-passage';
 import { isGuideHit, type MixedHit } from '../../core/search/guide-hits';
 import { findGuidePassage } from '../../core/search/guide-passage';
-import { summarizeHit } from '../../core/search/entry-passage';
 import type { Hit } from '../../core/search/search';
 import { findMissingWords } from '../../core/search/weak-match';
 import { type EntryView, getShortName } from '../../core/view/entry-view';

@@ -1,4 +1,5 @@
 /** Shows search results in the editor while the search stays open. */
+
 import * as vscode from 'vscode';
 import { findTab } from '../feed/entry-uri';
 import type { HitItem } from './search-items';

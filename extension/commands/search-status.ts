@@ -1,4 +1,5 @@
 /** Shows a search's progress and warnings above its input box. */
+
 import * as vscode from 'vscode';
 import { toMessageText } from '../common/safe-text';
 import { DISMISS_ACTION, showWarning } from '../common/vscode-helpers';

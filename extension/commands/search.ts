@@ -1,5 +1,7 @@
 /** The search quick pick. It searches as the user types, using the same ranking as `ctx search`. */
+
 import * as vscode from 'vscode';
+import { describeExpiredDrafts } from '../../core/search/expired-drafts';
 import { showInfo } from '../common/vscode-helpers';
 import { CONNECT_ACTIONS } from '../share/sharing';
 import type { App } from './app';
@@ -9,7 +11,6 @@ import { describeResults, type HitItem, toHitItem } from './search-items';
 import { Preview } from './search-preview';
 import { SearchStatus } from './search-status';
 import { dropDuplicates, type ProjectHit, WindowSearch } from './window-search';
-import { describeExpiredDrafts } from '../../core/search/expired-drafts';
 
 /** It is kept only in memory, because a query may quote a secret. */
 let lastQuery = '';

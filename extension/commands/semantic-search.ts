@@ -1,4 +1,5 @@
 /** Semantic search in the editor: asking the hubs, asking the user for consent, and turning it on for the local hub. */
+
 import { HubError } from '../../core/base/errors';
 import type { QueryAccess } from '../../core/client/catalog/query-access';
 import { requestSimilar, type SimilarResponse } from '../../core/client/catalog/similar-request';

@@ -1,12 +1,16 @@
 /** Shares existing entries through a checklist, so that the user sees each entry before it is sent. */
+
 import * as vscode from 'vscode';
+import { groupBy } from '../../core/base/group-by';
 import { getTitle } from '../../core/entry/entry';
 import { getKindInfo, getPreviewText } from '../../core/entry/entry-kind';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { groupBy } from '../../core/base/group-by';
+import { removeField } from '../../core/text/edit';
+import { getField } from '../../core/text/parse';
 import { pickMany } from '../common/pick-many';
 import { toExcerpt, toQuickPickText } from '../common/safe-text';
 import { showSuccess, showWarning } from '../common/vscode-helpers';
+import type { SelectedEntry } from '../feed/entry-actions';
 import { showLocalEntry } from '../feed/entry-uri';
 import type { Project } from '../project/project';
 import { saveEntryFiles } from '../share/local-entry';
@@ -19,9 +23,6 @@ import {
 } from '../share/unshared-entries';
 import { type App, requireConnected } from './app';
 import { publishPending } from './hub-commands';
-import type { SelectedEntry } from '../feed/entry-actions';
-import { getField } from '../../core/text/parse';
-import { removeField } from '../../core/text/edit';
 
 interface Choice {
   readonly project: Project;
@@ -73,7 +74,10 @@ function toItems(choices: readonly Choice[], isPreselected: boolean | undefined)
   ]);
 }
 
-/** Shows the checklist, and opens the highlighted entry behind it. @returns no entries if the user canceled */
+/**
+ * Shows the checklist, and opens the highlighted entry behind it.
+ * @returns no entries if the user canceled
+ */
 async function pickEntries(
   choices: readonly Choice[],
   { title, isPreselected }: Checklist,

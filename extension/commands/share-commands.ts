@@ -1,37 +1,38 @@
 /** Commands for creating entries, from scratch or from the selected text, and for sharing new and existing entries. */
+
 import path from 'node:path';
 import * as vscode from 'vscode';
+import { HubError } from '../../core/base/errors';
 import { getLocalId } from '../../core/client/project/local-entries';
-import type { ContextEntry, Splice } from '../../core/markdown/model';
-import type { Span } from '../../core/text/fields';
-import { hasHeadingEntries, parseContext } from '../../core/markdown/parse';
+import { isContextPath } from '../../core/code-links/file-links';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
-import { HubError } from '../../core/base/errors';
 import { formatReference } from '../../core/lifecycle/references';
-import { belongsToProject, classifyContextFile } from '../language/context-file';
-import { openEditorCheckout } from '../project/open-checkout';
-import type { Project } from '../project/project';
-import type { CodeSelection } from '../share/code-selection';
-import { addLocally, saveAndFindEntry, saveEntryFiles } from '../share/local-entry';
-import { shareLocalEntry, shareWithPredecessors } from '../share/predecessors';
-import { SavedEntry } from '../share/saved-entry';
-import { resumeTemplate } from '../share/insert-template';
-import { findGap, listTabStops, removeUnfilledFields } from '../share/unfinished-entry';
+import { toRelativePath } from '../../core/machine/files/relative-path';
+import type { ContextEntry, Splice } from '../../core/markdown/model';
+import { hasHeadingEntries, parseContext } from '../../core/markdown/parse';
+import type { Span } from '../../core/text/fields';
+import { FIELD_STEPS } from '../common/field-prompts';
 import { showPassingNotice } from '../common/passing-notice';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
-import { FIELD_STEPS } from '../common/field-prompts';
-import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
-import { type ConnectOptions, ensureConnected } from './connect';
-import { toRelativePath } from '../../core/machine/files/relative-path';
 import type { SelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { MISSING_ENTRY_MESSAGE } from '../feed/entry-uri';
-import { isContextPath } from '../../core/code-links/file-links';
-import { type FieldValues, startDecision, startDraft } from './drafts';
-import { shareFromPrompts } from './share-prompts';
+import { belongsToProject, classifyContextFile } from '../language/context-file';
+import { openEditorCheckout } from '../project/open-checkout';
+import type { Project } from '../project/project';
 import { addRecord, choosePlace } from '../records/new-record';
 import { findFileRecord } from '../records/record-lenses';
+import type { CodeSelection } from '../share/code-selection';
+import { resumeTemplate } from '../share/insert-template';
+import { addLocally, saveAndFindEntry, saveEntryFiles } from '../share/local-entry';
+import { shareLocalEntry, shareWithPredecessors } from '../share/predecessors';
+import { SavedEntry } from '../share/saved-entry';
+import { findGap, listTabStops, removeUnfilledFields } from '../share/unfinished-entry';
+import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
+import { type ConnectOptions, ensureConnected } from './connect';
+import { type FieldValues, startDecision, startDraft } from './drafts';
+import { shareFromPrompts } from './share-prompts';
 
 /**
  * Creates an entry from prompts, or from the values that a keybinding or another extension gives. If those have a title

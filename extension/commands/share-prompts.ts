@@ -1,4 +1,5 @@
 /** Asks for a new entry's title and reason, shares it, and leaves the user in their code. */
+
 import * as vscode from 'vscode';
 import type { ShareOutcome } from '../../core/client/operations/change';
 import type { EntryType } from '../../core/entry/entry';

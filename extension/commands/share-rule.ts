@@ -1,4 +1,5 @@
 /** Shares one of the project's rules, after showing what the hub will receive. */
+
 import * as vscode from 'vscode';
 import { type Question, toError } from '../../core/client/operations/change';
 import { getTitle } from '../../core/entry/entry';

@@ -1,8 +1,9 @@
 /** The editor's side of signing in with the company's OpenID provider. */
+
 import * as vscode from 'vscode';
 import { type BrowserRequest, requireProvider, signInWithBrowser } from '../../core/client/setup/browser-sign-in';
-import { fetchSignInSettings } from '../../core/client/transport/sign-in-request';
 import type { JoinedHub } from '../../core/client/state/joined-hubs';
+import { fetchSignInSettings } from '../../core/client/transport/sign-in-request';
 import type { PublicAddress } from '../../core/protocol/public-address';
 import { toMessageText } from '../common/safe-text';
 import { showConfirmation, showSuccess } from '../common/vscode-helpers';

@@ -1,8 +1,9 @@
 /** Reports imported ADRs and guideline files that have changed since the import, and offers to update their entries. */
+
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { pluralize } from '../../core/base/units';
 import { getErrorMessage } from '../../core/base/errors';
+import { pluralize } from '../../core/base/units';
 import { getImportHistoryPath, readImportHistory } from '../../core/client/project/import-history';
 import { formatStaleSource, type StaleSource } from '../../core/import/stale-source';
 import { toStableCommand } from '../common/stable-command';

@@ -1,4 +1,5 @@
 /** Completes steps of the Get Started walkthrough. */
+
 import * as vscode from 'vscode';
 import type { App } from './app';
 

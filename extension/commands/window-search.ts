@@ -1,4 +1,5 @@
 /** Searches the entries and guides of all projects in the window as one list. Does not import `vscode`. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import type { AnswerOptions } from '../../core/client/catalog/catalog';
@@ -23,7 +24,12 @@ export const getHitKey = ({ project, hit }: ProjectHit): string =>
 /** Projects often receive the same entries. */
 export function dropDuplicates(hits: readonly ProjectHit[], knownHits: readonly ProjectHit[]): readonly ProjectHit[] {
   const seenKeys = new Set(knownHits.map(getHitKey));
-  return hits.filter((result) => seenKeys.size < seenKeys.add(getHitKey(result)).size);
+  return hits.filter((result) => {
+    const key = getHitKey(result);
+    const isNew = !seenKeys.has(key);
+    seenKeys.add(key);
+    return isNew;
+  });
 }
 
 export class WindowSearch {

@@ -1,4 +1,5 @@
 /** The prompts for each entry type, in order. This module has no side effects. */
+
 import type { EntryType } from '../../core/entry/entry';
 
 /** `name` is `title` or a lowercase field name. */

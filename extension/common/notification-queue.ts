@@ -1,4 +1,5 @@
 /** Shows notifications that the user didn't ask for one at a time. Does not import `vscode`. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { SerialQueue } from '../../core/base/serial-queue';
 

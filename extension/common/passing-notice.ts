@@ -2,6 +2,7 @@
  * Notifications that go away with their cause. An extension can close only a progress notification, which has links
  * instead of buttons, and room for about 55 characters.
  */
+
 import * as vscode from 'vscode';
 import { toMessageText } from './safe-text';
 

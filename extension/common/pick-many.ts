@@ -1,4 +1,5 @@
 /** Shows a quick pick with checkboxes. */
+
 import * as vscode from 'vscode';
 
 interface PickManyOptions<Item> {

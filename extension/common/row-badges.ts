@@ -1,4 +1,5 @@
 /** Shows a badge at the end of a tree row, where it stays visible when a narrow side bar cuts off the description. */
+
 import * as vscode from 'vscode';
 
 const SCHEME = 'ctx-hub-badge';

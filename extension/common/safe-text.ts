@@ -1,7 +1,8 @@
 /** Sanitizes entry text for the VS Code UI by removing invisible characters, command links and Markdown formatting. */
+
 import { toSingleLine, toPlainTitle } from '../../core/entry/untrusted-text';
-import { MAX_CONVERTED_CHARS, toPlainLine, toPlainText } from '../../core/text/plain';
 import { removeTitleCopy } from '../../core/text/edit';
+import { MAX_CONVERTED_CHARS, toPlainLine, toPlainText } from '../../core/text/plain';
 
 /**
  * Converts text to a single line and disables `[text](command:…)` links, which would otherwise be clickable in

@@ -1,4 +1,5 @@
 /** Saves a document before a command reads its file. */
+
 import * as vscode from 'vscode';
 import { HubError } from '../../core/base/errors';
 

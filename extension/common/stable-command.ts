@@ -1,4 +1,5 @@
 /** Commands for rows and lenses that still work while VS Code refreshes them. */
+
 import * as vscode from 'vscode';
 
 /** They stay registered, because an old row may be on the screen. There is one for each target that was ever shown. */

@@ -1,4 +1,5 @@
 /** A prompt for one line of text, which keeps what the user has typed until the caller has stored it. */
+
 import * as vscode from 'vscode';
 import { toMessageText } from './safe-text';
 

@@ -1,4 +1,5 @@
 /** Shared wrappers around the VS Code API: notifications, settings, context keys and commands. */
+
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { HubError, getErrorMessage } from '../../core/base/errors';

@@ -1,16 +1,17 @@
 /** Finds the files in a checkout whose code cites one of its records. */
+
 import path from 'node:path';
 import { onHubError } from '../../core/base/errors';
+import type { Catalog } from '../../core/client/catalog/catalog';
+import { CodeLinks } from '../../core/client/catalog/code-links';
+import { readCodeText } from '../../core/client/project/code-file';
 import { buildSeriesPattern, findCitations, toCitedName } from '../../core/code-links/citations';
 import { isCode } from '../../core/code-links/file-links';
 import { createMentionTest } from '../../core/code-links/mentions';
-import { findRepositoryRoot } from '../../core/git/repository';
 import { listMatchingFiles } from '../../core/git/grep';
+import { findRepositoryRoot } from '../../core/git/repository';
 import { parseLabel } from '../../core/records/number';
 import type { EntryView } from '../../core/view/entry-view';
-import { readCodeText } from '../../core/client/project/code-file';
-import type { Catalog } from '../../core/client/catalog/catalog';
-import { CodeLinks } from '../../core/client/catalog/code-links';
 
 export interface CitingFile {
   /** Relative to the project, with forward slashes. */

@@ -1,12 +1,13 @@
 /** Decides what the user can do with an entry, for its row, its hover and its page. Does not import `vscode`. */
+
 import { type EntryName, type Flag, getPersonName } from '../../core/entry/entry';
-import type { SavedShare } from '../language/share-states';
-import type { Project } from '../project/project';
-import type { WorkspaceProjects } from '../project/projects';
 import { hasDraftChange } from '../../core/entry/stage';
 import { isRepositoryClient } from '../../core/entry/untrusted-text';
 import { findReplacedReferences } from '../../core/lifecycle/references';
 import type { EntryView } from '../../core/view/entry-view';
+import type { SavedShare } from '../language/share-states';
+import type { Project } from '../project/project';
+import type { WorkspaceProjects } from '../project/projects';
 
 /** Identifies one project's connection, by the project's folder. */
 export type SourceId = string;

@@ -1,5 +1,7 @@
 /** Compares two texts of an entry in VS Code's diff editor. */
+
 import * as vscode from 'vscode';
+import { onHubError } from '../../core/base/errors';
 import { tryParseJson } from '../../core/base/try-parse-json';
 import { readContextFile } from '../../core/client/project/context-file';
 import { getLocalId } from '../../core/client/project/local-entries';
@@ -12,7 +14,6 @@ import type { Comparison } from './entry-page';
 import { findReader, readEntry, type ReadEntry } from './entry-reader';
 import { type EntryAddress, parseEntryUri } from './entry-uri';
 import { putVersionInFile, toRecordFile } from './version-in-file';
-import { onHubError } from '../../core/base/errors';
 
 export const VERSION_SCHEME = 'ctx-hub-version';
 

@@ -1,13 +1,14 @@
 /** The hover on an entry's row. */
+
 import * as vscode from 'vscode';
 import { getEntryKind, getPreviewText } from '../../core/entry/entry-kind';
 import { toSingleLine } from '../../core/entry/untrusted-text';
+import { toSummaryContent } from '../../core/text/record-content';
 import type { WorkspaceProjects } from '../project/projects';
-import { describeNews } from './feed-event';
+import type { SelectedEntry } from './entry-actions';
 import { readEntry } from './entry-reader';
 import { describeHover } from './entry-renderer';
-import type { SelectedEntry } from './entry-actions';
-import { toSummaryContent } from '../../core/text/record-content';
+import { describeNews } from './feed-event';
 
 const MAX_HOVER_LINES = 12;
 const MAX_HOVER_LENGTH = 1_200;

@@ -1,12 +1,20 @@
 /** The tree items that the feed and the Projects view have in common. */
+
 import * as vscode from 'vscode';
+import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { getWarnings, listLabels } from '../../core/entry/entry-warnings';
+import { getStateLabel, hasDraftChange } from '../../core/entry/stage';
+import { getStageNotes } from '../../core/entry/stage-notes';
 import { escapeLine, toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
+import { capitalize } from '../../core/text/labels';
+import type { ReceivedView } from '../../core/view/entry-view';
+import { findRetirementReason } from '../../core/view/retirement-reason';
 import { getBadgeUri } from '../common/row-badges';
 import { toStableCommand } from '../common/stable-command';
 import type { SavedShare } from '../language/share-states';
 import type { WorkspaceProjects } from '../project/projects';
+import { findRecord } from '../project/read-records';
 import {
   canClearFlag,
   canWithdraw,
@@ -22,13 +30,6 @@ import {
 import { findCaveat } from './feed-event';
 import type { EntryRow } from './feed-model';
 import { formatRelativeTime, formatShortAge } from './relative-time';
-import { getStateLabel, hasDraftChange } from '../../core/entry/stage';
-import { getStageNotes } from '../../core/entry/stage-notes';
-import type { ReceivedView } from '../../core/view/entry-view';
-import { findRetirementReason } from '../../core/view/retirement-reason';
-import { capitalize } from '../../core/text/labels';
-import { formatLabeledTitle } from '../../core/code-links/link-text';
-import { findRecord } from '../project/read-records';
 
 const UNREAD_COLOR = 'list.highlightForeground';
 export const OBSOLETE_COLOR = 'descriptionForeground';

@@ -3,12 +3,13 @@
  * preserved. HTML becomes plain text, and images become links. This module has no side effects and
  * does not import `vscode`.
  */
+
 import { Lexer, type Token, type Tokens } from 'marked';
 import type { EntryName } from '../../core/entry/entry';
 import { lexEntry, MAX_RENDERED_LENGTH } from '../../core/entry/entry-tokens';
 import { hidesDestination } from '../../core/entry/link-labels';
-import { toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { decodeText } from '../../core/entry/text-symbols';
+import { toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { wrapInFence, escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import { type EntryReference, splitAtReferences } from '../../core/lifecycle/references';
 import { splitFields } from '../../core/page/field-tokens';

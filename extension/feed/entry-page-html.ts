@@ -1,15 +1,16 @@
 /** Renders the page of an entry or a guide as HTML. Does not import `vscode`. */
+
 import { wrapInFence, toPlainTitle } from '../../core/entry/untrusted-text';
-import { getCodeLanguage, type EntryLinks } from './entry-markdown';
-import { createMarked } from './page-html';
-import { escapeHtml, printHtml } from '../../core/page/print-html';
-import type { PageParts } from './page-markdown';
 import type { PagePlace } from '../../core/guides/guide';
+import { splitAtReferences } from '../../core/lifecycle/references';
 import { buildPage } from '../../core/page/build-page';
 import { buildAnchor, type TextLinks } from '../../core/page/links';
 import { buildOutlineItem } from '../../core/page/outline';
+import { escapeHtml, printHtml } from '../../core/page/print-html';
 import type { CodeBlock, PageNode } from '../../core/page/tree';
-import { splitAtReferences } from '../../core/lifecycle/references';
+import { getCodeLanguage, type EntryLinks } from './entry-markdown';
+import { createMarked } from './page-html';
+import type { PageParts } from './page-markdown';
 
 export interface PageLinks extends EntryLinks, TextLinks {}
 

@@ -1,13 +1,14 @@
 /** Loads what an entry's page shows: the team's reading of it, and its text in the files. Does not import `vscode`. */
+
 import path from 'node:path';
-import type { EntryName } from '../../core/entry/entry';
-import type { SavedShare } from '../language/share-states';
-import type { Project } from '../project/project';
 import { onHubError } from '../../core/base/errors';
 import type { Catalog, EntryHistory } from '../../core/client/catalog/catalog';
-import type { FileEntry } from '../../core/view/entry-view';
+import type { EntryName } from '../../core/entry/entry';
 import type { Version } from '../../core/lifecycle/lifecycle';
 import { listBaseVersions } from '../../core/lifecycle/version-history';
+import type { FileEntry } from '../../core/view/entry-view';
+import type { SavedShare } from '../language/share-states';
+import type { Project } from '../project/project';
 import { findRecord, type ProjectRecord } from '../project/read-records';
 
 /** At least one of `shared` and `local` is set. */
@@ -26,7 +27,10 @@ export interface Comparison {
   readonly after: Version | 'file';
 }
 
-/** Treats an unusable cache as empty. The feed logs the reason. @param name any of the entry's versions */
+/**
+ * Treats an unusable cache as empty. The feed logs the reason.
+ * @param name any of the entry's versions
+ */
 export async function findHistory(catalog: Catalog, name: EntryName): Promise<EntryHistory | undefined> {
   const history = await catalog.history(name).catch(onHubError(() => undefined));
   return history?.entry.type === name.type ? history : undefined;

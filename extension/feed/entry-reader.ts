@@ -1,14 +1,15 @@
 /** Finds the project through which an entry is read. */
+
 import * as vscode from 'vscode';
 import { onHubError } from '../../core/base/errors';
+import { Catalog } from '../../core/client/catalog/catalog';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { readConnection } from '../../core/client/state/connection-file';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
+import type { SourceId } from './entry-actions';
 import { loadEntryPage } from './entry-page';
 import type { EntryAddress } from './entry-uri';
-import { Catalog } from '../../core/client/catalog/catalog';
-import type { SourceId } from './entry-actions';
 
 export type ReadingProject = Pick<Project, 'id' | 'paths' | 'origin' | 'openCatalog'>;
 
@@ -23,7 +24,10 @@ export async function findReader(projects: WorkspaceProjects, source: SourceId):
   return { id: source, paths, origin, openCatalog: () => new Catalog({ paths, project: origin, env: process.env }) };
 }
 
-/** Loads an entry together with the project through which it is read. @returns `undefined` if it no longer exists */
+/**
+ * Loads an entry together with the project through which it is read.
+ * @returns `undefined` if it no longer exists
+ */
 export async function readEntry(projects: WorkspaceProjects, { source, ...name }: EntryAddress) {
   const reader = await findReader(projects, source);
   const owner = projects.findOwner(source, name.origin);

@@ -1,32 +1,33 @@
 /** Describes an entry for its page or its hover, with links to the entries and files that it mentions. */
+
 import type * as vscode from 'vscode';
-import { type CitingFiles, findCitingFiles } from './citing-files';
+import { getErrorMessage, onHubError } from '../../core/base/errors';
 import { loadCheckoutPages, loadHubPages } from '../../core/client/catalog/guide-pages';
 import { READ_WAIT_MS } from '../../core/client/catalog/hub-guides';
-import { NO_PAGES, type ProjectPages } from '../../core/guides/guide';
 import { loadPathTargets } from '../../core/client/catalog/local-paths';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
-import { getErrorMessage, onHubError } from '../../core/base/errors';
-import { findRetirementReason } from '../../core/view/retirement-reason';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
 import { getEntryKind } from '../../core/entry/entry-kind';
 import { getStage } from '../../core/entry/stage';
+import { NO_PAGES, type ProjectPages } from '../../core/guides/guide';
 import { findReferences, findSuccessorReference } from '../../core/lifecycle/references';
+import { getSourcePath } from '../../core/text/parse';
+import { findRetirementReason } from '../../core/view/retirement-reason';
 import { toMessageText } from '../common/safe-text';
 import { describeShare } from '../language/share-states';
+import type { WorkspaceProjects } from '../project/projects';
+import { readAccess } from '../project/query-access';
+import { type CitingFiles, findCitingFiles } from './citing-files';
 import { listStageActions } from './entry-actions';
 import type { EntryLinks } from './entry-markdown';
 import { findOpenChange, hasUnsentText } from './entry-page';
-import { type ReadEntry, readEntry, type ReadingProject } from './entry-reader';
 import type { PageContent, PageLinks, PageLoader } from './entry-page-html';
+import { type ReadEntry, readEntry, type ReadingProject } from './entry-reader';
+import { MISSING_ENTRY_MESSAGE, parseEntryUri } from './entry-uri';
 import { buildActionHref, ACTION_TITLES, toFileHref } from './page-links';
 import { layOutEntry, type PageExtras, toHoverMarkdown } from './page-markdown';
-import type { WorkspaceProjects } from '../project/projects';
-import { readAccess } from '../project/query-access';
-import { MISSING_ENTRY_MESSAGE, parseEntryUri } from './entry-uri';
 import { SlowLookup } from './slow-lookup';
 import { createMentionFinder, toPathLinks } from './text-links';
-import { getSourcePath } from '../../core/text/parse';
 
 const CITING_WAIT_MS = 300;
 /** Without the guides, a link to one would open its file or the code host. */
@@ -113,12 +114,21 @@ function describeEntry(entry: ReadEntry) {
     ...(shared === undefined
       ? { ...(day !== undefined && { timestamp: day }) }
       : { ...shared.entry, timestamp: shared.newest.timestamp }),
-    ...{ origin, type, id, content, doubt, rejection, retired_by },
+    origin,
+    type,
+    id,
+    content,
+    doubt,
+    rejection,
+    retired_by,
     ...(!isExplained && { share_state: share?.state, newer_version: share?.newerVersion }),
   };
 }
 
-/** A hover can't follow a page's links. @param getExcerpt selects the part of the content to show */
+/**
+ * A hover can't follow a page's links.
+ * @param getExcerpt selects the part of the content to show
+ */
 export async function describeHover(
   entry: ReadEntry,
   getExcerpt: (content: string) => string,

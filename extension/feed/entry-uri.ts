@@ -1,4 +1,5 @@
 /** The URIs of entries' pages, and the tabs that show them. */
+
 import * as vscode from 'vscode';
 import { tryParseJson } from '../../core/base/try-parse-json';
 import { type EntryName, isEntryType } from '../../core/entry/entry';

@@ -1,19 +1,20 @@
 /** Shows flags and replacements on the entries in a project's own `.context` files, as lenses and diagnostics. */
+
 import * as vscode from 'vscode';
 import { getLocalId } from '../../core/client/project/local-entries';
 import type { EntryName } from '../../core/entry/entry';
 import { type EntryWarning, formatWarning, getWarnings } from '../../core/entry/entry-warnings';
 import { getDeclaredStage } from '../../core/entry/status';
-import { getField } from '../../core/text/parse';
 import { parseContext } from '../../core/markdown/parse';
+import { getField } from '../../core/text/parse';
 import { withoutIcons } from '../common/safe-text';
 import { toStableCommand } from '../common/stable-command';
 import { throttle } from '../common/throttle';
 import { CONTEXT_SELECTOR, isContextFile } from '../common/vscode-helpers';
 import { classifyContextFile } from '../language/context-file';
 import type { WorkspaceProjects } from '../project/projects';
-import { createOpenCommand } from './entry-item';
 import type { SourceId } from './entry-actions';
+import { createOpenCommand } from './entry-item';
 
 const REFRESH_MS = 300;
 

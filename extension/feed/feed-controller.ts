@@ -1,14 +1,17 @@
 /** Keeps the feed's pages in step with the projects' caches, and tracks which entries the user has read. */
+
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { markAsRead, markReadUpTo } from '../../core/client/catalog/user-feed';
+import { isLeftToMirror } from '../../core/client/share-states/project-item';
 import type { EntryName } from '../../core/entry/entry';
+import { formatDraftState } from '../../core/entry/stage-notes';
 import { coalesce } from '../common/coalesce';
 import { toMessageText } from '../common/safe-text';
 import { throttle } from '../common/throttle';
 import { setContext } from '../common/vscode-helpers';
 import { computeFeedState, getCachedNotice, getOfflineReason, MAX_UNREAD_COUNT } from '../project/connection-status';
-import { isLeftToMirror } from '../../core/client/share-states/project-item';
+import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import type { findUnsharedEntries } from '../share/unshared-entries';
@@ -18,8 +21,6 @@ import { EMPTY_PAGE, loadFeedPage } from './feed-page';
 import type { FeedView } from './feed-view';
 import { toUnsharedRow, type UnsharedRow, toDraftRow } from './needs-you-items';
 import { type ReadServices, ReadTracker } from './read-tracker';
-import { openEditorCheckout } from '../project/open-checkout';
-import { formatDraftState } from '../../core/entry/stage-notes';
 
 /** A sync can deliver thousands of entries in small batches. */
 const PAGE_THROTTLE_MS = 100;

@@ -1,4 +1,5 @@
 /** Words what has happened to an entry, for its row and its hover. This module has no side effects. */
+
 import { describeEnding, type LifecycleFields } from '../../core/entry/stage';
 import { getStageNotes } from '../../core/entry/stage-notes';
 import { capitalize } from '../../core/text/labels';

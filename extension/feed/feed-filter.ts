@@ -1,4 +1,5 @@
 /** What the user wants the feed to show. This module has no side effects. */
+
 import { type EntryKind, getKindInfo } from '../../core/entry/entry-kind';
 
 export interface FeedFilter {

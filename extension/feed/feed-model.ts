@@ -2,6 +2,7 @@
  * Merges the pages of the window's projects into one list, and knows which entries are unread, or deferred while the
  * user browses. This module does no I/O.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { entryKey, type EntryName } from '../../core/entry/entry';
 import {
@@ -15,12 +16,12 @@ import {
   mergeReadMarks,
   type ReadMark,
 } from '../../core/entry/read-mark';
-import { type FeedFilter, SHOW_ALL } from './feed-filter';
-import { EMPTY_PAGE, type FeedImport, type FeedPage, type FeedPageQuery } from './feed-page';
 import { getImportKey } from '../../core/lifecycle/news';
 import type { ReceivedView } from '../../core/view/entry-view';
-import { getPeriod, type Period } from './relative-time';
 import type { SourceId } from './entry-actions';
+import { type FeedFilter, SHOW_ALL } from './feed-filter';
+import { EMPTY_PAGE, type FeedImport, type FeedPage, type FeedPageQuery } from './feed-page';
+import { getPeriod, type Period } from './relative-time';
 
 interface RowIdentity {
   /** It is the same in all projects that use one hub, and doesn't change when the entry is edited. */
@@ -202,7 +203,9 @@ export class FeedModel {
   }
 
   setFilter(filter: FeedFilter): void {
-    [this.currentFilter, this.pageCount, this.hold] = [filter, 1, undefined];
+    this.currentFilter = filter;
+    this.pageCount = 1;
+    this.hold = undefined;
     this.openedKeys.clear();
   }
 

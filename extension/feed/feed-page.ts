@@ -1,6 +1,6 @@
 /** Loads the part of one project's feed that is on the screen, and what is unread. Does not import `vscode`. */
+
 import type { Catalog, Backlog, Feed } from '../../core/client/catalog/catalog';
-import { getImportKey } from '../../core/lifecycle/news';
 import { entryKey } from '../../core/entry/entry';
 import {
   type ArrivedEntry,
@@ -9,6 +9,7 @@ import {
   createUnreadTest,
   getFeedSequence,
 } from '../../core/entry/read-mark';
+import { getImportKey } from '../../core/lifecycle/news';
 import type { ReceivedView } from '../../core/view/entry-view';
 import { MAX_UNREAD_COUNT } from '../project/connection-status';
 import type { FeedFilter } from './feed-filter';
@@ -94,7 +95,10 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
   const isUnread = createUnreadTest(mark, reader);
   const loadBetween = (after: number, upToSequence: number): Promise<Feed> =>
     catalog.feed({
-      ...{ afterSequence: Math.max(after, unreadOnly ? mark.upTo : 0), upToSequence, limit, stepSize: STEP_SIZE },
+      afterSequence: Math.max(after, unreadOnly ? mark.upTo : 0),
+      upToSequence,
+      limit,
+      stepSize: STEP_SIZE,
       kinds: kinds.length === 0 ? undefined : kinds,
       excludedProjects,
       isSelected: (entry) => !unreadOnly || isUnread(entry) || openedKeys.has(entryKey(entry)),
@@ -105,7 +109,10 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
   const later = await loadBetween(heldAfter, lastSequence);
   const shown = await loadBetween(0, heldAfter);
   const unread = await catalog.scanFeed({
-    ...{ afterSequence: mark.upTo, upToSequence: lastSequence, limit: MAX_UNREAD_COUNT, stepSize: STEP_SIZE },
+    afterSequence: mark.upTo,
+    upToSequence: lastSequence,
+    limit: MAX_UNREAD_COUNT,
+    stepSize: STEP_SIZE,
     excludedProjects: hidden,
     isSelected: isUnread,
   });

@@ -1,9 +1,10 @@
 /** Shows the {@link FeedModel} as an inbox: what needs the user, and then each entry once, newest first. */
+
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
-import { getImportKey } from '../../core/lifecycle/news';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
+import { getImportKey } from '../../core/lifecycle/news';
 import { throttle } from '../common/throttle';
 import { getSetting, setContext } from '../common/vscode-helpers';
 import { type FeedCounts, type FeedState, formatUnreadCount } from '../project/connection-status';
@@ -85,7 +86,9 @@ export class FeedView implements vscode.Disposable {
       if (this.tree.visible) this.changed();
     }, AGE_REFRESH_MS);
     this.subscriptions = vscode.Disposable.from(
-      ...[this.tree, this.changeEmitter, this.queryEmitter],
+      this.tree,
+      this.changeEmitter,
+      this.queryEmitter,
       this.tree.onDidChangeSelection(({ selection }) => this.select(selection)),
       // VS Code reports an empty selection for a click during a redraw, so that doesn't mean that the user is done.
       this.tree.onDidChangeSelection(({ selection }) => selection.length > 0 && this.setDeferring(true)),
@@ -124,7 +127,8 @@ export class FeedView implements vscode.Disposable {
     setContext('ctxHub.feedState', state);
     this.tree.message = message ?? '';
     if (state === this.state && reason === this.offlineReason) return;
-    [this.state, this.offlineReason] = [state, reason];
+    this.state = state;
+    this.offlineReason = reason;
     this.changed();
   }
 

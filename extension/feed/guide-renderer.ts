@@ -1,4 +1,5 @@
 /** Describes a guide for its page. This machine keeps no copy of another project's guide, so each page asks the hub. */
+
 import type * as vscode from 'vscode';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { Catalog } from '../../core/client/catalog/catalog';
@@ -23,7 +24,10 @@ import { createMentionFinder, toPathLinks } from './text-links';
 export const MISSING_GUIDE_MESSAGE = "This guide doesn't exist, or you don't have access to it.";
 const LATER_VERSION_WAIT_MS = 300;
 
-/** @returns undefined if it doesn't exist @throws HubError if it can't be read, or the hub may not be asked */
+/**
+ * @returns undefined if it doesn't exist
+ * @throws HubError if it can't be read, or the hub may not be asked
+ */
 export async function readGuide(projects: WorkspaceProjects, { source, project, path, isLocal }: GuideAddress) {
   const reader = await findReader(projects, source);
   if (reader === undefined) return undefined;

@@ -1,4 +1,5 @@
 /** The guides in the Projects view. They load in the background, so that the entries never wait for the hub. */
+
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';

@@ -1,4 +1,5 @@
 /** The URIs of guides' pages. */
+
 import * as vscode from 'vscode';
 import { tryParseJson } from '../../core/base/try-parse-json';
 import type { GuideView, PagePlace } from '../../core/guides/guide';

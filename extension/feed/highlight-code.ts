@@ -1,4 +1,5 @@
 /** Syntax highlighting for the code blocks on a page. */
+
 import * as vscode from 'vscode';
 
 /** Borrows the highlighter of VS Code's Markdown preview, which may be disabled. */

@@ -1,4 +1,5 @@
 /** The feed's one row for everything that was imported, and the row for each import below it. */
+
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
 import { escapeLine } from '../../core/entry/untrusted-text';

@@ -1,17 +1,18 @@
 /** The rows under "Needs you" for entries on which a project's files and the hub differ. */
+
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
+import type { OwnDraft } from '../../core/client/operations/checkout';
 import { type EntryName, getPersonName } from '../../core/entry/entry';
 import { type EntryKind, getKindInfo, getEntryKind } from '../../core/entry/entry-kind';
 import type { ShareState } from '../../core/entry/share-state';
-import { toPlainTitle, toSafeName } from '../../core/entry/untrusted-text';
-import type { OwnDraft } from '../../core/client/operations/checkout';
-import type { Project } from '../project/project';
-import type { UnsharedEntry } from '../share/unshared-entries';
-import { ATTENTION_COLOR, createOpenCommand, toRowLabel } from './entry-item';
-import type { SourceId } from './entry-actions';
 import { formatBranchSuffix, formatDraftState } from '../../core/entry/stage-notes';
 import { getDeclaredStage } from '../../core/entry/status';
+import { toPlainTitle, toSafeName } from '../../core/entry/untrusted-text';
+import type { Project } from '../project/project';
+import type { UnsharedEntry } from '../share/unshared-entries';
+import type { SourceId } from './entry-actions';
+import { ATTENTION_COLOR, createOpenCommand, toRowLabel } from './entry-item';
 
 export interface UnsharedRow extends Pick<UnsharedEntry, 'state' | 'isUnfinished'> {
   readonly kind: 'unshared';

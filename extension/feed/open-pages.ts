@@ -1,9 +1,11 @@
 /** Watches the tabs that show entries and shared rules, however they were opened. */
+
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { markAsRead } from '../../core/client/catalog/user-feed';
 import { setContext } from '../common/vscode-helpers';
 import type { WorkspaceProjects } from '../project/projects';
+import { findRecord, NO_RECORDS } from '../project/read-records';
 import { findLocalAddress, listCopyTargets } from './entry-actions';
 import { readEntry } from './entry-reader';
 import {
@@ -15,7 +17,6 @@ import {
   showEntry,
 } from './entry-uri';
 import type { FeedController } from './feed-controller';
-import { findRecord, NO_RECORDS } from '../project/read-records';
 
 const listPageUris = (tabs: readonly vscode.Tab[]): vscode.Uri[] =>
   tabs.flatMap(({ input }) =>

@@ -1,10 +1,11 @@
 /** Keeps the open entry or guide selected in the views that list it, as the Explorer does for a file. */
+
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import type { EntryView } from '../../core/view/entry-view';
 import { coalesce } from '../common/coalesce';
-import { findRecordInFile } from '../project/record-in-file';
 import type { WorkspaceProjects } from '../project/projects';
+import { findRecordInFile } from '../project/record-in-file';
 import type { SourceId } from './entry-actions';
 import { readEntry } from './entry-reader';
 import { ENTRY_SCHEME, parseEntryUri } from './entry-uri';

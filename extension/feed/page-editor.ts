@@ -1,4 +1,5 @@
 /** The editor that shows the page of an entry or a guide. It follows edits, retractions and flags. */
+
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { escapeHtml } from '../../core/page/print-html';

@@ -1,11 +1,12 @@
 /** The frame, style and escaping that the extension's pages share. Imports only types from `vscode`. */
+
 import { randomUUID } from 'node:crypto';
 import { Marked } from 'marked';
 import type { WebviewPanel } from 'vscode';
 import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
+import { escapeHtml } from '../../core/page/print-html';
 import { sanitizeInlineMarkdown, sanitizeMarkdown } from './entry-markdown';
 import { ENTRY_PAGE_STYLE } from './entry-page-style';
-import { escapeHtml } from '../../core/page/print-html';
 
 /** Renders one line of untrusted text exactly as it is written. */
 export const textToHtml = (text: string): string => escapeHtml(escapeLine(text.replaceAll('\t', ' ')));

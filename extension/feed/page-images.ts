@@ -1,4 +1,5 @@
 /** Reads the images on an entry's page. The page gets their bytes, so it needs no access to any file or address. */
+
 import path from 'node:path';
 import { HubError, onHubError } from '../../core/base/errors';
 import { withFileErrors } from '../../core/machine/files/file-errors';
@@ -10,7 +11,12 @@ const MAX_PAGE_IMAGE_BYTES = 16 * 1024 ** 2;
 
 /** A browser runs no script in an SVG image, and loads nothing for it. */
 const MEDIA_TYPES: Readonly<Partial<Record<string, string>>> = {
-  ...{ '.png': 'png', '.jpg': 'jpeg', '.jpeg': 'jpeg', '.gif': 'gif', '.webp': 'webp', '.avif': 'avif' },
+  '.png': 'png',
+  '.jpg': 'jpeg',
+  '.jpeg': 'jpeg',
+  '.gif': 'gif',
+  '.webp': 'webp',
+  '.avif': 'avif',
   '.svg': 'svg+xml',
 };
 

@@ -1,13 +1,14 @@
 /** The links on a page that open an entry, a guide or a local file, or run a command. The page's text can't have one. */
+
 import fs from 'node:fs';
 import * as vscode from 'vscode';
 import { findInCheckouts, listCheckouts, type LocalPathTarget } from '../../core/client/catalog/local-paths';
-import { toCommandUri } from './page-html';
 import { showInfo } from '../common/vscode-helpers';
 import type { WorkspaceProjects } from '../project/projects';
 import { type SelectedEntry, type SourceId, toSelectedEntry } from './entry-actions';
 import { findReader } from './entry-reader';
 import type { SelectedGuide } from './guide-uri';
+import { toCommandUri } from './page-html';
 
 export const ACTION_COMMANDS = {
   open: 'ctxHub.feed.openLink',

@@ -1,4 +1,5 @@
 /** Lays out the page of an entry or a guide, and an entry's hover, so that each says everything once. This module has no side effects. */
+
 import { pluralize } from '../../core/base/units';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
@@ -13,11 +14,13 @@ import { describeLaterVersion, type GuideView } from '../../core/guides/guide';
 import { toDocumentLine } from '../../core/guides/line-map';
 import { findSuccessorReference } from '../../core/lifecycle/references';
 import { describeVersionChange, type VersionChange, type VersionHistory } from '../../core/lifecycle/version-history';
+import { repositoryClientName } from '../../core/protocol/roles';
 import { extractSentences } from '../../core/search/excerpts';
+import { omitFields } from '../../core/text/edit';
+import { capitalize, renderLabel } from '../../core/text/labels';
 import { getField, parseEntryText } from '../../core/text/parse';
 import { listPageFields, parseRecordContent, splitDocument } from '../../core/text/record-content';
 import { findRetirementReason } from '../../core/view/retirement-reason';
-import { repositoryClientName } from '../../core/protocol/roles';
 import {
   type EntryLinks,
   escapeMarkdown,
@@ -30,8 +33,6 @@ import {
   toLink,
 } from './entry-markdown';
 import { formatDay, listRelatedSections, type PageRelations, type PageSection } from './page-sections';
-import { omitFields } from '../../core/text/edit';
-import { capitalize, renderLabel } from '../../core/text/labels';
 
 /** The author's text, with its invisible characters escaped. It isn't sanitized. */
 interface EntryBody {

@@ -1,4 +1,5 @@
 /** Where a link or a search wants a page to open. That isn't part of the URI, so that a page has only one tab. */
+
 import { randomUUID } from 'node:crypto';
 import * as vscode from 'vscode';
 import type { PagePlace } from '../../core/guides/guide';

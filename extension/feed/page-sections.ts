@@ -1,11 +1,12 @@
 /** Lays out the lists below an entry's text, which no code host has. This module has no side effects. */
+
 import { pluralize } from '../../core/base/units';
-import type { CitingFile, CitingFiles } from './citing-files';
 import type { RelatedEntries } from '../../core/client/catalog/catalog';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { describeEnding, getStateLabel, type Stage } from '../../core/entry/stage';
 import { escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import type { ChainLink } from '../../core/lifecycle/replacement-chain';
+import type { CitingFile, CitingFiles } from './citing-files';
 import { type EntryLinks, escapeMarkdown, renderTitleLink, toLink } from './entry-markdown';
 
 export interface PageSection {

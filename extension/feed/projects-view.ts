@@ -1,19 +1,24 @@
 /** Shows what currently applies in each project, and its guides. It loads only the nodes that the user has expanded. */
+
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { pluralize } from '../../core/base/units';
+import type { Catalog, Category } from '../../core/client/catalog/catalog';
 import { reviewProject } from '../../core/client/review/review';
 import type { EntryName } from '../../core/entry/entry';
 import { getKindInfo, isEntryKind } from '../../core/entry/entry-kind';
-import { isPage } from '../../core/guides/page-names';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
+import { isPage } from '../../core/guides/page-names';
 import type { ReviewFinding } from '../../core/review/findings';
+import { type EntryView, getNewestSequence } from '../../core/view/entry-view';
 import { coalesce } from '../common/coalesce';
 import { throttle } from '../common/throttle';
 import { getSetting } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
+import type { ProjectRecords } from '../project/read-records';
+import type { SourceId } from './entry-actions';
 import { addHover } from './entry-hover';
 import { createEntryItem, createLoadMoreItem, createOpenCommand, toRowLabel } from './entry-item';
 import type { FeedController } from './feed-controller';
@@ -30,10 +35,6 @@ import {
 import type { GuideAddress } from './guide-uri';
 import type { OpenEntry } from './open-selection';
 import { TreeChanges } from './tree-changes';
-import type { Catalog, Category } from '../../core/client/catalog/catalog';
-import { type EntryView, getNewestSequence } from '../../core/view/entry-view';
-import type { ProjectRecords } from '../project/read-records';
-import type { SourceId } from './entry-actions';
 
 const RELOAD_THROTTLE_MS = 1_000;
 /** Finding the entries that need review scans Git's history, which is slow. */
@@ -179,7 +180,8 @@ export class ProjectsView implements vscode.Disposable {
     this.guides = new GuideRows(projects, this.loader.request);
     const knownShares = new WeakSet<Project['shares']>();
     this.subscriptions = vscode.Disposable.from(
-      ...[this.tree, this.changeEmitter],
+      this.tree,
+      this.changeEmitter,
       feed.onDidLoad(this.reloadThrottle.changed),
       vscode.workspace.onDidSaveTextDocument(({ uri }) => isPage(uri.path) && this.refreshGuides()),
       projects.onDidChange((project) => {

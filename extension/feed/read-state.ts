@@ -1,11 +1,12 @@
 /** Loads what `ctx feed` knows about a project's reader and read mark. Does not import `vscode`. */
+
 import { getReadMarksPath, loadReadMark } from '../../core/client/cache/read-marks';
+import { Catalog } from '../../core/client/catalog/catalog';
 import { describeFlagAnswer, loadUserFeed } from '../../core/client/catalog/user-feed';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { readConnection } from '../../core/client/state/connection-file';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import type { FeedReadState } from './feed-model';
-import { Catalog } from '../../core/client/catalog/catalog';
 
 export interface LoadedReadState extends FeedReadState {
   /** The file that changes when the user reads an entry in another window or a terminal. */

@@ -1,4 +1,5 @@
 /** Keeps a project's unread entries in step with the read mark that all windows and `ctx feed` share. */
+
 import type * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';

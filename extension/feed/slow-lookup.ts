@@ -1,4 +1,5 @@
 /** Keeps a part of a page that is too slow to look up for every redraw, such as the files that cite a record. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 
@@ -23,7 +24,10 @@ export class SlowLookup<T> {
     this.changeCount++;
   }
 
-  /** @param lookUp must not reject @returns the last result, if the lookup takes longer than a page should wait */
+  /**
+   * @param lookUp must not reject
+   * @returns the last result, if the lookup takes longer than a page should wait
+   */
   async get(lookUp: () => Promise<T>): Promise<T | undefined> {
     if (this.isStale() && !this.isRunning) await Promise.race([this.run(lookUp), delay(this.waitMs)]);
     return this.result;
@@ -34,7 +38,8 @@ export class SlowLookup<T> {
   }
 
   private async run(lookUp: () => Promise<T>): Promise<void> {
-    [this.seenCount, this.isRunning] = [this.changeCount, true];
+    this.seenCount = this.changeCount;
+    this.isRunning = true;
     const lastResult = this.result;
     this.result = await lookUp();
     this.isRunning = false;

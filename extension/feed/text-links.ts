@@ -1,4 +1,5 @@
 /** Turns the targets of an entry's or a guide's paths and citations into the links on its page. */
+
 import type { LocalPathTargets } from '../../core/client/catalog/local-paths';
 import { CitedRecords } from '../../core/code-links/cited-records';
 import { isExternalNumber } from '../../core/code-links/mentions';

@@ -2,6 +2,7 @@
  * Finds the smallest parts of a tree view to refresh. While VS Code refreshes a node, it forgets the node's children, so
  * a click or a menu item on one of them is lost. This module does not import `vscode`.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 
 interface TreeItem {

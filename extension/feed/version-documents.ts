@@ -1,4 +1,5 @@
 /** Provides entries' versions as read-only documents, which follow retractions while they are open. */
+
 import * as vscode from 'vscode';
 import { throttle } from '../common/throttle';
 import type { WorkspaceProjects } from '../project/projects';

@@ -1,4 +1,5 @@
 /** Shows how a file would look with another version of one of its entries. This module has no side effects. */
+
 import { renderIdComment } from '../../core/markdown/comments';
 import { splitContent } from '../../core/markdown/draft';
 import { applySplice, detectLineEnding } from '../../core/markdown/insert';

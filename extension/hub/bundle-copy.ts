@@ -1,4 +1,5 @@
 /** Copies the CLI to a folder that survives extension updates. Does not import `vscode`. */
+
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import fs from 'node:fs/promises';

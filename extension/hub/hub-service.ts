@@ -1,4 +1,5 @@
 /** Runs the local hub using the extension's settings, and remembers whether the user wants it running. */
+
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { HubError, getErrorMessage } from '../../core/base/errors';
@@ -6,6 +7,14 @@ import { type DepartedHub, findDepartedHub } from '../../core/client/state/depar
 import { ctxHome, isProcessAlive } from '../../core/machine/files/platform';
 import { getDevContainerWarning } from '../../core/machine/local-hub/dev-container';
 import { readHubFile } from '../../core/machine/local-hub/hub-file';
+import {
+  isTeamHub,
+  LOCKOUT_ALERT,
+  type OpeningPlan,
+  planOpening,
+  readLocalStatus,
+} from '../../core/machine/local-hub/private-hub';
+import { readSavedStart } from '../../core/machine/local-hub/saved-start';
 import {
   showInfo,
   setContext,
@@ -32,14 +41,6 @@ import {
   restartWithSemanticSearch,
 } from './local-hub';
 import { findStandaloneNode, isWindowsEditor, MIN_NODE_VERSION } from './standalone-node';
-import {
-  isTeamHub,
-  LOCKOUT_ALERT,
-  type OpeningPlan,
-  planOpening,
-  readLocalStatus,
-} from '../../core/machine/local-hub/private-hub';
-import { readSavedStart } from '../../core/machine/local-hub/saved-start';
 
 const AUTO_START_KEY = 'localHubWanted';
 /** Storage key for the extension version that last offered to restart the hub. */
@@ -109,7 +110,10 @@ export class HubService {
     }
   }
 
-  /** Explains what opening a private hub means. @returns undefined unless the user agreed */
+  /**
+   * Explains what opening a private hub means.
+   * @returns undefined unless the user agreed
+   */
   async askToOpen(hub: LocalHubInfo): Promise<OpeningPlan | undefined> {
     const plan = await planOpening(this.dataDir, hub, process.env);
     if (plan === undefined) {

@@ -2,19 +2,20 @@
  * Manages the local hub, which all windows share. The hub runs as a detached process from a copy of the CLI. This
  * module does not import `vscode`.
  */
+
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import fs from 'node:fs/promises';
 import net from 'node:net';
 import path from 'node:path';
-import { getEditorProxyVariables } from '../../core/machine/proxy-settings';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
+import { shellCommand } from '../../core/base/shell-quote';
 import { ignoreErrno } from '../../core/machine/files/file-errors';
-import { type HubFile, readHubFile } from '../../core/machine/local-hub/hub-file';
+import { type Env } from '../../core/machine/files/platform';
 import { findLocalHub, localAddress } from '../../core/machine/local-hub/control-client';
-import { copyBundles, recordStartedHub } from './bundle-copy';
-import { findStandaloneNode } from './standalone-node';
+import { type HubFile, readHubFile } from '../../core/machine/local-hub/hub-file';
+import { findLastStart } from '../../core/machine/local-hub/hub-history';
 import {
   isPrivateHub,
   isTeamHub,
@@ -23,10 +24,10 @@ import {
   readLocalStatus,
 } from '../../core/machine/local-hub/private-hub';
 import { findMissingFlags, readSavedStart, type SavedStart } from '../../core/machine/local-hub/saved-start';
-import { findLastStart } from '../../core/machine/local-hub/hub-history';
+import { getEditorProxyVariables } from '../../core/machine/proxy-settings';
 import { parseHubAddress } from '../../core/protocol/hub-address';
-import { shellCommand } from '../../core/base/shell-quote';
-import { type Env } from '../../core/machine/files/platform';
+import { copyBundles, recordStartedHub } from './bundle-copy';
+import { findStandaloneNode } from './standalone-node';
 
 export interface LocalHubInfo extends HubFile {
   /** Whether the hub responds but reports a health problem. */
@@ -111,7 +112,10 @@ async function findTeamPort(dataDir: string, saved: SavedStart | undefined): Pro
   return address === undefined ? undefined : parseHubAddress(address).port;
 }
 
-/** Starts the hub unless it is already running. @throws HubError explaining why the hub failed to start */
+/**
+ * Starts the hub unless it is already running.
+ * @throws HubError explaining why the hub failed to start
+ */
 export async function ensureLocalHub(options: LocalHubOptions): Promise<LocalHubInfo> {
   const { dataDir, port: preferredPort } = options;
   const runningHub = await findRunningHub(dataDir);

@@ -2,6 +2,7 @@
  * Finds a Node.js to use instead of the editor's. On Windows, the editor's Node.js is `Code.exe`: VS Code's updater
  * waits for every process with that name and then kills it, and the program can't prompt for input in a console.
  */
+
 import { execFile } from 'node:child_process';
 import fs from 'node:fs/promises';
 import path from 'node:path';

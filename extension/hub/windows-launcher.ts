@@ -1,4 +1,5 @@
 /** Builds the batch file that starts the CLI on Windows. */
+
 import type { Env } from '../../core/machine/files/platform';
 
 /** The variables that hold paths with the user's name in them, most specific first. */

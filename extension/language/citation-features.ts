@@ -1,20 +1,21 @@
 /** Hovers and definitions for the citations in code, in editors other than VS Code. */
+
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { type Hover, type Location, MarkupKind, type Position, Range } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { type Hover, type Location, MarkupKind, type Position, Range } from 'vscode-languageserver/node';
 import { Catalog } from '../../core/client/catalog/catalog';
 import { CodeLinks } from '../../core/client/catalog/code-links';
+import { findReadableProject } from '../../core/client/records/find-project';
 import { resolveReaderProject } from '../../core/client/setup/reader-project';
 import { readProjectName } from '../../core/client/state/connection-file';
 import { splitLines, findCitations } from '../../core/code-links/citations';
 import { createCandidateTest } from '../../core/code-links/file-links';
 import { formatWarning } from '../../core/entry/entry-warnings';
+import { toSingleLine } from '../../core/entry/untrusted-text';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { isAtCitation, describeCitedEntry, findDefinition } from './citation-hints';
 import { getDocumentPath } from './rules/document-projects';
-import { findReadableProject } from '../../core/client/records/find-project';
-import { toSingleLine } from '../../core/entry/untrusted-text';
 
 /** Reads no entries unless there is a citation at the position. */
 async function findCitedAt(document: TextDocument | undefined, position: Position) {

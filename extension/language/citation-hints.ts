@@ -1,4 +1,5 @@
 /** What a citation in code shows on hover, and where it leads. VS Code and the language server share this. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Catalog } from '../../core/client/catalog/catalog';
@@ -43,7 +44,10 @@ export const isAtCitation = (
   position: { line: number; character: number },
 ): boolean => line === position.line + 1 && column <= position.character && position.character <= column + text.length;
 
-/** Prefers the record that the entry came from. @returns undefined if the checkout has no file with the entry */
+/**
+ * Prefers the record that the entry came from.
+ * @returns undefined if the checkout has no file with the entry
+ */
 export function findDefinition(entry: EntryView, { paths, project }: Pick<Catalog, 'paths' | 'project'>) {
   if ((entry.origin ?? project) !== project) return undefined;
   const record = path.resolve(paths.root, entry.path ?? '');

@@ -1,4 +1,5 @@
 /** Starts the language server when an open file has something to check or a view needs rules, and shows the server's prompts. */
+
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';

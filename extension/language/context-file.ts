@@ -1,8 +1,9 @@
 /** Determines which files the language server handles, and what they contain. This module has no side effects. */
+
 import { relative } from 'node:path';
 import { isEntryFileName } from '../../core/client/project/project-directory';
-import { ENTRY_TYPES, getTypeInfo } from '../../core/entry/entry-types';
 import type { EntryType } from '../../core/entry/entry';
+import { ENTRY_TYPES, getTypeInfo } from '../../core/entry/entry-types';
 
 export interface ContextFileKind {
   /** The folder that contains `.context`. */

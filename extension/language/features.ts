@@ -1,4 +1,5 @@
 /** Language features for `.context` files: symbols, folding, diagnostics, quick fixes, completion and CodeLens. */
+
 import {
   CodeActionKind,
   CompletionItemKind,
@@ -17,21 +18,21 @@ import {
   type Range,
 } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { getLocalId } from '../../core/client/project/local-entries';
 import type { EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
+import { getDeclaredStage } from '../../core/entry/status';
+import { buildConfirmedFields, buildRetiredFields } from '../../core/lifecycle/verdicts';
+import { sha256Hex } from '../../core/machine/files/sha256';
+import { FOOTER_NOTICE } from '../../core/markdown/entry-bounds';
+import { type MetadataFields, setMetadataFields } from '../../core/markdown/metadata-fields';
+import type { ContextDocument, ContextEntry, Problem, ProblemCode } from '../../core/markdown/model';
+import { getSharedContent } from '../../core/markdown/parse';
+import { renderDraft } from '../../core/markdown/render';
+import { findSecrets } from '../../core/protocol/secret-scanner';
+import type { Span } from '../../core/text/fields';
 import { capitalize } from '../../core/text/labels';
 import { getField } from '../../core/text/parse';
-import type { Span } from '../../core/text/fields';
-import { renderDraft } from '../../core/markdown/render';
-import { type MetadataFields, setMetadataFields } from '../../core/markdown/metadata-fields';
-import { getSharedContent } from '../../core/markdown/parse';
-import { getLocalId } from '../../core/client/project/local-entries';
-import { sha256Hex } from '../../core/machine/files/sha256';
-import { buildConfirmedFields, buildRetiredFields } from '../../core/lifecycle/verdicts';
-import { findSecrets } from '../../core/protocol/secret-scanner';
-import { getDeclaredStage } from '../../core/entry/status';
-import { FOOTER_NOTICE } from '../../core/markdown/entry-bounds';
-import type { ContextDocument, ContextEntry, Problem, ProblemCode } from '../../core/markdown/model';
 import { QUESTIONS_PROMPT } from '../common/field-prompts';
 import { DIAGNOSTIC_SOURCE } from './rules/editor-protocol';
 import { buildLensCommands, type ProjectShares } from './share-states';

@@ -1,4 +1,5 @@
 /** Makes the language server's links to a rule open the rule's page. Other editors open the rule's file. */
+
 import * as vscode from 'vscode';
 import { toTabName } from '../common/safe-text';
 import { DIAGNOSTIC_SOURCE } from './rules/editor-protocol';

@@ -1,4 +1,5 @@
 /** The share state of local entries, which the extension sends to the language server after each change. */
+
 import type { EntryType } from '../../core/entry/entry';
 import { formatVersionName, getShareNote } from '../../core/entry/share-notes';
 import { getUnsavedState, type NewerVersion, type ShareState } from '../../core/entry/share-state';

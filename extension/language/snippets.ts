@@ -1,10 +1,11 @@
 /** Entry templates, as snippets with a tab stop for each missing value. This module has no side effects. */
+
+import { getTypeInfo } from '../../core/entry/entry-types';
 import { isPlaceholder } from '../../core/markdown/fields';
 import type { ContextEntry, Draft, Splice } from '../../core/markdown/model';
-import { getTypeInfo } from '../../core/entry/entry-types';
-import { FIELD_STEPS } from '../common/field-prompts';
-import { STATUS_MARKER } from '../../core/text/markers';
 import { renderField } from '../../core/text/labels';
+import { STATUS_MARKER } from '../../core/text/markers';
+import { FIELD_STEPS } from '../common/field-prompts';
 
 /** Private-use characters that mark the position of a field's tab stop. These characters don't occur in real files. */
 const STOP_START = '\uE000';

@@ -1,4 +1,5 @@
 /** A project's connection status, and how the feed and status bar describe it. This module has no side effects. */
+
 import type { EntryType } from '../../core/entry/entry';
 import type { Trust } from '../../core/protocol/token';
 import type { SyncSnapshot } from '../../core/sync/sync-state';

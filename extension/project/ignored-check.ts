@@ -1,4 +1,5 @@
 /** Checks whether Git ignores the files that a command has written. Does not import `vscode`. */
+
 import { findIgnoredFiles } from '../../core/client/project/ignored-files';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 

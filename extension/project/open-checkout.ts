@@ -1,4 +1,5 @@
 /** Opens the operation layer for the editor. Does not import `vscode`. */
+
 import { PERSON_POLICY } from '../../core/client/operations/change';
 import { type Checkout, openCheckout } from '../../core/client/operations/checkout';
 import type { ProjectPaths } from '../../core/client/project/project-directory';

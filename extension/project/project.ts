@@ -1,7 +1,16 @@
 /** A workspace project: its `.context` folder, decision records, hub connection and share state. */
+
 import fs from 'node:fs';
 import * as vscode from 'vscode';
+import { HubError, getErrorMessage, onHubError } from '../../core/base/errors';
+import { SerialQueue } from '../../core/base/serial-queue';
+import { getConnectionKey } from '../../core/client/cache/active-connection';
+import { SyncClient } from '../../core/client/cache/sync-client';
+import { Catalog } from '../../core/client/catalog/catalog';
+import { promoteDrafts } from '../../core/client/operations/promote-drafts';
 import { assertNotTracked } from '../../core/client/project/hub-directory';
+import type { ProjectPaths } from '../../core/client/project/project-directory';
+import { migrateMovedProject } from '../../core/client/setup/moved-project';
 import {
   type Connection,
   findPreviousFolder,
@@ -12,29 +21,21 @@ import {
   readProjectName,
   writeConnection,
 } from '../../core/client/state/connection-file';
-import { migrateMovedProject } from '../../core/client/setup/moved-project';
-import { listRefFiles } from '../../core/git/refs-stamp';
-import { getFileStamp, watchFiles } from '../../core/machine/files/file-watch';
 import { findHubFolder, ensureHubFolder, type HubFolder } from '../../core/client/state/hub-folder';
 import { userKeyPath } from '../../core/client/state/signed-file';
-import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { getConnectionKey } from '../../core/client/cache/active-connection';
-import { SyncClient } from '../../core/client/cache/sync-client';
 import { ENTRY_TYPES, type StoredEntry } from '../../core/entry/entry';
-import { HubError, getErrorMessage, onHubError } from '../../core/base/errors';
-import { SerialQueue } from '../../core/base/serial-queue';
+import { toSingleLine } from '../../core/entry/untrusted-text';
+import { listRefFiles } from '../../core/git/refs-stamp';
+import { getFileStamp, watchFiles } from '../../core/machine/files/file-watch';
 import type { SequencedMark } from '../../core/sync/validate-incoming';
-import type { HubService } from '../hub/hub-service';
+import type { ReceivedView } from '../../core/view/entry-view';
 import { queueNotification } from '../common/notification-queue';
 import { createAction, DISMISS_ACTION, showInfo, showWarning, watchFolder } from '../common/vscode-helpers';
-import { NO_SHARES, readShares, type Shares } from './read-share-states';
+import type { HubService } from '../hub/hub-service';
 import { type ConnectionInfo, type ProjectStatus } from './connection-status';
-import { promoteDrafts } from '../../core/client/operations/promote-drafts';
-import { toSingleLine } from '../../core/entry/untrusted-text';
-import { Catalog } from '../../core/client/catalog/catalog';
-import type { ReceivedView } from '../../core/view/entry-view';
-import { RecordWatcher } from './record-watcher';
 import type { ProjectRecords } from './read-records';
+import { NO_SHARES, readShares, type Shares } from './read-share-states';
+import { RecordWatcher } from './record-watcher';
 
 const shownRenewalWarnings = new Set<string>();
 

@@ -1,4 +1,5 @@
 /** The workspace's projects, one per `.context` folder. Several workspace folders can belong to one project. */
+
 import path from 'node:path';
 import * as vscode from 'vscode';
 import {
@@ -68,7 +69,10 @@ export class WorkspaceProjects implements vscode.Disposable {
     );
   }
 
-  /** Finds the project that an entry belongs to, if it is in this window. @param id the project that received it */
+  /**
+   * Finds the project that an entry belongs to, if it is in this window.
+   * @param id the project that received it
+   */
   findOwner(id: string, origin: string): Project | undefined {
     const receiver = this.byId(id);
     if (receiver?.origin === origin) return receiver;

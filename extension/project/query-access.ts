@@ -1,4 +1,5 @@
 /** Decides whether the editor may send a project's queries to its hub. */
+
 import * as vscode from 'vscode';
 import { type QueryAccess, readQueryAccess } from '../../core/client/catalog/query-access';
 import type { QueryPurpose } from '../../core/client/state/query-consent';

@@ -1,9 +1,10 @@
 /** Reads a project's decision records, and decides what the user can do with each. Does not import `vscode`. */
+
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { checkRecords } from '../../core/client/records/load-records';
-import { classifyStatusText } from '../../core/text/status';
 import { getFolderStatus, getName, getParent, isInFolder } from '../../core/records/paths';
 import type { DecisionRecord } from '../../core/records/record';
+import { classifyStatusText } from '../../core/text/status';
 import type { EntryView } from '../../core/view/entry-view';
 
 type RecordAction = 'share' | 'accept' | 'restore' | 'replace' | 'retire';

@@ -1,12 +1,13 @@
 /** Reads the share state of the entries in a project's files. Does not import `vscode`. */
+
+import { Catalog } from '../../core/client/catalog/catalog';
 import { viewOutbox } from '../../core/client/outbox/outbox-view';
+import type { ProjectItem } from '../../core/client/share-states/project-item';
+import { readProjectName } from '../../core/client/state/connection-file';
 import type { HubFolder } from '../../core/client/state/hub-folder';
+import { getFirstNumber } from '../../core/entry/shared-versions';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { SavedShare, SavedShares } from '../language/share-states';
-import type { ProjectItem } from '../../core/client/share-states/project-item';
-import { Catalog } from '../../core/client/catalog/catalog';
-import { readProjectName } from '../../core/client/state/connection-file';
-import { getFirstNumber } from '../../core/entry/shared-versions';
 
 export interface Shares {
   readonly pending: number;

@@ -1,4 +1,5 @@
 /** Finds the decision record that a file holds. */
+
 import type * as vscode from 'vscode';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import type { WorkspaceProjects } from './projects';

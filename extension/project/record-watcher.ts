@@ -1,4 +1,5 @@
 /** Keeps a project's decision records in step with their files. */
+
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';

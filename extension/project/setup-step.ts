@@ -1,14 +1,15 @@
 /** Chooses the welcome view's one button for a project that isn't connected. */
+
 import * as vscode from 'vscode';
+import { readProjectFile } from '../../core/client/project/project-file';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
+import { readMainRemoteUrl } from '../../core/git/default-branch';
+import { findRepositoryRoot } from '../../core/git/repository';
 import { coalesce } from '../common/coalesce';
 import { setContext } from '../common/vscode-helpers';
 import type { HubService } from '../hub/hub-service';
-import type { WorkspaceProjects } from './projects';
-import { readProjectFile } from '../../core/client/project/project-file';
-import { readMainRemoteUrl } from '../../core/git/default-branch';
-import { findRepositoryRoot } from '../../core/git/repository';
 import type { Project } from './project';
+import type { WorkspaceProjects } from './projects';
 
 /** The file may also hold only settings, such as the folder for new decisions. */
 const hasProjectName = ({ paths }: Project): Promise<boolean> => readProjectFile(paths).then(Boolean, () => true);

@@ -1,4 +1,5 @@
 /** Tells the user when a sign-in has expired: once per hub, however many projects use it and however often they retry. */
+
 import type * as vscode from 'vscode';
 import { queueNotification } from '../common/notification-queue';
 import { showPassingNotice } from '../common/passing-notice';

@@ -1,10 +1,9 @@
 /** The status bar item. It shows the connection status and the numbers of unread, flagged and pending entries. */
+
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { escapeLine } from '../../core/entry/untrusted-text';
-import type { WorkspaceProjects } from './projects';
-import type { Project } from './project';
 import {
   getLag,
   describePhase,
@@ -14,6 +13,8 @@ import {
   isSignInExpired,
   type FeedCounts,
 } from './connection-status';
+import type { Project } from './project';
+import type { WorkspaceProjects } from './projects';
 
 /** Connection details for the tooltip and diagnostics. Never includes a token. */
 export function describeConnection({

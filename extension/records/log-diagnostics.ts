@@ -1,4 +1,5 @@
 /** Shows in the Problems view the duplicate numbers and broken links that the user's branch adds to the decision log. */
+
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';

@@ -1,4 +1,5 @@
 /** Writes a decision as a project's next ADR, and opens it. */
+
 import fs from 'node:fs';
 import * as vscode from 'vscode';
 import { type AddedItem, type Change, requireAddedEntry } from '../../core/client/operations/change';

@@ -1,13 +1,14 @@
 /** Shows a record's state and actions above its first line. */
+
 import * as vscode from 'vscode';
+import { withoutIcons } from '../common/safe-text';
 import { toStableCommand } from '../common/stable-command';
 import { setContext } from '../common/vscode-helpers';
-import { withoutIcons } from '../common/safe-text';
 import { type SelectedEntry, toSelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { ACTION_COMMANDS, ACTION_TITLES } from '../feed/page-links';
-import { findRecordInFile } from '../project/record-in-file';
 import type { WorkspaceProjects } from '../project/projects';
+import { findRecordInFile } from '../project/record-in-file';
 import { describeRecordState, type RecordState } from './record-state';
 import { toRecordRow } from './records-view';
 

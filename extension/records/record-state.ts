@@ -1,4 +1,5 @@
 /** Says how far a record has come on its way to other projects. This module has no side effects. */
+
 import { HELD_LABELS } from '../../core/entry/held-files';
 import type { ShareState } from '../../core/entry/share-state';
 import { describeEnding, type LifecycleFields } from '../../core/entry/stage';

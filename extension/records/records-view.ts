@@ -1,7 +1,9 @@
 /** Lists the decision records in the window's repositories by number. It needs no `.context` folder and no hub. */
+
 import * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
+import { HELD_LABELS } from '../../core/entry/held-files';
 import { getEditorLabel } from '../../core/entry/stage';
 import { escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import { getBadgeUri } from '../common/row-badges';
@@ -14,7 +16,6 @@ import { TreeChanges } from '../feed/tree-changes';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import type { ProjectRecord } from '../project/read-records';
-import { HELD_LABELS } from '../../core/entry/held-files';
 
 interface RecordRow extends SelectedEntry, Pick<ProjectRecord, 'actions'> {
   readonly entry: ProjectRecord['entry'] & SelectedEntry['entry'];
@@ -88,7 +89,8 @@ export class RecordsView implements vscode.Disposable {
       },
     });
     this.subscriptions = vscode.Disposable.from(
-      ...[this.tree, this.changeEmitter],
+      this.tree,
+      this.changeEmitter,
       this.tree.onDidChangeSelection(({ selection }) => feedView.select(selection)),
       projects.onFeedEvent(([, { kind }]) => {
         const changedNodes = kind === 'loaded' || kind === 'gone' ? this.treeChanges.findChanged() : [];

@@ -1,11 +1,12 @@
 /** Tracks the rules for the file that the user is working on. */
+
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
+import { toRelativePath } from '../../core/machine/files/relative-path';
 import { findEnclosingProjects } from '../language/rules/document-projects';
 import type { RuleDetails } from './rule-info';
 import type { WorkspaceRules } from './workspace-rules';
-import { toRelativePath } from '../../core/machine/files/relative-path';
 
 export interface FileGuidance {
   readonly file: string;

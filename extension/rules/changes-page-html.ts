@@ -1,7 +1,8 @@
 /** Renders changes to rules for review. All of the text is untrusted. Does not import `vscode`. */
+
 import type { DiffLine } from '../../core/base/compare-lines';
-import { diffLines, splitAtChange } from './line-diff';
 import { textToHtml, titleToHtml } from '../feed/page-html';
+import { diffLines, splitAtChange } from './line-diff';
 import type { ChangeList, RuleTextChange } from './rule-info';
 import { renderNotes } from './rule-page-html';
 

@@ -1,7 +1,8 @@
 /** The pages on which the user reads a rule, or changes to rules, before anything is written or shared. */
+
 import { toTabName } from '../common/safe-text';
-import { renderChanges } from './changes-page-html';
 import { textToHtml, titleToHtml } from '../feed/page-html';
+import { renderChanges } from './changes-page-html';
 import type { PromptPage } from './prompt-page';
 import type { ChangeList, DraftPreview, RulePageData } from './rule-info';
 import { renderMatches, renderRuleDetails } from './rule-page-html';
@@ -45,7 +46,10 @@ export async function confirmRule(page: PromptPage, confirmation: RuleConfirmati
   return (await ask(page, confirmation, `${BUTTON_LABELS[kind]} ${rule.name}`, renderRule(rule, text))) === 'confirm';
 }
 
-/** Shows a rule and its matches before it is written. @returns undefined if the user closes the page */
+/**
+ * Shows a rule and its matches before it is written.
+ * @returns undefined if the user closes the page
+ */
 export function confirmNewRule(
   page: PromptPage,
   root: string,

@@ -1,4 +1,5 @@
 /** Describes an update for review, in plain text. */
+
 import { pluralize } from '../../core/base/units';
 import { formatAuthor, formatFlag, toSingleLine } from '../../core/entry/untrusted-text';
 import {
@@ -7,8 +8,8 @@ import {
   REMOVAL_NOTES,
   UNREVIEWED_NOTE,
 } from '../../core/rules/following/describe';
-import { formatPinnedRule } from '../../core/rules/formats/followed-file';
 import { isWithdrawn, type RuleChange, type SourceUpdate } from '../../core/rules/following/source-update';
+import { formatPinnedRule } from '../../core/rules/formats/followed-file';
 import type { PendingUpdate, RuleTextChange } from './rule-info';
 
 const MAX_NOTE_LENGTH = 1_000;

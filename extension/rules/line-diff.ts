@@ -1,4 +1,5 @@
 /** Compares two versions of a short text line by line. This module has no side effects. */
+
 import { compareLines, type DiffLine } from '../../core/base/compare-lines';
 
 const toLines = (text: string): string[] => (text === '' ? [] : text.split('\n'));

@@ -1,4 +1,5 @@
 /** Calls {@link RuleOperations} in the language server. Does not import `vscode`. */
+
 import type { CancellationToken } from 'vscode-languageserver';
 import { HubError } from '../../core/base/errors';
 import { type OperationRequest, type OperationResponse, restoreUndefined } from '../language/rules/editor-protocol';

@@ -1,4 +1,5 @@
 /** One project's rules and pending updates, kept up to date as its files change. */
+
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
@@ -8,9 +9,9 @@ import { RULES_CONFIG_FILE } from '../../core/rules/formats/model';
 import { getSetting, watchFolder } from '../common/vscode-helpers';
 import type { SavedShares } from '../language/share-states';
 import { NO_SHARES } from '../project/read-share-states';
+import type { RuleOperationsClient } from './operations-client';
 import type { RuleDetails, RulesSnapshot } from './rule-info';
 import type { RuleProject } from './rule-project';
-import type { RuleOperationsClient } from './operations-client';
 import { SourceChecks } from './source-checks';
 
 const NO_RULES: RulesSnapshot = { rules: [], sources: [], folders: [], problems: [], retracted: [] };

@@ -1,4 +1,5 @@
 /** The question that accompanies the review of a source's rules. Does not import `vscode`. */
+
 import type { PendingUpdate } from './rule-info';
 
 /** @param isConnected whether the project has a hub, to which following a source is reported */

@@ -1,4 +1,5 @@
 /** The formatted part of a violation's hover. All of a rule's text is untrusted. Does not import `vscode`. */
+
 import { escapeInvisible, toPlainTitle } from '../../core/entry/untrusted-text';
 import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/base/limits';
 import { sanitizeMarkdown } from '../feed/entry-markdown';
@@ -16,7 +17,10 @@ function removeTitle(text: string, title: string): string {
     .trim();
 }
 
-/** The diagnostic above already has the title. @param isNew false if the violation is already in `HEAD` */
+/**
+ * The diagnostic above already has the title.
+ * @param isNew false if the violation is already in `HEAD`
+ */
 export function formatRuleHover(
   { title, excerpt, source }: Pick<RuleDetails, 'title' | 'excerpt' | 'source'>,
   isNew: boolean,

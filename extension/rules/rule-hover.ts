@@ -1,8 +1,9 @@
 /** Adds a rule's formatted text to the hover of a violation. A diagnostic's own message can't be formatted. */
+
 import * as vscode from 'vscode';
 import { getLinkedRule } from '../language/rule-links';
-import { formatRuleHover } from './rule-hover-text';
 import type { RuleOperationsClient } from './operations-client';
+import { formatRuleHover } from './rule-hover-text';
 
 export function provideRuleHover(operations: RuleOperationsClient): vscode.Disposable {
   return vscode.languages.registerHoverProvider([{ scheme: 'file' }, { scheme: 'untitled' }], {

@@ -1,4 +1,5 @@
 /** The plain data that the language server sends to the extension host. */
+
 import type { Rule, RuleProblem, RuleSeverity } from '../../core/rules/formats/model';
 import type { SummarizedRule } from '../../core/rules/formats/rule-summary';
 import type { MatchList } from '../language/rules/rule-matches';

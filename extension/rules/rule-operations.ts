@@ -2,46 +2,48 @@
  * What the rule views and commands ask of the language server. Arguments and results travel as JSON.
  * This module does not import `vscode`.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import type { CancellationToken } from 'vscode-languageserver';
 import { formatDraftProcedure } from '../../core/agent/draft-procedure';
 import { HubError } from '../../core/base/errors';
-import { readStatesOfRules } from '../../core/client/share-states/rule-states';
 import { listRuleOffers, parseSourceArgument, type RuleOffer } from '../../core/client/follow/follow-source';
 import type { FetchContext } from '../../core/client/follow/hub-source';
 import { type PreparedUpdate, prepareUpdate, requireValidConfig } from '../../core/client/follow/update-sources';
 import { readRetractedRules } from '../../core/client/follow/withdrawn-rules';
-import { findGuidelineSources } from '../../core/client/project/guideline-sources';
-import { projectPaths } from '../../core/client/project/project-directory';
 import type { Change, ChangeKind, Plan } from '../../core/client/operations/change';
 import type { Checkout, Deletion, PlanOf } from '../../core/client/operations/checkout';
+import { findGuidelineSources } from '../../core/client/project/guideline-sources';
+import { projectPaths } from '../../core/client/project/project-directory';
 import { buildRuleFile } from '../../core/client/rules/create-rule';
 import type { ProjectRules } from '../../core/client/rules/load-rules';
+import { readStatesOfRules } from '../../core/client/share-states/rule-states';
 import { ensureHubFolder, type HubFolder } from '../../core/client/state/hub-folder';
 import { toRuleEntryId } from '../../core/entry/rule-id';
 import { formatAuthor } from '../../core/entry/untrusted-text';
 import type { Env } from '../../core/machine/files/platform';
 import { listDirectory } from '../../core/machine/files/regular-file';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import type { RulesConfig } from '../../core/rules/formats/config';
 import { describeRuleException, describeRuleScope } from '../../core/rules/following/describe';
+import type { SourceSettings } from '../../core/rules/following/source-update';
+import type { RulesConfig } from '../../core/rules/formats/config';
 import { describeSourceSettings, formatFollowedFile, getFollowedFile } from '../../core/rules/formats/followed-file';
 import type { RuleDefinition } from '../../core/rules/formats/format-rule';
 import { hasChecks, hasPatterns, type Rule, RULES_DIR } from '../../core/rules/formats/model';
 import { formatRuleEntry } from '../../core/rules/formats/rule-entry';
-import { findRuleException, type RuleSet } from '../../core/rules/rule-set';
 import { formatCheckSummary } from '../../core/rules/formats/rule-summary';
-import type { SourceSettings } from '../../core/rules/following/source-update';
+import { findRuleException, type RuleSet } from '../../core/rules/rule-set';
+import { loadReadState } from '../feed/read-state';
 import type { RuleAddress } from '../language/rule-links';
 import { changeRules, openRuleCheckout } from '../language/rules/change-rules';
-import { loadReadState } from '../feed/read-state';
 import { findEnclosingProjects } from '../language/rules/document-projects';
 import { findRuleMatches, type MatchList } from '../language/rules/rule-matches';
 import type { WatchedProjects } from '../language/rules/watched-projects';
 import type { SavedShares } from '../language/share-states';
 import { toSavedShares } from '../project/read-share-states';
 import { findUnsharedEntries, type UnsharedEntry } from '../share/unshared-entries';
+import { describeRuleUpdate, listOfferNotes } from './describe-update';
 import type {
   DraftPreview,
   PendingUpdate,
@@ -53,7 +55,6 @@ import type {
 } from './rule-info';
 import { describeProjectRule, listAllRules, parseSharedRule, toRulePageData } from './rule-page-data';
 import { suggestRuleName, toUnusedName } from './suggestions';
-import { describeRuleUpdate, listOfferNotes } from './describe-update';
 
 const MAX_EXCERPT_LENGTH = 600;
 const MAX_LISTED_MATCHES = 200;
@@ -61,7 +62,13 @@ const MAX_LISTED_MATCHES = 200;
 function toRuleDetails(root: string, set: RuleSet, rule: Rule, off: string | undefined): RuleDetails {
   const { id, name, source, title, body, line } = rule;
   return {
-    ...{ id, name, source, title, line, root, off },
+    id,
+    name,
+    source,
+    title,
+    line,
+    root,
+    off,
     hasException: set.exceptions.has(id),
     excerpt: body.length > MAX_EXCERPT_LENGTH ? `${body.slice(0, MAX_EXCERPT_LENGTH).toWellFormed()}…` : body,
     scope: describeRuleScope(rule),
@@ -218,7 +225,10 @@ export class RuleOperations {
     return listRuleOffers(this.getContext(root));
   }
 
-  /** Fetches a followed source. @returns undefined if the source is up to date or is no longer followed */
+  /**
+   * Fetches a followed source.
+   * @returns undefined if the source is up to date or is no longer followed
+   */
   async checkSource(root: string, name: string): Promise<PendingUpdate | undefined> {
     const config = requireValidConfig(root);
     const source = config.sources.find((candidate) => candidate.name === name);
@@ -260,14 +270,20 @@ export class RuleOperations {
     return (await (await this.open(root)).changeRules({ kind: 'follow', update, isStale })).isChanged;
   }
 
-  /** Writes a rule, under an unused name that is derived from its title. @returns the file's absolute path */
+  /**
+   * Writes a rule, under an unused name that is derived from its title.
+   * @returns the file's absolute path
+   */
   async create(root: string, definition: RuleDefinition): Promise<string> {
     const { rule, text } = buildRuleFile(chooseRuleName(root, this.getRules(root), definition), definition);
     await (await this.open(root)).changeRules({ kind: 'add', rule, text });
     return path.join(root, rule.file);
   }
 
-  /** Removes all of a rule's exceptions. @returns warnings for the user */
+  /**
+   * Removes all of a rule's exceptions.
+   * @returns warnings for the user
+   */
   async turnOn(root: string, id: string): Promise<string[]> {
     // A file outside the workspace has rule pages too, even in a trusted window.
     if (!this.context.trusts(root))
@@ -292,7 +308,10 @@ export class RuleOperations {
     return changeRules(this.getContext(root), { kind: 'unfollow', source });
   }
 
-  /** Regenerates the rule index in `AGENTS.md`. @returns warnings for the user */
+  /**
+   * Regenerates the rule index in `AGENTS.md`.
+   * @returns warnings for the user
+   */
   async updateIndex(root: string): Promise<readonly string[]> {
     return (await (await this.open(root)).changeRules({ kind: 'index' })).warnings;
   }
@@ -311,7 +330,10 @@ export class RuleOperations {
     return { plan, previous: (await checkout.findItem(id))?.versions.at(-1)?.entry?.content };
   }
 
-  /** Tells the hub which versions the project has pinned. @returns notices for the user */
+  /**
+   * Tells the hub which versions the project has pinned.
+   * @returns notices for the user
+   */
   async reportAdoption(root: string): Promise<readonly string[]> {
     return (await this.open(root)).reportAdoption();
   }

@@ -1,4 +1,5 @@
 /** Collects what a rule's page shows. Does not import `vscode`. */
+
 import { shortenCommit } from '../../core/base/units';
 import { readFollowedFile } from '../../core/client/rules/followed-rules';
 import type { ProjectRules } from '../../core/client/rules/load-rules';

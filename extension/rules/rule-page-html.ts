@@ -1,11 +1,12 @@
 /** Renders a rule's page. All of the rule's text is untrusted. Does not import `vscode`. */
+
 import path from 'node:path';
 import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';
-import type { SummaryText } from '../../core/rules/patterns/pattern-summary';
 import { type SummaryField, summarizeRule } from '../../core/rules/formats/summary-fields';
-import type { MatchList } from '../language/rules/rule-matches';
+import type { SummaryText } from '../../core/rules/patterns/pattern-summary';
 import { codeToHtml, markdownToHtml, textToHtml, titleToHtml, toCommandHref } from '../feed/page-html';
+import type { MatchList } from '../language/rules/rule-matches';
 import type { RuleDetails, RulePageData } from './rule-info';
 
 /** Takes a {@link FileRange}. */

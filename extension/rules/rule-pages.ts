@@ -1,4 +1,5 @@
 /** Shows the page of one of a project's rules, or of a rule in the feed, and keeps it up to date. */
+
 import * as vscode from 'vscode';
 import { getErrorMessage, HubError } from '../../core/base/errors';
 import { tryParseJson } from '../../core/base/try-parse-json';
@@ -6,17 +7,17 @@ import { getWarnings } from '../../core/entry/entry-warnings';
 import { formatAuthor } from '../../core/entry/untrusted-text';
 import { getPersonName } from '../../core/protocol/roles';
 import { coalesce } from '../common/coalesce';
-import { parseEntryUri, RULE_PAGE_EDITOR } from '../feed/entry-uri';
+import { findHistory } from '../feed/entry-page';
 import { findReader } from '../feed/entry-reader';
+import { parseEntryUri, RULE_PAGE_EDITOR } from '../feed/entry-uri';
+import { createPageWriter, markdownToHtml, textToHtml } from '../feed/page-html';
 import { createRulePageUri, RULE_PAGE_SCHEME } from '../language/rule-links';
 import { isWithinFolder } from '../language/rules/document-projects';
 import type { WorkspaceProjects } from '../project/projects';
-import { createPageWriter, markdownToHtml, textToHtml } from '../feed/page-html';
 import type { RuleDetails, RulePageData, RuleReference } from './rule-info';
 import { type FileRange, PAGE_COMMANDS, renderRulePage, type RulePageContent } from './rule-page-html';
 import { WITHDRAWN_NOTE } from './rule-rows';
 import type { WorkspaceRules } from './workspace-rules';
-import { findHistory } from '../feed/entry-page';
 
 interface PageSubject extends Pick<RulePageContent, 'root' | 'details' | 'warnings'> {
   readonly reference: RuleReference;

@@ -1,4 +1,5 @@
 /** The projects that the Rules view shows: those of the workspace folders, and projects nested in those folders. */
+
 import * as vscode from 'vscode';
 import { HubError } from '../../core/base/errors';
 import { projectPaths } from '../../core/client/project/project-directory';
@@ -13,8 +14,13 @@ export type RuleProject = Pick<Project, 'id' | 'name' | 'paths' | 'origin' | 'st
 export function createNestedProject(root: string): RuleProject {
   const name = vscode.workspace.asRelativePath(root);
   return {
-    ...{ id: root, name, origin: name, paths: projectPaths(root) },
-    ...{ status: { kind: 'notConnected' }, connection: undefined, shares: NO_SHARES },
+    id: root,
+    name,
+    origin: name,
+    paths: projectPaths(root),
+    status: { kind: 'notConnected' },
+    connection: undefined,
+    shares: NO_SHARES,
   };
 }
 

@@ -1,4 +1,5 @@
 /** The rows of the Rules view, and the tree that shows them. */
+
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
 import { getKindInfo } from '../../core/entry/entry-kind';

@@ -1,25 +1,26 @@
 /** Creates the Rules view, the rule pages and the services behind them. */
+
 import type * as vscode from 'vscode';
+import type { Change, ChangeKind } from '../../core/client/operations/change';
+import type { PlanOf } from '../../core/client/operations/checkout';
+import { projectPaths } from '../../core/client/project/project-directory';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
 import { loadReadState } from '../feed/read-state';
 import type { LanguageService } from '../language/client';
+import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import { findUnsharedEntries } from '../share/unshared-entries';
 import { ActiveFile } from './active-file';
+import { RuleOperationsClient } from './operations-client';
 import { PromptPage } from './prompt-page';
 import { provideRuleHover } from './rule-hover';
 import { RulePages } from './rule-pages';
 import { RulesView } from './rules-view';
-import { RuleOperationsClient } from './operations-client';
 import { provideShareLens, trackActiveRuleFile } from './share-lens';
 import { ThisFile } from './this-file';
 import { UpdateNotices } from './update-notices';
 import { WorkspaceRules } from './workspace-rules';
-import type { Change, ChangeKind } from '../../core/client/operations/change';
-import type { PlanOf } from '../../core/client/operations/checkout';
-import { projectPaths } from '../../core/client/project/project-directory';
-import { openEditorCheckout } from '../project/open-checkout';
 
 export interface RulesFeature {
   readonly workspace: WorkspaceRules;

@@ -1,16 +1,17 @@
 /** The Rules view: the active file's rules, and each project's pending updates, problems, own rules and followed sources. */
+
 import path from 'node:path';
 import * as vscode from 'vscode';
 import type { ShareState } from '../../core/entry/share-state';
-import { getCurrentState } from '../language/share-states';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { MAIN_INSTRUCTION_FILE } from '../../core/rules/base/agent-block';
 import type { RuleProblem } from '../../core/rules/formats/model';
+import { UNSHARED_URI } from '../common/row-badges';
 import { toStableCommand } from '../common/stable-command';
 import { setContext } from '../common/vscode-helpers';
+import { getCurrentState } from '../language/share-states';
 import type { ProjectRuleState } from './project-rule-state';
 import type { PendingUpdate, RuleDetails, SourceInfo } from './rule-info';
-import { UNSHARED_URI } from '../common/row-badges';
 import { createGroupRow, createOpenCommand, createRuleRow, type RuleRow, RuleTree } from './rule-rows';
 import type { ThisFile } from './this-file';
 import type { WorkspaceRules } from './workspace-rules';

@@ -1,4 +1,5 @@
 /** Answers the extension's requests for {@link RuleOperations}, in the language server. */
+
 import type { CancellationToken, Connection } from 'vscode-languageserver';
 import { getErrorMessage, HubError } from '../../core/base/errors';
 import { lazy } from '../../core/base/lazy';

@@ -1,4 +1,5 @@
 /** Offers to share a rule file: in a CodeLens, like the one above each entry, and in the Command Palette. */
+
 import * as vscode from 'vscode';
 import { setContext } from '../common/vscode-helpers';
 import { buildLensCommands } from '../language/share-states';

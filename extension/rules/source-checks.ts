@@ -1,4 +1,5 @@
 /** Checks a project's sources for updates, and never writes them. This module does not import `vscode`. */
+
 import { getErrorMessage } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
 import type { ProjectPaths } from '../../core/client/project/project-directory';

@@ -1,14 +1,15 @@
 /** Suggests the name, globs, pattern and text of a new rule. This module has no side effects. */
+
 import path from 'node:path';
 import { getTitle } from '../../core/entry/entry';
 import { toSingleLine, removeInvisible } from '../../core/entry/untrusted-text';
 import { removeHeadingContext } from '../../core/import/guideline-headings';
+import { listAboutPaths } from '../../core/markdown/about-paths';
+import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/base/limits';
+import type { RuleDefinition } from '../../core/rules/formats/format-rule';
+import { toRuleName } from '../../core/rules/formats/model';
 import { removeField } from '../../core/text/edit';
 import { METADATA_FIELD_NAMES, renderField } from '../../core/text/labels';
-import type { RuleDefinition } from '../../core/rules/formats/format-rule';
-import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/base/limits';
-import { toRuleName } from '../../core/rules/formats/model';
-import { listAboutPaths } from '../../core/markdown/about-paths';
 
 const MAX_NAME_WORDS = 5;
 const MAX_NAME_LENGTH = 40;

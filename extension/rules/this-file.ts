@@ -1,4 +1,5 @@
 /** The This File group of the Rules view, and the status bar item that counts the active file's rules. */
+
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';

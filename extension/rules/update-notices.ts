@@ -2,6 +2,7 @@
  * Announces pending updates in the status bar until they are accepted. A notification can't ask for the review, because
  * an extension can't close its own notification once the review has begun.
  */
+
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
 import { queueNotification } from '../common/notification-queue';

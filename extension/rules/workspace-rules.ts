@@ -1,12 +1,13 @@
 /** The rule state of every project in the window. */
+
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
 import type { WorkspaceProjects } from '../project/projects';
+import type { RuleOperationsClient } from './operations-client';
 import { ProjectRuleState } from './project-rule-state';
 import type { PendingUpdate, RuleDetails } from './rule-info';
 import { createNestedProject, listActiveRuleRoots, type RuleProject } from './rule-project';
-import type { RuleOperationsClient } from './operations-client';
 
 export interface ProjectUpdate {
   readonly state: ProjectRuleState;

@@ -1,4 +1,5 @@
 /** Says who will get a change, before it is shared. */
+
 import type { Plan } from '../../core/client/operations/change';
 import type { EntryType } from '../../core/entry/entry';
 import { formatDraftNote } from '../../core/entry/stage-notes';

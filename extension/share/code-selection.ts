@@ -1,4 +1,5 @@
 /** Adds selected code to a draft, along with its language, path and lines. This module has no side effects. */
+
 import { wrapInFence } from '../../core/entry/untrusted-text';
 import { findConflicts } from '../../core/markdown/conflict-markers';
 import { toLf } from '../../core/markdown/fields';

@@ -2,6 +2,7 @@
  * Asks for a title, and holds the keyboard until the next prompt or a template appears. Those keys would otherwise be
  * lost, or overwrite the code that is selected.
  */
+
 import * as vscode from 'vscode';
 import { isPlaceholder } from '../../core/markdown/fields';
 import { setContext } from '../common/vscode-helpers';
@@ -67,7 +68,10 @@ export class EarlyTyping {
     return picked;
   }
 
-  /** The box stays open afterward, since the user may type on. @returns undefined if the user canceled */
+  /**
+   * The box stays open afterward, since the user may type on.
+   * @returns undefined if the user canceled
+   */
   askTitle(heading: string, isFirstOfTwo = false): Promise<string | undefined> {
     const { inputBox } = this;
     Object.assign(inputBox, { title: heading, prompt: 'Enter a title', busy: false });

@@ -1,12 +1,13 @@
 /** Offers the next step after a change: clearing a corrected entry's flag, or restoring what a retired one replaced. */
+
 import type { ChangeResult, ShareOutcome } from '../../core/client/operations/change';
+import { readVersionIds } from '../../core/client/outbox/outbox-view';
 import { isRetiredWithoutSuccessor } from '../../core/entry/status';
 import { formatFlag, toPlainTitle } from '../../core/entry/untrusted-text';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import { saveEntryFiles } from './local-entry';
-import { readVersionIds } from '../../core/client/outbox/outbox-view';
 
 async function showFlagOffers({ paths }: Project, outcomes: readonly ShareOutcome[]): Promise<void> {
   const checkout = await openEditorCheckout(paths);

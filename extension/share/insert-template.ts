@@ -1,4 +1,5 @@
 /** Inserts an entry template into a `.context` file, with the cursor in its title. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { HubError } from '../../core/base/errors';

@@ -1,11 +1,12 @@
 /** Adds entries to `.context` files, and looks them up in those files. */
+
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { describeConflict } from '../../core/client/project/local-entries';
 import { requireAddedEntry } from '../../core/client/operations/change';
+import { describeConflict } from '../../core/client/project/local-entries';
+import type { EntryType, StoredEntry } from '../../core/entry/entry';
 import type { ContextEntry } from '../../core/markdown/model';
 import { parseContext } from '../../core/markdown/parse';
-import type { EntryType, StoredEntry } from '../../core/entry/entry';
 import { saveDocument } from '../common/save-document';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import { openEditorCheckout } from '../project/open-checkout';

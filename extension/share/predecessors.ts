@@ -1,5 +1,7 @@
 /** Shares an entry that is in its file, and asks whether it replaces the entries that it resembles. */
+
 import type { ShareOutcome } from '../../core/client/operations/change';
+import type { ProjectItem } from '../../core/client/share-states/project-item';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { findReplacedReferences, formatReference } from '../../core/lifecycle/references';
 import type { EntryView } from '../../core/view/entry-view';
@@ -8,7 +10,6 @@ import { toQuickPickText } from '../common/safe-text';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
-import type { ProjectItem } from '../../core/client/share-states/project-item';
 import { saveEntryFiles } from './local-entry';
 import type { Sharing } from './sharing';
 
@@ -31,7 +32,10 @@ async function listCandidates(project: Project, { id, title, content = '' }: Pro
   return similarEntries.filter(({ source, stage }) => source === 'local' && stage !== 'obsolete');
 }
 
-/** Writes the entries that the user picks into the entry's `Replaces` field. @returns their number, or undefined if the user canceled */
+/**
+ * Writes the entries that the user picks into the entry's `Replaces` field.
+ * @returns their number, or undefined if the user canceled
+ */
 async function askForPredecessors(
   project: Project,
   id: string,

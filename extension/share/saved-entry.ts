@@ -1,4 +1,5 @@
 /** The title and the reason that the user has typed for a new entry, until a file has them. */
+
 import type * as vscode from 'vscode';
 import { SavedText } from '../common/text-prompt';
 

@@ -2,21 +2,20 @@
  * Shares entries that are already saved. If the hub is unreachable, the entries are queued and the user is warned once per
  * outage.
  */
+
 import * as vscode from 'vscode';
 import { getErrorMessage, type HubError, onHubError } from '../../core/base/errors';
-import type { ChangeResult, Plan, Question, ShareOutcome, Step } from '../../core/client/operations/change';
 import { pluralize } from '../../core/base/units';
+import type { ChangeResult, Plan, Question, ShareOutcome, Step } from '../../core/client/operations/change';
+import { getPersonName } from '../../core/entry/entry';
 import { isRuleEntryId } from '../../core/entry/rule-id';
+import { formatDraftNote } from '../../core/entry/stage-notes';
 import { toPlainTitle, toSafeName } from '../../core/entry/untrusted-text';
 import { describeSecrets, findSecrets } from '../../core/protocol/secret-scanner';
 import { identifyHub } from '../../core/protocol/token';
-import type { HubService } from '../hub/hub-service';
-import { openEditorCheckout } from '../project/open-checkout';
-import type { Project } from '../project/project';
-import { showFollowUpOffers } from './follow-up-offers';
-import { saveEntryFiles } from './local-entry';
-import type { WorkspaceProjects } from '../project/projects';
-import type { ConnectionInfo } from '../project/connection-status';
+import { type NoticeCause, showPassingNotice } from '../common/passing-notice';
+import { toMessageText } from '../common/safe-text';
+import { toStableCommand } from '../common/stable-command';
 import {
   showError,
   showConfirmation,
@@ -27,11 +26,13 @@ import {
   showSuccess,
   showWarning,
 } from '../common/vscode-helpers';
-import { type NoticeCause, showPassingNotice } from '../common/passing-notice';
-import { toStableCommand } from '../common/stable-command';
-import { toMessageText } from '../common/safe-text';
-import { formatDraftNote } from '../../core/entry/stage-notes';
-import { getPersonName } from '../../core/entry/entry';
+import type { HubService } from '../hub/hub-service';
+import type { ConnectionInfo } from '../project/connection-status';
+import { openEditorCheckout } from '../project/open-checkout';
+import type { Project } from '../project/project';
+import type { WorkspaceProjects } from '../project/projects';
+import { showFollowUpOffers } from './follow-up-offers';
+import { saveEntryFiles } from './local-entry';
 
 type SharedOutcome = Extract<ShareOutcome, { kind: 'shared' }>;
 

@@ -1,11 +1,12 @@
 /** Finds what an entry still needs before it can be shared. This module has no side effects. */
+
 import { readBodyFields } from '../../core/markdown/body-fields';
 import { hasExplanation, omitGroupLabels } from '../../core/markdown/completeness';
 import { parseContent } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
-import { toFieldKey } from '../../core/text/labels';
-import type { Field, Span } from '../../core/text/fields';
 import type { ContextEntry, Splice } from '../../core/markdown/model';
+import type { Field, Span } from '../../core/text/fields';
+import { toFieldKey } from '../../core/text/labels';
 import { FIELD_STEPS, QUESTIONS_PROMPT } from '../common/field-prompts';
 
 export interface EntryGap {

@@ -1,4 +1,5 @@
 /** Lists the entries and rules on which a project's files and the hub differ. Does not import `vscode`. */
+
 import { isOwnBusiness, type ProjectItem } from '../../core/client/share-states/project-item';
 import { isNewAndCurrent, readProjectStates } from '../../core/client/share-states/project-states';
 import type { HubFolder } from '../../core/client/state/hub-folder';

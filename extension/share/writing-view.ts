@@ -1,4 +1,5 @@
 /** Keeps a `.context` file quiet around the entry that is being written: folds the others, and dims IDs and timestamps. */
+
 import * as vscode from 'vscode';
 import { hasHeadingEntries, parseContext } from '../../core/markdown/parse';
 import { throttle } from '../common/throttle';

@@ -1,4 +1,5 @@
 /** Applies committed entries to the state machine in order, and compacts the Raft log afterward. */
+
 import { HubError } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { WatermarkTimer } from '../engine/batch';

@@ -3,21 +3,22 @@
  * same cluster ID and node IDs. A node that discovers an existing cluster waits to be added. Nodes don't vote until
  * they are members, and a wiped data directory gets a new UID, so no node can vote twice.
  */
+
 import { once } from 'node:events';
 import http, { type RequestListener } from 'node:http';
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, getErrorMessage, onHubError } from '../../core/base/errors';
+import { shellQuote } from '../../core/base/shell-quote';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { addTls, type HubKey } from '../network/tls-certificate';
-import { COMMAND_VERSION } from '../state/commands';
 import type { ClusterConfig } from '../config/cluster-config';
 import type { Disk } from '../data-dir/disk';
+import { addTls, type HubKey } from '../network/tls-certificate';
+import { COMMAND_VERSION } from '../state/commands';
 import { type Member, type NodeInfo, parseNodeInfo } from './member-status';
+import type { PeerIdentity } from './peers/handshake';
 import { PeerLink } from './peers/peer-link';
 import { isPeerPath, PeerServer } from './peers/peer-server';
-import type { PeerIdentity } from './peers/handshake';
-import { shellQuote } from '../../core/base/shell-quote';
 
 /** The status that a node reports while it waits for its peers. */
 export interface BootstrapView {

@@ -2,6 +2,7 @@
  * Handles operator requests for membership changes and leadership transfers (thesis chapter 4). Any node can accept
  * these requests.
  */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { HubError, onHubError } from '../../core/base/errors';
@@ -52,7 +53,10 @@ export class ClusterAdmin {
     clearInterval(this.promotionTimer);
   }
 
-  /** @returns a result message for the operator @throws HubError `no_leader`, `invalid`, `unreachable` */
+  /**
+   * @returns a result message for the operator
+   * @throws HubError `no_leader`, `invalid`, `unreachable`
+   */
   async run(request: AdminRequest): Promise<string> {
     const deadline = performance.now() + CHANGE_TIMEOUT_MS;
     const wasMember = request.action === 'remove' && this.findMember(request.peer) !== undefined;
@@ -190,7 +194,10 @@ export class ClusterAdmin {
     return `Node ${this.replica.leader} (${this.findMember(String(this.replica.leader))?.address ?? '?'}) is now the leader.`;
   }
 
-  /** Transfers leadership to the most up-to-date voter. @returns whether another node is now the leader */
+  /**
+   * Transfers leadership to the most up-to-date voter.
+   * @returns whether another node is now the leader
+   */
   handOver(): Promise<boolean> {
     this.pendingHandOver ??= this.transferLeadership().finally(() => (this.pendingHandOver = undefined));
     return this.pendingHandOver;

@@ -3,12 +3,13 @@
  * leader's timestamp. The content of each published entry follows on its own line, already in log format. Followers use
  * the same encoding to forward commands.
  */
+
 import * as z from 'zod';
-import { parseWithSchema } from '../../core/protocol/schemas';
-import { isTimestamp } from '../../core/entry/entry';
 import { HubError, toWireCode } from '../../core/base/errors';
+import { isTimestamp } from '../../core/entry/entry';
 import { LF, decodeJsonString } from '../../core/protocol/log-line';
 import { fromWireError, toWireError, wireErrorSchema } from '../../core/protocol/responses';
+import { parseWithSchema } from '../../core/protocol/schemas';
 import {
   type AcceptedEntry,
   type Command,

@@ -3,17 +3,18 @@
  * log is truncated. Once the node has caught up, the saved entries that were never committed are moved to
  * `entries.jsonl.rejected`.
  */
+
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import * as z from 'zod';
-import { entryKey } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
-import { decodeJsonString } from '../../core/protocol/log-line';
-import { appendValues, readValues } from '../../core/machine/files/append-file';
 import { SerialQueue } from '../../core/base/serial-queue';
-import type { RaftEntry } from './raft/message';
+import { entryKey } from '../../core/entry/entry';
+import { appendValues, readValues } from '../../core/machine/files/append-file';
+import { decodeJsonString } from '../../core/protocol/log-line';
 import { decodeBatch } from './command-batch';
 import { raftFolder } from './node-data';
+import type { RaftEntry } from './raft/message';
 
 /** How long saved entries stay pending. The delay gives the publishing client time to retry or give up. */
 export const SETTLE_MS = 5_000;

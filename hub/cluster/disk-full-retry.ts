@@ -1,4 +1,5 @@
 /** Retries essential writes that fail because the disk is full, until space is available or the node stops. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../core/base/errors';
 

@@ -2,12 +2,14 @@
  * Handles a node's first start. The node either founds a cluster (alone or with peers) or waits to be added to an
  * existing one.
  */
+
 import { HubError } from '../../core/base/errors';
+import { shellQuote } from '../../core/base/shell-quote';
 import { getUnreachableHint } from '../config/cluster-config';
 import { dataFiles, hasData, writeHubId } from '../data-dir/data-directory';
 import type { Disk } from '../data-dir/disk';
-import { readMeta } from '../data-dir/meta-file';
 import { removeIfExists } from '../data-dir/durable-file';
+import { readMeta } from '../data-dir/meta-file';
 import { openStore } from '../store/open';
 import type { Store } from '../store/store';
 import { bootstrapCluster, type Bootstrap, type JoinOptions, openBootstrapServer } from './bootstrap';
@@ -25,7 +27,6 @@ import {
 import { RaftLog } from './raft-log/raft-log';
 import { EMPTY_CONFIGURATION } from './raft/configuration';
 import type { RaftWatermark } from './state-machine';
-import { shellQuote } from '../../core/base/shell-quote';
 
 /** A founder's log starts with a snapshot, because new nodes learn the membership from a snapshot. */
 const FOUNDING_POSITION = { term: 1, index: 1 } as const;

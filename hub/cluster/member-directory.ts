@@ -1,12 +1,13 @@
 /** Tracks cluster members and keeps two connections to each member, so that heartbeats never queue behind entries. */
+
 import { EventEmitter } from 'node:events';
 import { HubError } from '../../core/base/errors';
 import type { RunningNode } from '../engine/batch';
 import { describeRestrictions } from '../state/commands';
 import { type MemberResponse, type Member, type MemberInfo, parseNodeInfo } from './member-status';
 import { encodeMessage, type Frame, isBulk } from './peers/frame';
-import { PeerLink } from './peers/peer-link';
 import type { PeerChannel, PeerIdentity } from './peers/handshake';
+import { PeerLink } from './peers/peer-link';
 import { type Message, NO_NODE } from './raft/message';
 
 export interface JoinedNode {

@@ -1,4 +1,5 @@
 /** The status that nodes report about themselves, and the per-node rows shown to operators. */
+
 import * as z from 'zod';
 import { parseWithSchema } from '../../core/protocol/schemas';
 

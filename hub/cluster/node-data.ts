@@ -3,27 +3,28 @@
  * log, client table and Raft log must be consistent. A node that lost acknowledged data must not start, because it
  * would vote and count toward a quorum as if it still had that data (thesis §3.8).
  */
+
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import * as z from 'zod';
-import { entryKey, type StampedEntry } from '../../core/entry/entry';
 import { HubError, getErrorMessage, onHubError } from '../../core/base/errors';
+import { shellQuote } from '../../core/base/shell-quote';
+import { entryKey, type StampedEntry } from '../../core/entry/entry';
 import { describeSchemaError } from '../../core/protocol/schemas';
 import { dataFiles, createDataFolders, RepairableError } from '../data-dir/data-directory';
 import type { Disk } from '../data-dir/disk';
-import { encodeJsonFile, readMeta } from '../data-dir/meta-file';
 import { readWholeFile, replaceWholeFile } from '../data-dir/durable-file';
+import { encodeJsonFile, readMeta } from '../data-dir/meta-file';
 import { truncateToWatermark, readLastAfterWatermark } from '../store/integrity/watermark';
 import { openStore } from '../store/open';
 import type { Store } from '../store/store';
-import { decodeBatch } from './command-batch';
 import type { JoinOptions } from './bootstrap';
+import { decodeBatch } from './command-batch';
 import { memberSchema } from './member-status';
 import { type OpenedRaftLog, RaftLog } from './raft-log/raft-log';
 import { EMPTY_CONFIGURATION } from './raft/configuration';
 import type { RaftEntry, LostEntriesError } from './raft/message';
 import { type ClusterState, parseRaftWatermark, type RaftWatermark } from './state-machine';
-import { shellQuote } from '../../core/base/shell-quote';
 
 const nodeFileSchema = z.object({
   format: z.literal(1),

@@ -1,4 +1,5 @@
 /** Decides whether a cluster node can accept writes and trust its tokens, and which alerts it raises. */
+
 import { HubError } from '../../core/base/errors';
 import { formatDuration } from '../config/cluster-config';
 import { type AlertCause, toAlertCause } from '../monitoring/alerts';

@@ -2,13 +2,15 @@
  * Assembles a cluster node's engine. Each component depends only on components that were created earlier, and
  * communicates with later components through events.
  */
+
 import { HubError } from '../../core/base/errors';
 import { readFreeBytes } from '../data-dir/disk';
 import { type LogEngine, createStoreAccessors } from '../engine/log-engine';
 import { COMMAND_VERSION, getMinNodeVersion } from '../state/commands';
 import type { HubState } from '../state/hub-state';
-import { ClusterAdmin } from './cluster-admin';
 import type { JoinOptions } from './bootstrap';
+import { ClusterAdmin } from './cluster-admin';
+import { RejectedEntries } from './discarded-entries';
 import { joinCluster } from './join';
 import { type JoinedNode, MemberDirectory } from './member-directory';
 import type { MemberInfo, PeerRow } from './member-status';
@@ -16,11 +18,10 @@ import { openNodeData, type NodeData, recordLostEntries, updateNodeFile, without
 import { NodeHealth } from './node-health';
 import { PeerMonitor } from './peer-monitor';
 import { handlePeerRequest, IncomingEntryCheck, createLineFetcher } from './peer-requests';
-import { PeerServer } from './peers/peer-server';
 import type { PeerIdentity } from './peers/handshake';
+import { PeerServer } from './peers/peer-server';
 import { RaftEngine } from './raft-engine';
 import { LostEntriesError, NO_NODE } from './raft/message';
-import { RejectedEntries } from './discarded-entries';
 import { RemovalCheck } from './removal-check';
 import { Replica } from './replica';
 import { SplitCheck } from './split-check';

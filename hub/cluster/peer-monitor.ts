@@ -2,6 +2,7 @@
  * Polls the cluster's members. Every report of their health, from `ctx hub status` to the metrics, comes from the
  * latest poll.
  */
+
 import type { AlertCause } from '../monitoring/alerts';
 import type { MemberDirectory } from './member-directory';
 import { findHighest, type MemberInfo, type MemberResponse, type PeerRow, toPeerRows } from './member-status';

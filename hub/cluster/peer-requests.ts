@@ -1,8 +1,9 @@
 /** Handles non-Raft requests between nodes, and validates entries received from the leader. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
-import { checkPublishedEntry, type PublishedEntry } from '../../core/entry/entry';
 import { HubError, getErrorMessage } from '../../core/base/errors';
+import { checkPublishedEntry, type PublishedEntry } from '../../core/entry/entry';
 import { type Cursor, isRedactedLine } from '../../core/protocol/log-line';
 import { parseWithSchema } from '../../core/protocol/schemas';
 import type { LogLine } from '../state/hub-state';

@@ -4,6 +4,7 @@
  * way to tell which of the node's entries were committed, so all of them are treated as committed. The cluster gets a
  * new ID so that nodes from the old cluster can't rejoin.
  */
+
 import { randomUUID } from 'node:crypto';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
@@ -28,7 +29,10 @@ async function readJoinedFile(disk: Disk, folder: string): Promise<JoinedFile> {
   throw new HubError('invalid', `Nothing to recover: ${folder} does not belong to a cluster node.`);
 }
 
-/** Reports how much data a node has, without modifying it. @throws HubError `bad_data` if the Raft log is corrupt */
+/**
+ * Reports how much data a node has, without modifying it.
+ * @throws HubError `bad_data` if the Raft log is corrupt
+ */
 export async function readDataExtent(disk: Disk, folder: string) {
   const nodeFile = await readJoinedFile(disk, folder);
   const options = { disk, folder: raftLogFolder(folder), warn: () => undefined, readOnly: true };

@@ -2,6 +2,7 @@
  * Runs commands through Raft. The leader proposes them in batches, and followers forward them to the leader. Commands
  * are idempotent, so the engine retries each one until it has a result or its deadline passes.
  */
+
 import { HubError, onHubError } from '../../core/base/errors';
 import {
   resolveBatch,

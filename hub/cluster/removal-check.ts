@@ -2,6 +2,7 @@
  * Finds out whether this node was removed from the cluster. The leader stops sending to a node as soon as it applies
  * the removal, so a node that is slow or offline at that moment never finds the removal in its own log.
  */
+
 import { onHubError } from '../../core/base/errors';
 import type { MemberDirectory } from './member-directory';
 import { parseNodeInfo } from './member-status';

@@ -1,4 +1,5 @@
 /** Drives one node's consensus core. This module deals only with Raft entries and messages, not with commands. */
+
 import { randomUUID } from 'node:crypto';
 import { EventEmitter } from 'node:events';
 import { type HubError, getErrorMessage, onHubError } from '../../core/base/errors';

@@ -3,6 +3,7 @@
  * them apart, and each would accept writes and tokens that the other never sees. Only identities that were proved with
  * the cluster secret count.
  */
+
 import { HubError, getErrorMessage } from '../../core/base/errors';
 import { type AlertCause, toAlertCause } from '../monitoring/alerts';
 import type { JoinedNode } from './member-directory';

@@ -2,14 +2,20 @@
  * The deterministic Raft state machine. Applies committed entries to the hub state, the store, and the cluster state
  * that is saved in `meta.json` and snapshots.
  */
+
 import { EventEmitter } from 'node:events';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
 import type { Cursor } from '../../core/protocol/log-line';
 import { cursorSchema, parseWithSchema } from '../../core/protocol/schemas';
+import type { ClientTable } from '../state/client-table';
 import { type CommandResult, getEntryKeys } from '../state/commands';
+import { endedSessionSchema } from '../state/ended-sessions';
+import { hashGroupSchema } from '../state/erased-lines';
 import type { HubState, IndexedEntry, LogLine } from '../state/hub-state';
+import { isActiveMirror, isCurrentEpoch } from '../state/mirrors';
 import { personSchema, recordSchema } from '../state/records';
+import { sharedItemSchema } from '../state/shared-items';
 import { parseMark } from '../store/log-reader';
 import { getRedactedSequences } from '../store/redaction';
 import type { Store } from '../store/store';
@@ -18,11 +24,6 @@ import { type Member, memberSchema } from './member-status';
 import { configurationSchema } from './peers/frame';
 import { allMembers, type Configuration, type ConfigurationChange } from './raft/configuration';
 import type { RaftEntry, Snapshot } from './raft/message';
-import { endedSessionSchema } from '../state/ended-sessions';
-import { hashGroupSchema } from '../state/erased-lines';
-import type { ClientTable } from '../state/client-table';
-import { isActiveMirror, isCurrentEpoch } from '../state/mirrors';
-import { sharedItemSchema } from '../state/shared-items';
 
 const countSchema = z.int().min(0);
 
@@ -54,7 +55,10 @@ const watermarkSchema = stateSchema.extend({
 /** The `raft` field of `meta.json`, which holds the cluster state at the watermark. */
 export type RaftWatermark = Readonly<z.infer<typeof watermarkSchema>>;
 
-/** @returns undefined for a new node that has no snapshot yet @throws HubError `bad_data` */
+/**
+ * @returns undefined for a new node that has no snapshot yet
+ * @throws HubError `bad_data`
+ */
 export const parseRaftWatermark = (value: unknown): RaftWatermark | undefined =>
   parseWithSchema(watermarkSchema.optional(), value, 'bad_data', 'The "raft" field in meta.json is corrupt');
 

@@ -1,19 +1,21 @@
 /** `ctx hub backup`: makes a verified copy of a hub's data, whether or not the hub is running. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Command } from 'commander';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
+import { shellQuote } from '../../core/base/shell-quote';
+import { pluralize } from '../../core/base/units';
 import { getErrno } from '../../core/machine/files/file-errors';
 import { requestLocalHub, findLocalHub } from '../../core/machine/local-hub/control-client';
 import type { ProgressReporter } from '../../core/machine/terminal/process-io';
-import { pluralize } from '../../core/base/units';
 import { type DatabaseUrl, readDatabaseUrl } from '../config/database-url';
 import { dataFiles } from '../data-dir/data-directory';
-import { nodeDisk } from '../data-dir/disk';
 import { assertNotInDatabase } from '../data-dir/database-marker';
-import type { Watermark } from '../data-dir/meta-file';
+import { nodeDisk } from '../data-dir/disk';
 import { readWholeFile } from '../data-dir/durable-file';
+import type { Watermark } from '../data-dir/meta-file';
 import { backUpData, backUpLines, type BackupReport } from '../store/backup';
 import { requireIntact } from '../store/integrity/diagnose';
 import { readPages } from '../store/log-reader';
@@ -24,7 +26,6 @@ import {
   type CommandFlags,
   type CommandRun,
 } from './command-helpers';
-import { shellQuote } from '../../core/base/shell-quote';
 
 type BackupRun = CommandRun<CommandFlags<'secrets' | 'engineUrlFile' | 'keep'>>;
 

@@ -1,14 +1,14 @@
 /** `ctx hub client …`: lists, revokes and approves clients, and sets their read limits. Tokens are never printed. */
+
 import type { Command } from 'commander';
 import * as z from 'zod';
+import { HubError } from '../../core/base/errors';
+import { ENTRY_TYPES, isEntryType, isProjectName } from '../../core/entry/entry';
+import { requestLocalHub } from '../../core/machine/local-hub/control-client';
 import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
 import { formatReadLimits } from '../../core/protocol/read-access';
-import { accessSchema } from '../../core/protocol/schemas';
-import { ENTRY_TYPES, isEntryType, isProjectName } from '../../core/entry/entry';
-import { HubError } from '../../core/base/errors';
-import { requestLocalHub } from '../../core/machine/local-hub/control-client';
 import type { ClientInfo } from '../../core/protocol/responses';
-import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
+import { accessSchema } from '../../core/protocol/schemas';
 import {
   addHubCommand,
   type HubCommandContext,
@@ -16,6 +16,7 @@ import {
   type CommandRun,
   formatTable,
 } from './command-helpers';
+import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
 
 function formatClientState({ access, revoked_at }: Pick<ClientInfo, 'access' | 'revoked_at'>): string {
   if (revoked_at !== undefined) return `revoked ${revoked_at}`;
@@ -67,7 +68,10 @@ async function changeAccess(
   printResult('client_access', { client_id, access }, text);
 }
 
-/** Parses a comma-separated list. @throws HubError `usage` for the first invalid item */
+/**
+ * Parses a comma-separated list.
+ * @throws HubError `usage` for the first invalid item
+ */
 function parseList(
   text: string | undefined,
   isValidItem: (item: string) => boolean,

@@ -1,20 +1,21 @@
 /** Helpers for hub commands: common options, output, and access to a stopped hub's data. */
+
 import fs from 'node:fs';
 import type { Command } from 'commander';
-import { addCommand as begin, printResult as print } from '../../core/command-line/program';
-import { type DepartedHub, findDepartedHub } from '../../core/client/state/departed-hub';
 import { HubError, onHubError } from '../../core/base/errors';
-import { type ProgressReporter, showProgress } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';
+import { type DepartedHub, findDepartedHub } from '../../core/client/state/departed-hub';
+import { addCommand as begin, printResult as print } from '../../core/command-line/program';
+import { type ProgressReporter, showProgress } from '../../core/machine/terminal/process-io';
 import { assertNotClusterNode } from '../cluster/node-data';
-import { auditPath, openAuditLog } from '../monitoring/audit-log';
 import { resolveDataDir } from '../config/config';
 import { dataFiles, lockDataDirectory } from '../data-dir/data-directory';
-import { asIoError, nodeDisk } from '../data-dir/disk';
 import { assertNotInDatabase } from '../data-dir/database-marker';
+import { asIoError, nodeDisk } from '../data-dir/disk';
 import { recordMarks } from '../engine/access-recorder';
-import type { LogEngine } from '../engine/log-engine';
 import { openFileEngine } from '../engine/file-engine';
+import type { LogEngine } from '../engine/log-engine';
+import { auditPath, openAuditLog } from '../monitoring/audit-log';
 import type { HubCommandContext } from '../runtime/serve';
 
 export type { HubCommandContext };
@@ -42,7 +43,10 @@ export class CommandRun<Flags extends CommandFlags = CommandFlags> {
   readonly printResult = (kind: string, fields: object, text: string): void =>
     print(this.flags, this.io, kind, fields, text);
 
-  /** Shows progress during a long operation. @param failureMessage the message prefix for I/O errors */
+  /**
+   * Shows progress during a long operation.
+   * @param failureMessage the message prefix for I/O errors
+   */
   readonly withProgress = async <T>(
     label: string,
     failureMessage: string,
@@ -63,7 +67,10 @@ export class CommandRun<Flags extends CommandFlags = CommandFlags> {
     throw new HubError('usage', `There is no data directory ${this.dataDir}. Specify one with --data-dir.`);
   };
 
-  /** Holds the data directory's lock while `work` runs. @throws HubError `locked` if a hub is running */
+  /**
+   * Holds the data directory's lock while `work` runs.
+   * @throws HubError `locked` if a hub is running
+   */
   readonly withLock = async <T>(work: () => Promise<T>): Promise<T> => {
     this.requireDirectory();
     const lock = await lockDataDirectory(this.dataDir);

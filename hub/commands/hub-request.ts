@@ -2,17 +2,18 @@
  * Sends requests to a hub. Local requests use the control endpoint, and remote requests use a machine token or the
  * admin token.
  */
+
 import path from 'node:path';
 import type { Command } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
-import { type HubSession, withSession, openSession, type RequestBody } from '../../core/client/transport/hub-session';
+import type { ProgramIo } from '../../core/base/program-io';
 import { openJoinedSession } from '../../core/client/setup/join';
 import { type DepartedHub, explainDepartedHub, findDepartedHub } from '../../core/client/state/departed-hub';
-import { parseHubAddress } from '../../core/protocol/hub-address';
 import { findJoinedHub } from '../../core/client/state/joined-hubs';
+import { type HubSession, withSession, openSession, type RequestBody } from '../../core/client/transport/hub-session';
 import { readSmallFile } from '../../core/machine/files/regular-file';
 import { requestLocalHub, findLocalHub, createNotRunningError } from '../../core/machine/local-hub/control-client';
-import type { ProgramIo } from '../../core/base/program-io';
+import { parseHubAddress } from '../../core/protocol/hub-address';
 import { type HubResponse, parseServerMessage } from '../../core/protocol/responses';
 import type { CommandFlags, CommandRun } from './command-helpers';
 

@@ -2,16 +2,17 @@
  * `ctx hub import` loads entries from a log file. `ctx hub rejected` lists or replays entries that this node discarded.
  * Both skip duplicates.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Command } from 'commander';
 import * as z from 'zod';
-import { entryKey, type StampedEntry, getTitle } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
-import { escapeLine, escapeInvisible } from '../../core/entry/untrusted-text';
 import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
-import { requestLocalHub, findLocalHub } from '../../core/machine/local-hub/control-client';
 import { pluralize } from '../../core/base/units';
+import { entryKey, type StampedEntry, getTitle } from '../../core/entry/entry';
+import { escapeLine, escapeInvisible } from '../../core/entry/untrusted-text';
+import { requestLocalHub, findLocalHub } from '../../core/machine/local-hub/control-client';
 import { stampedFields } from '../../core/protocol/requests';
 import { readRejectedLines, rejectedPath } from '../cluster/discarded-entries';
 import { type ImportOutcome, importOutcomeSchema, importEntries } from '../engine/propose-entries';

@@ -1,4 +1,5 @@
 /** Reads the list of users for `ctx hub invite --from`. */
+
 import { HubError } from '../../core/base/errors';
 import { decodeSpreadsheet, parseSpreadsheet, type SheetLayout } from '../../core/command-line/spreadsheet';
 import { isPersonName, isRole } from '../../core/protocol/roles';

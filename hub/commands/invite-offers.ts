@@ -1,4 +1,5 @@
 /** What `ctx hub invite` offers around an invitation: opening a private hub, and one file per entry. */
+
 import { onHubError } from '../../core/base/errors';
 import { enableOneFilePerEntry, ONE_FILE_OFFER, takeOneFileOffer } from '../../core/client/project/entry-files';
 import { findProject } from '../../core/client/project/project-directory';

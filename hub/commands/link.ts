@@ -1,13 +1,14 @@
 /** `ctx hub link` and `ctx hub unlink`, which let a repository's CI jobs sign in without a secret. */
+
 import path from 'node:path';
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
 import { getProjectSuffix } from '../../core/ci/project-slug';
-import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
 import { isProjectName, toProjectName } from '../../core/entry/entry';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import { sha256Hex } from '../../core/machine/files/sha256';
+import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
 import { LINK_HOSTS, linkSchema, type RepositoryLink } from '../../core/protocol/repository-link';
 import { isRepositoryClient } from '../../core/protocol/roles';
 import { parseWithSchema } from '../../core/protocol/schemas';

@@ -1,4 +1,5 @@
 /** `ctx hub mirror --allow`: releases what a mirror or the share job holds back. */
+
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { requireProjectName } from '../../core/client/project/project-name';
 import { escapeLine } from '../../core/entry/untrusted-text';

@@ -1,4 +1,5 @@
 /** `ctx hub mirror --org`: previews, adds and removes an organization. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -45,7 +46,10 @@ async function requestWithProgress<T>(run: MirrorRun, label: string, action: str
   }
 }
 
-/** Shows what following an organization would do, asks, and does it. @returns nothing in a dry run */
+/**
+ * Shows what following an organization would do, asks, and does it.
+ * @returns nothing in a dry run
+ */
 export async function addOrganization(run: MirrorRun, settings: OrganizationRequest): Promise<MirrorList | undefined> {
   const { io, flags } = run;
   if (io.stderrIsTty) io.stderr('Listing the repositories…\n');

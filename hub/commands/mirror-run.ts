@@ -1,4 +1,5 @@
 /** What the forms of `ctx hub mirror` share: their options, their requests to the hub, and the list that they print. */
+
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { DAY_MS } from '../../core/base/units';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
@@ -80,7 +81,10 @@ export async function confirm({ io, flags }: MirrorRun, question: string, action
 export const createOldHubError = (): HubError =>
   new HubError('config', 'The hub still runs an older version of ctx. Restart it, and try again.');
 
-/** `--yes` doesn't count as consent, because scripts pass it. @returns undefined if there is nobody to ask */
+/**
+ * `--yes` doesn't count as consent, because scripts pass it.
+ * @returns undefined if there is nobody to ask
+ */
 export async function askAboutGuides({ io, flags }: MirrorRun, guides: string): Promise<boolean | undefined> {
   if (flags.yes === true || flags.resume === true || flags.reread === true || !io.stdinIsTty) return undefined;
   return promptConfirm(`Also publish ${guides}, such as READMEs and runbooks, to the same readers? [y/N] `, io.signal);

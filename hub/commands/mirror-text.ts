@@ -1,18 +1,19 @@
 /** What `ctx hub mirror` prints. Paths, titles and Git's errors come from a repository, so they are escaped. */
+
+import { shellCommand } from '../../core/base/shell-quote';
 import { formatUtcTime, pluralize, shortenCommit } from '../../core/base/units';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
-import { shellCommand } from '../../core/base/shell-quote';
+import { hasLogin, hideLogins } from '../../core/git/remote-url';
 import {
   formatFolderCounts,
   formatOmissions as formatPageOmissions,
   SETTINGS_ADVICE,
 } from '../../core/guides/page-summary';
-import { hasLogin, hideLogins } from '../../core/git/remote-url';
+import type { MirrorSettings } from '../data-dir/mirror-list';
 import type { CallFailure, FileProblem, GuideReport, PassReport } from '../mirror/messages';
-import type { RunnerNode } from '../mirror/sharing/silent-nodes';
 import type { MirrorStatus } from '../mirror/mirror-service';
 import type { MirrorPreview } from '../mirror/preview';
-import type { MirrorSettings } from '../data-dir/mirror-list';
+import type { RunnerNode } from '../mirror/sharing/silent-nodes';
 import { addReleaseAdvice } from '../withholding/release-command';
 
 const MAX_LISTED = 10;

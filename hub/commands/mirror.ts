@@ -1,8 +1,10 @@
 /** `ctx hub mirror`: adds, lists, updates and removes the repositories that the hub publishes itself. */
+
 import type { Command } from 'commander';
 import { ERROR_CODE_INFO, HubError, onHubError } from '../../core/base/errors';
-import { collectValues } from '../../core/command-line/program';
+import { pluralize } from '../../core/base/units';
 import { requireProjectName } from '../../core/client/project/project-name';
+import { collectValues } from '../../core/command-line/program';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import { hasLogin, hideLogins, normalizeRemoteUrl } from '../../core/git/remote-url';
 import type { MirrorSettings } from '../data-dir/mirror-list';
@@ -26,7 +28,6 @@ import {
   requestMirrors,
 } from './mirror-run';
 import { formatPreview, toPreviewJson } from './mirror-text';
-import { pluralize } from '../../core/base/units';
 
 async function requestPreview(run: MirrorRun, source: PreviewRequest): Promise<MirrorPreview> {
   const preview = await request<MirrorPreview>(run, 'preview', source);
@@ -49,7 +50,10 @@ const createNotMirroredError = (project: string): HubError =>
 const createOtherNodeError = (): HubError =>
   new HubError('config', 'Nothing was changed. Run this command on the node where the mirror was added.');
 
-/** Shows what a mirror would do, asks, and adds it. @returns nothing in a dry run */
+/**
+ * Shows what a mirror would do, asks, and adds it.
+ * @returns nothing in a dry run
+ */
 async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readonly MirrorStatus[]> {
   const { io, flags } = run;
   if (io.stderrIsTty) io.stderr('Fetching the repository…\n');
@@ -218,7 +222,10 @@ async function runReread(run: MirrorRun): Promise<void> {
   else run.printResult('hub_mirrors', { mirrors: [] }, '');
 }
 
-/** People also give a mirror's address. @returns undefined for another address */
+/**
+ * People also give a mirror's address.
+ * @returns undefined for another address
+ */
 async function findProject(run: MirrorRun, name: string): Promise<string | undefined> {
   if (!name.includes('/')) return requireProjectName(name);
   const projects = (await requestMirrors(run, 'list')).flatMap(({ project, settings }) =>

@@ -1,4 +1,5 @@
 /** Shows how far a hub has come with the model for semantic search. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ProgramIo } from '../../core/base/program-io';
 import { findLocalHub } from '../../core/machine/local-hub/control-client';

@@ -1,16 +1,18 @@
 /** `ctx hub move`: migrates a stopped hub to PostgreSQL. `ctx hub backup` migrates it back. */
+
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
+import { shellQuote } from '../../core/base/shell-quote';
 import { pluralize } from '../../core/base/units';
 import { assertNotClusterNode } from '../cluster/node-data';
 import { requireDatabaseUrl } from '../config/database-url';
-import { nodeDisk } from '../data-dir/disk';
 import {
   removeDatabaseMarker,
   writeDatabaseMarker,
   readDatabaseMarker,
   assertNotInDatabase,
 } from '../data-dir/database-marker';
+import { nodeDisk } from '../data-dir/disk';
 import { requireIntact } from '../store/integrity/diagnose';
 import { readPages } from '../store/log-reader';
 import {
@@ -20,7 +22,6 @@ import {
   type CommandFlags,
   type CommandRun,
 } from './command-helpers';
-import { shellQuote } from '../../core/base/shell-quote';
 
 const CLUSTER_ADVICE =
   'First convert it to a single-node hub: ctx hub backup <dir>. Then move the backup: ctx hub move --data-dir <dir>';

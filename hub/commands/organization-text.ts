@@ -1,7 +1,8 @@
 /** What `ctx hub mirror` prints about an organization. */
+
+import { shellCommand } from '../../core/base/shell-quote';
 import { formatUtcTime, pluralize } from '../../core/base/units';
 import { toSingleLine } from '../../core/entry/untrusted-text';
-import { shellCommand } from '../../core/base/shell-quote';
 import { formatOmissions } from '../../core/guides/page-summary';
 import { hasFormerGuides } from '../data-dir/mirror-list';
 import type { Organization } from '../data-dir/organization-list';

@@ -1,9 +1,11 @@
 /** Cluster commands: `ctx hub peer`, `ctx hub stepdown` and `ctx hub recover`. */
+
 import type { Command } from 'commander';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
-import { parseHubAddress } from '../../core/protocol/hub-address';
+import { shellQuote } from '../../core/base/shell-quote';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
+import { parseHubAddress } from '../../core/protocol/hub-address';
 import { type PeerRow, peersResponseSchema } from '../cluster/member-status';
 import { type DataExtent, readDataExtent, recoverCluster } from '../cluster/quorum-recovery';
 import { nodeDisk } from '../data-dir/disk';
@@ -14,7 +16,6 @@ import {
   type CommandRun,
   formatTable,
 } from './command-helpers';
-import { shellQuote } from '../../core/base/shell-quote';
 
 /** The request timeout. A membership change may have to wait for an election, the new node's response and a commit. */
 const ADMIN_TIMEOUT_MS = 30_000;

@@ -1,15 +1,22 @@
 /** User management commands: `ctx hub invite`, `people`, `role`, `remove` and `audit`. */
+
 import path from 'node:path';
 import type { Command } from 'commander';
-import { formatReadLimits } from '../../core/protocol/read-access';
-import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
-import { isProjectName } from '../../core/entry/entry';
-import { formatJsonOutput } from '../../core/command-line/program';
 import { HubError } from '../../core/base/errors';
+import { shellQuote } from '../../core/base/shell-quote';
+import { pluralize, formatUtcTime } from '../../core/base/units';
+import { formatJsonOutput } from '../../core/command-line/program';
+import { isProjectName } from '../../core/entry/entry';
+import { escapeLine } from '../../core/entry/untrusted-text';
+import { readSmallFileBytes } from '../../core/machine/files/regular-file';
+import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
+import { mintToken } from '../../core/machine/mint-token';
 import { parseHubAddress } from '../../core/protocol/hub-address';
 import { formatAccessString, parseInvitation } from '../../core/protocol/invitation';
 import { buildInvitationLink } from '../../core/protocol/invitation-link';
-import { readSmallFileBytes } from '../../core/machine/files/regular-file';
+import { formatReadLimits } from '../../core/protocol/read-access';
+import type { Request } from '../../core/protocol/requests';
+import type { HubResponse, AuditLine, PersonInfo } from '../../core/protocol/responses';
 import {
   isRole,
   parseRepositoryInvitee,
@@ -18,19 +25,13 @@ import {
   ROLES,
   isPersonName,
 } from '../../core/protocol/roles';
-import { pluralize, formatUtcTime } from '../../core/base/units';
-import type { Request } from '../../core/protocol/requests';
 import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
-import type { HubResponse, AuditLine, PersonInfo } from '../../core/protocol/responses';
 import { parseDuration } from '../config/cluster-config';
-import { mintToken } from '../../core/machine/mint-token';
-import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
 import { addHubCommand, type HubCommandContext, type CommandRun, formatTable } from './command-helpers';
+import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
 import { parseInviteFile } from './invite-file';
-import { requestMark } from './redact-and-hide';
-import { escapeLine } from '../../core/entry/untrusted-text';
-import { shellQuote } from '../../core/base/shell-quote';
 import { offerOneFilePerEntry, offerToOpenHub, warnAboutPrivateHub } from './invite-offers';
+import { requestMark } from './redact-and-hide';
 
 function parseRole(text: string): Role {
   if (isRole(text)) return text;

@@ -1,4 +1,5 @@
 /** `ctx hub prepare-rollback`: stops a cluster from writing what the previous version can't read. */
+
 import type { Command } from 'commander';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
 import { addHubCommand, type CommandFlags, type CommandRun, type HubCommandContext } from './command-helpers';

@@ -1,35 +1,39 @@
 /** `ctx hub redact`, `hide` and `unhide`: moderation commands for operators. */
+
 import fs from 'node:fs/promises';
 import type { Command } from 'commander';
-import { entryKey, isEntryId, isTimestamp } from '../../core/entry/entry';
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
-import { escapeLine } from '../../core/entry/untrusted-text';
-import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
+import { DAY_MS, pluralize } from '../../core/base/units';
 import {
   REMAINING_COPIES_NOTICE,
   describeQuotingEntries,
   describeRepeats,
 } from '../../core/client/operations/find-quoting-entries';
-import { DAY_MS, pluralize } from '../../core/base/units';
+import { entryKey, isEntryId, isTimestamp } from '../../core/entry/entry';
+import { escapeLine } from '../../core/entry/untrusted-text';
+import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
 import type { MarkRequest } from '../../core/protocol/requests';
 import type { MarkReport } from '../../core/protocol/responses';
-import { ANY_PROJECT, markEntries, OPERATOR } from '../engine/mark-entries';
-import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
 import { resolveDataDir } from '../config/config';
 import { dataFiles } from '../data-dir/data-directory';
-import { removeVectors } from '../semantic/vector-file';
-import { addHubCommand, type HubCommandContext, CommandRun } from './command-helpers';
 import { nodeDisk } from '../data-dir/disk';
 import { GUIDE_HOLDS } from '../data-dir/guide-holds';
 import { readMarkedList, writeListFile } from '../data-dir/list-file';
-import { applyGuideMark } from '../state/guide-holds';
 import { findGuideMark, parseGuidePath } from '../engine/guide-selection';
 import type { LogEngine } from '../engine/log-engine';
+import { ANY_PROJECT, markEntries, OPERATOR } from '../engine/mark-entries';
 import { getGuideFolder } from '../guides/guide-store';
+import { removeVectors } from '../semantic/vector-file';
+import { applyGuideMark } from '../state/guide-holds';
+import { addHubCommand, type HubCommandContext, CommandRun } from './command-helpers';
+import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
 
 type MarkFlags = HubFlags<'in' | 'reason' | 'project' | 'person' | 'since'>;
 
-/** Parses a number of days (`7d`), a date or a timestamp. @throws HubError `usage` */
+/**
+ * Parses a number of days (`7d`), a date or a timestamp.
+ * @throws HubError `usage`
+ */
 function parseSince(text: string): string {
   const days = /^(\d{1,4})d$/.exec(text)?.[1];
   if (days !== undefined) return new Date(Date.now() - Number(days) * DAY_MS).toISOString();

@@ -1,17 +1,18 @@
 /** `ctx hub verify` checks a hub's data. `ctx hub repair` removes corrupt data and reports what was lost. */
+
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
-import { findLocalHub, formatStartCommand } from '../../core/machine/local-hub/control-client';
+import { shellQuote } from '../../core/base/shell-quote';
 import { pluralize } from '../../core/base/units';
+import { findLocalHub, formatStartCommand } from '../../core/machine/local-hub/control-client';
 import { assertNotClusterNode } from '../cluster/node-data';
 import { dataFiles } from '../data-dir/data-directory';
 import { nodeDisk } from '../data-dir/disk';
 import { inspectDataDirectory, type Inspection, formatSequenceRange } from '../store/integrity/diagnose';
-import { applyRepair, planRepair, type RepairOptions, type RepairPlan } from '../store/integrity/repair';
 import type { BadRegion } from '../store/integrity/find-corruption';
+import { applyRepair, planRepair, type RepairOptions, type RepairPlan } from '../store/integrity/repair';
 import { resumeRedaction } from '../store/redaction';
 import { addHubCommand, type HubCommandContext, type CommandFlags, type CommandRun } from './command-helpers';
-import { shellQuote } from '../../core/base/shell-quote';
 
 const toRegionJson = ({ offset, length, lineNumber, lineCount, reason, lostRange }: BadRegion): object => ({
   offset,

@@ -1,4 +1,5 @@
 /** Reads the list of repositories for `ctx hub link`, as the REST API of GitHub or GitLab returns it. */
+
 import type { Stats } from 'node:fs';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';

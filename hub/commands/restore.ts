@@ -2,27 +2,28 @@
  * `ctx hub restore <dir>`: replaces the data of a stopped hub with a backup. Access changes made after the backup stay
  * in effect.
  */
+
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
-import { collectValues } from '../../core/command-line/program';
-import { promptConfirm } from '../../core/machine/terminal/process-io';
+import { shellQuote } from '../../core/base/shell-quote';
 import { pluralize } from '../../core/base/units';
+import { collectValues } from '../../core/command-line/program';
+import { formatStartCommand } from '../../core/machine/local-hub/control-client';
+import { findLastStart } from '../../core/machine/local-hub/hub-history';
+import { readSavedStart, savedStartPath } from '../../core/machine/local-hub/saved-start';
+import { promptConfirm } from '../../core/machine/terminal/process-io';
 import { assertNotClusterNode } from '../cluster/node-data';
 import { describeActiveClients } from '../data-dir/clients-file';
 import { prepareDataDirectory } from '../data-dir/data-directory';
-import { asIoError, nodeDisk } from '../data-dir/disk';
 import { readDatabaseMarker } from '../data-dir/database-marker';
+import { asIoError, nodeDisk } from '../data-dir/disk';
 import { replayMarks } from '../engine/replay-marks';
 import { type WithheldEntries, readWithheldEntries } from '../store/import';
 import type { RedoItem } from '../store/replay/redo';
 import { planRestore, applyRestore, type RestorePlan } from '../store/restore';
 import { addHubCommand, type HubCommandContext, type CommandFlags, type CommandRun } from './command-helpers';
-import { formatStartCommand } from '../../core/machine/local-hub/control-client';
-import { shellQuote } from '../../core/base/shell-quote';
-import { findLastStart } from '../../core/machine/local-hub/hub-history';
-import { readSavedStart, savedStartPath } from '../../core/machine/local-hub/saved-start';
 
 type RestoreRun = CommandRun<CommandFlags<never, 'force' | 'yes'> & { readonly auditFile?: readonly string[] }>;
 

@@ -1,4 +1,5 @@
 /** `ctx hub address` and `ctx hub identity`, which help people sign in with the company's OpenID provider. */
+
 import type { Command } from 'commander';
 import { formatUtcTime } from '../../core/base/units';
 import { buildInvitationLink } from '../../core/protocol/invitation-link';

@@ -1,16 +1,19 @@
 /** `ctx hub start` and `ctx hub stop`. A hub runs in the foreground, or as a background process with `--daemon`. */
-import { type Command, Option } from 'commander';
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { type Command, Option } from 'commander';
 import { getErrorMessage, HubError } from '../../core/base/errors';
-import { collectValues } from '../../core/command-line/program';
 import { DEFAULT_PORT } from '../../core/base/limits';
+import type { ProgramIo } from '../../core/base/program-io';
+import { shellCommand, shellQuote } from '../../core/base/shell-quote';
+import { collectValues } from '../../core/command-line/program';
 import { isOpenToOthers, isProcessAlive, processStartTime } from '../../core/machine/files/platform';
-import { type HubFile, hubLockPath } from '../../core/machine/local-hub/hub-file';
 import { sendControlRequest, findLocalHub } from '../../core/machine/local-hub/control-client';
 import { getDevContainerWarning } from '../../core/machine/local-hub/dev-container';
-import type { ProgramIo } from '../../core/base/program-io';
+import { type HubFile, hubLockPath } from '../../core/machine/local-hub/hub-file';
+import { planBackgroundStart, warnAboutLostProtections } from '../config/background-start';
 import { getUnreachableHint } from '../config/cluster-config';
 import { resolveDataDir, parseHubConfig, type HubConfig, type StartFlags } from '../config/config';
 import { serveHub, type ServeFlags, startDaemon } from '../runtime/serve';
@@ -21,9 +24,7 @@ import {
   addCommonFlags,
   checkForOldCopy,
 } from './command-helpers';
-import { shellCommand, shellQuote } from '../../core/base/shell-quote';
 import { waitForModel } from './model-progress';
-import { planBackgroundStart, warnAboutLostProtections } from '../config/background-start';
 
 type Flags = StartFlags & ServeFlags;
 

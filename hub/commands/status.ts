@@ -1,17 +1,17 @@
 /** `ctx hub status`: shows the status of a local or remote hub. */
+
 import fs from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
-import { parseHubAddress } from '../../core/protocol/hub-address';
 import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
-import { readConnection } from '../../core/client/state/connection-file';
-import { describeSocketError } from '../../core/machine/outgoing-connection';
-import { type HubSession, withSession } from '../../core/client/transport/hub-session';
+import type { ProgramIo } from '../../core/base/program-io';
+import { findProject } from '../../core/client/project/project-directory';
 import { openJoinedSession } from '../../core/client/setup/join';
+import { readConnection } from '../../core/client/state/connection-file';
 import { findJoinedHub } from '../../core/client/state/joined-hubs';
 import { openProjectSession } from '../../core/client/transport/address-failover';
-import { findProject } from '../../core/client/project/project-directory';
+import { type HubSession, withSession } from '../../core/client/transport/hub-session';
 import { userHome } from '../../core/machine/files/platform';
 import {
   findLocalHub,
@@ -21,17 +21,18 @@ import {
   parseHealth,
   requestLocalHub,
 } from '../../core/machine/local-hub/control-client';
-import type { ProgramIo } from '../../core/base/program-io';
-import { CERTIFICATE_AUTHORITY, splitTrust } from '../../core/protocol/token';
+import { readLocalStatus } from '../../core/machine/local-hub/private-hub';
+import { describeSocketError } from '../../core/machine/outgoing-connection';
+import { parseHubAddress } from '../../core/protocol/hub-address';
 import { parseStatus, type StatusInfo } from '../../core/protocol/responses';
+import { CERTIFICATE_AUTHORITY, splitTrust } from '../../core/protocol/token';
 import type { PeerRow } from '../cluster/member-status';
-import { findAddressedDepartedHub, type HubFlags, openRemoteSession, readToken, addRemoteFlags } from './hub-request';
-import { addHubCommand, type HubCommandContext, type CommandRun } from './command-helpers';
 import type { MirrorList } from '../mirror/organization/organization-actions';
+import { addHubCommand, type HubCommandContext, type CommandRun } from './command-helpers';
+import { findAddressedDepartedHub, type HubFlags, openRemoteSession, readToken, addRemoteFlags } from './hub-request';
 import { summarizeMirrors } from './mirror-text';
 import { describeSemanticStatus } from './model-progress';
 import { requestPeers, formatPeerTable } from './peer';
-import { readLocalStatus } from '../../core/machine/local-hub/private-hub';
 
 declare const CTX_VERSION: string;
 

@@ -1,4 +1,5 @@
 /** `ctx hub open` and `ctx hub token rotate`. Both run on the hub's machine and need no token. */
+
 import type { Command } from 'commander';
 import * as z from 'zod';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';

@@ -1,4 +1,5 @@
 /** Decides which options a background start reuses from the last one, and which it saves for the next. */
+
 import path from 'node:path';
 import type { Command, Option } from 'commander';
 import { HubError } from '../../core/base/errors';

@@ -1,8 +1,9 @@
 /** Validates the cluster flags and builds a node's cluster configuration. */
+
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
-import { isLoopbackHost, parseHubAddress } from '../../core/protocol/hub-address';
 import { readSmallFile } from '../../core/machine/files/regular-file';
+import { isLoopbackHost, parseHubAddress } from '../../core/protocol/hub-address';
 
 export type ClusterFlags = Readonly<
   Partial<Record<'peers' | 'advertise' | 'clusterSecretFile' | 'raftKeepEntries' | 'maxAuthAge', string>>

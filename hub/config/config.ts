@@ -1,19 +1,20 @@
 /** Validates the `ctx hub start` flags and builds the hub configuration. */
+
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
 import type { Option } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { DEFAULT_PORT } from '../../core/base/limits';
-import { readSmallFile } from '../../core/machine/files/regular-file';
-import { ctxHome } from '../../core/machine/files/platform';
 import type { ProgramIo } from '../../core/base/program-io';
+import { ctxHome } from '../../core/machine/files/platform';
+import { readSmallFile } from '../../core/machine/files/regular-file';
+import { flagToEnvName, isProtection } from '../../core/machine/local-hub/saved-start';
+import { parseHubAddress } from '../../core/protocol/hub-address';
 import { type ClusterFlags, parseClusterConfig, parseMaxAuthAge, parseNodeAddress } from './cluster-config';
 import { requireDatabaseUrl } from './database-url';
 import { DEFAULT_SERVER_LIMITS, type ServerLimits } from './limits';
 import { parseSsoConfig, type SsoFlags } from './sso-config';
-import { parseHubAddress } from '../../core/protocol/hub-address';
-import { flagToEnvName, isProtection } from '../../core/machine/local-hub/saved-start';
 
 type NumberFlag = 'port' | 'maxSessions' | 'maxSessionsPerToken' | 'publishBurst' | 'publishRate' | 'publishPerDay';
 type FileFlag = 'semanticModel' | 'tlsCert' | 'tlsKey' | 'dataDir' | 'secrets' | 'metricsTokenFile' | 'engineUrlFile';

@@ -1,11 +1,12 @@
 /** Parses and validates the database URL. The URL contains a password, so it must never appear in a message. */
+
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
-import { isLoopbackHost } from '../../core/protocol/hub-address';
-import { readSmallFile } from '../../core/machine/files/regular-file';
 import type { ProgramIo } from '../../core/base/program-io';
+import { readSmallFile } from '../../core/machine/files/regular-file';
+import { isLoopbackHost } from '../../core/protocol/hub-address';
 
 export type DatabaseUrl = Readonly<ReturnType<typeof parseDatabaseUrl>>;
 export type DatabaseServer = Readonly<ReturnType<typeof parseServer>>;

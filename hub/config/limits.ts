@@ -1,4 +1,5 @@
 /** Hub limits. Wire protocol limits are in core/base/limits, and node-to-node limits are in hub/cluster/peers/frame. */
+
 import { MAX_FRAME_BYTES } from '../../core/base/limits';
 
 export type ServerLimits = Readonly<typeof DEFAULT_SERVER_LIMITS>;

@@ -1,10 +1,11 @@
 /** Validates the `--sso-…` flags, which let people sign in with the company's OpenID provider. */
+
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import { readSmallFileBytes } from '../../core/machine/files/regular-file';
 import { requireIssuerUrl } from '../../core/machine/openid-provider';
-import { DEFAULT_REDIRECT_URI, isLoopbackRedirect, type OpenIdClient } from '../../core/protocol/sign-in';
 import { SSO_CALLBACK_PATH } from '../../core/protocol/browser-sign-in';
+import { DEFAULT_REDIRECT_URI, isLoopbackRedirect, type OpenIdClient } from '../../core/protocol/sign-in';
 import { WEB_UI_HOST } from '../../core/protocol/web-api';
 import { decodeTextFile } from '../../core/rules/base/decode';
 import { parseDuration } from './cluster-config';

@@ -2,10 +2,11 @@
  * Reads and writes `clients.json`, the client table. The file has a checksum so that the hub can detect and log manual
  * edits.
  */
+
 import * as z from 'zod';
-import { accessKey } from '../../core/protocol/read-access';
 import { HubError, onHubError } from '../../core/base/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
+import { accessKey } from '../../core/protocol/read-access';
 import { describeSchemaError } from '../../core/protocol/schemas';
 import {
   type ClientTable,
@@ -14,14 +15,14 @@ import {
   withErasedLines,
   withSharedItems,
 } from '../state/client-table';
-import { type ClientRecord, type PersonRecord, personSchema, recordSchema } from '../state/records';
-import type { DataFiles } from './data-directory';
-import type { Disk } from './disk';
-import { DATA_FORMAT, encodeJsonFile, parseJsonFile, requireFormat } from './meta-file';
-import { readWholeFile, ReplaceError, replaceWholeFile } from './durable-file';
 import { endedSessionSchema } from '../state/ended-sessions';
 import { hashGroupSchema } from '../state/erased-lines';
+import { type ClientRecord, type PersonRecord, personSchema, recordSchema } from '../state/records';
 import { sharedItemSchema } from '../state/shared-items';
+import type { DataFiles } from './data-directory';
+import type { Disk } from './disk';
+import { readWholeFile, ReplaceError, replaceWholeFile } from './durable-file';
+import { DATA_FORMAT, encodeJsonFile, parseJsonFile, requireFormat } from './meta-file';
 
 const MAX_VERSION = 2 ** 52;
 

@@ -2,16 +2,17 @@
  * The hub's data directory (docs/reference/protocol/hub-storage.md#data-directory): file names, permissions, locking
  * and the hub ID.
  */
+
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import { HubError, getErrorMessage } from '../../core/base/errors';
+import { shellQuote } from '../../core/base/shell-quote';
 import { ignoreErrno } from '../../core/machine/files/file-errors';
 import { acquireLock, findOriginalLockPath, type FileLock } from '../../core/machine/files/file-lock';
 import { isOpenToOthers } from '../../core/machine/files/platform';
 import { hubLockPath } from '../../core/machine/local-hub/hub-file';
 import type { Disk, FileInfo } from './disk';
 import { readWholeFile, replaceWholeFile } from './durable-file';
-import { shellQuote } from '../../core/base/shell-quote';
 
 export type DataFiles = Readonly<ReturnType<typeof dataFiles>>;
 
@@ -102,7 +103,10 @@ const ORIGINAL_FILES = [
   ['adminToken', /^ctx_adm_[0-9a-f]{64}\s*$/],
 ] as const;
 
-/** Protects the original ctx hub's data, which may be in use or be the only copy. @throws HubError `config` */
+/**
+ * Protects the original ctx hub's data, which may be in use or be the only copy.
+ * @throws HubError `config`
+ */
 export async function assertNotOriginalHub(disk: Disk, files: DataFiles): Promise<void> {
   if ((await disk.stat(files.hubId)) !== undefined) return;
   for (const [name, pattern] of ORIGINAL_FILES) {

@@ -2,12 +2,13 @@
  * The `hub.database` marker file. The marker records that the entries are stored in a database, which prevents a hub
  * from starting with the stale local files.
  */
+
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
+import { shellQuote } from '../../core/base/shell-quote';
 import { dataFiles } from './data-directory';
 import type { Disk } from './disk';
 import { readWholeFile, removeIfExists, replaceWholeFile } from './durable-file';
-import { shellQuote } from '../../core/base/shell-quote';
 
 const getMarkerPath = (dataDir: string): string => path.join(dataDir, 'hub.database');
 
@@ -35,7 +36,10 @@ export async function assertNotInDatabase(disk: Disk, dataDir: string): Promise<
   );
 }
 
-/** Checks a database-backed hub's directory. @throws HubError `config` if local entries would be left behind */
+/**
+ * Checks a database-backed hub's directory.
+ * @throws HubError `config` if local entries would be left behind
+ */
 export async function assertNoLocalEntries(disk: Disk, dataDir: string): Promise<void> {
   if ((await readDatabaseMarker(disk, dataDir)) !== undefined) return;
   if ((await disk.stat(dataFiles(dataDir).meta)) === undefined) return;

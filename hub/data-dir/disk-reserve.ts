@@ -1,4 +1,5 @@
 /** Reserves disk space so that revoking a client and starting the hub still work when the disk is full. */
+
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** The store's file system interface and its real implementation. Crash-point tests substitute a simulated disk. */
+
 import fs from 'node:fs';
 import { promisify } from 'node:util';
 import { HubError } from '../../core/base/errors';
@@ -13,9 +14,15 @@ import {
 } from '../../core/machine/files/platform';
 
 export interface DiskFile {
-  /** Reads into the buffer from a byte offset. @returns the number of bytes read; 0 at the end of the file */
+  /**
+   * Reads into the buffer from a byte offset.
+   * @returns the number of bytes read; 0 at the end of the file
+   */
   readonly read: (buffer: Uint8Array, position: number) => Promise<number>;
-  /** Writes at a byte offset. A nearly full disk may cause a short write. @returns the number of bytes written */
+  /**
+   * Writes at a byte offset. A nearly full disk may cause a short write.
+   * @returns the number of bytes written
+   */
   readonly write: (bytes: Uint8Array, position: number) => Promise<number>;
   /** Calls fdatasync. Once the call resolves, the written bytes and the file length will survive a power failure. */
   readonly sync: () => Promise<void>;

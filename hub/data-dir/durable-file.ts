@@ -1,10 +1,14 @@
 /** Whole-file reads and atomic, durable file replacement. */
+
 import path from 'node:path';
-import { getErrno } from '../../core/machine/files/file-errors';
 import { getErrorMessage } from '../../core/base/errors';
+import { getErrno } from '../../core/machine/files/file-errors';
 import { type Disk, type DiskFile, ignoreMissing } from './disk';
 
-/** Writes all bytes, continuing after short writes. @throws the file system error if a write fails */
+/**
+ * Writes all bytes, continuing after short writes.
+ * @throws the file system error if a write fails
+ */
 export async function writeFully(file: DiskFile, bytes: Uint8Array, position: number): Promise<void> {
   for (let doneBytes = 0; doneBytes < bytes.length;) {
     const writtenBytes = await file.write(bytes.subarray(doneBytes), position + doneBytes);
@@ -25,7 +29,10 @@ export async function readFully(file: DiskFile, position: number, length: number
 
 const COPY_BYTES = 1024 * 1024;
 
-/** Copies bytes from one open file to another. @throws if the source ends before `end` */
+/**
+ * Copies bytes from one open file to another.
+ * @throws if the source ends before `end`
+ */
 export async function copyRange(
   source: DiskFile,
   start: number,

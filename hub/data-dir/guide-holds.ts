@@ -2,6 +2,7 @@
  * `guide-holds.json`: the guides that this process's mirrors must not publish. It is separate from `mirrors.json`, so
  * that it outlasts a mirror, and a version of ctx that rewrites that file.
  */
+
 import { getHoldKey, type GuideHold, guideHoldSchema, HOLD_PREFIX } from '../state/guide-holds';
 import type { ListFile } from './list-file';
 

@@ -1,4 +1,5 @@
 /** A JSON file in the data directory that holds one list. An empty list has no file, unless it is a copy. */
+
 import path from 'node:path';
 import * as z from 'zod';
 import { HubError, onHubError } from '../../core/base/errors';

@@ -1,13 +1,14 @@
 /** Reads and writes `meta.json`, which records the hub ID, the durable end of the log and any known gaps. */
+
 import path from 'node:path';
 import * as z from 'zod';
 import { HubError, getErrorMessage } from '../../core/base/errors';
-import { cursorSchema, describeSchemaError } from '../../core/protocol/schemas';
+import { shellQuote } from '../../core/base/shell-quote';
 import { sha256Hex } from '../../core/machine/files/sha256';
+import { cursorSchema, describeSchemaError } from '../../core/protocol/schemas';
 import { type DataFiles, readHubId, assertNotOriginalHub, RepairableError } from './data-directory';
 import type { Disk } from './disk';
 import { readWholeFile, replaceWholeFile } from './durable-file';
-import { shellQuote } from '../../core/base/shell-quote';
 
 export const DATA_FORMAT = 2;
 
@@ -93,7 +94,10 @@ export async function requireMeta(disk: Disk, files: DataFiles): Promise<Meta> {
   throw new RepairableError(`${files.meta} is missing. Restore it from a backup, or run:`, 'rebuild-meta', files);
 }
 
-/** Checks that `hub.id` and `meta.json` belong to the same hub. @returns an error if they don't */
+/**
+ * Checks that `hub.id` and `meta.json` belong to the same hub.
+ * @returns an error if they don't
+ */
 export async function findIdentityMismatch(
   disk: Disk,
   files: DataFiles,

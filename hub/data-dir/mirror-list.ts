@@ -1,7 +1,8 @@
 /** `mirrors.json`: the repositories that this hub process mirrors. */
+
 import * as z from 'zod';
-import { projectSchema } from '../../core/protocol/schemas';
 import { commitSchema } from '../../core/protocol/mirror';
+import { projectSchema } from '../../core/protocol/schemas';
 import { MIRROR_PREFIX } from '../state/shared-items';
 import type { ListFile } from './list-file';
 

@@ -1,4 +1,5 @@
 /** Names a hub process on PostgreSQL across restarts, so that it keeps its mirrors. */
+
 import { randomUUID } from 'node:crypto';
 import os from 'node:os';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** `organizations.json`: the organizations whose repositories this hub process mirrors. It has no tokens. */
+
 import * as z from 'zod';
 import type { ListFile } from './list-file';
 

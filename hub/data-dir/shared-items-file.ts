@@ -2,6 +2,7 @@
  * `shared-items.json`: this node's copy of what the nodes share. Version 0.9.0 drops that from `clients.json`, but leaves
  * this file alone. So after a rollback, it restores the items, and shows what that version has changed in the other files.
  */
+
 import path from 'node:path';
 import * as z from 'zod';
 import { tryParseJson } from '../../core/base/try-parse-json';

@@ -3,6 +3,7 @@
  * (docs/reference/protocol/hub-storage.md#recovery-records). The recorder watches the engine's state instead of
  * individual requests. As a result, it captures every kind of change, including changes made through other nodes.
  */
+
 import { onHubError } from '../../core/base/errors';
 import {
   ACCESS_EVENTS,
@@ -63,7 +64,10 @@ function recordGuideMarks(engine: LogEngine, audit: AuditLog): void {
   engine.onClients(recordChanges);
 }
 
-/** Records the whole client table, then each change. @returns a getter for the last recorded version */
+/**
+ * Records the whole client table, then each change.
+ * @returns a getter for the last recorded version
+ */
 function recordClients(engine: LogEngine, audit: AuditLog, keyPin: string): () => number {
   let lastRecord: { rows: ReadonlyMap<string, string>; state: string; version: number } | undefined;
   const recordChanges = (): void => {

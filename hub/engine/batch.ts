@@ -1,11 +1,12 @@
 /** Command batching and watermark scheduling, shared by all engines. */
+
 import { EventEmitter } from 'node:events';
 import { HubError } from '../../core/base/errors';
-import { type Command, type CommandResult, DRAFT_VERSION, getCommandVersion, SHARING_VERSION } from '../state/commands';
-import type { ClientTable } from '../state/client-table';
-import { getSharingMode, MODE_KEY } from '../state/shared-items';
-import type { LogLine } from '../state/hub-state';
 import type { Hello } from '../../core/protocol/responses';
+import type { ClientTable } from '../state/client-table';
+import { type Command, type CommandResult, DRAFT_VERSION, getCommandVersion, SHARING_VERSION } from '../state/commands';
+import type { LogLine } from '../state/hub-state';
+import { getSharingMode, MODE_KEY } from '../state/shared-items';
 
 const MAX_BATCH_COMMANDS = 1_024;
 /**
@@ -103,7 +104,10 @@ function findVersionError(command: Command, nodes: readonly RunningNode[], table
   return new HubError('unsupported_version', message, { advice: 'To undo that: ctx hub prepare-rollback --cancel' });
 }
 
-/** Rejects a command if any node is too old to apply it, or is about to be. @returns the remaining commands */
+/**
+ * Rejects a command if any node is too old to apply it, or is about to be.
+ * @returns the remaining commands
+ */
 export function rejectUnsupported<T extends PendingCommand>(
   batch: readonly T[],
   nodes: readonly RunningNode[],
@@ -224,7 +228,10 @@ const WATERMARK_IDLE_MS = 1_000;
 /** The maximum delay between writing a batch and advancing the watermark past it. */
 const WATERMARK_MAX_AGE_MS = 30_000;
 
-/** Runs a function after a delay, without keeping the process alive. @returns a function that cancels the timer */
+/**
+ * Runs a function after a delay, without keeping the process alive.
+ * @returns a function that cancels the timer
+ */
 const runAfterDelay = (run: () => void, delayMs: number): (() => void) => {
   const timer = setTimeout(run, delayMs).unref();
   return () => clearTimeout(timer);

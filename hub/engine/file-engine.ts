@@ -1,4 +1,5 @@
 /** The single-node engine, where the log file is the durable record: plan → write → fdatasync → commit → respond. */
+
 import { HubError, onHubError } from '../../core/base/errors';
 import { dataFiles, RepairableError } from '../data-dir/data-directory';
 import { nodeDisk } from '../data-dir/disk';
@@ -14,7 +15,10 @@ import { type LogEngine, createStoreAccessors } from './log-engine';
 export type FileEngineOptions = Omit<StoreOptions, 'disk' | 'now' | 'rejectClientEdits'> &
   Partial<Pick<StoreOptions, 'disk' | 'now'>> & { readonly scheduler?: Scheduler };
 
-/** Opens the file engine. @throws HubError that explains why the hub can't start and what to do */
+/**
+ * Opens the file engine.
+ * @throws HubError that explains why the hub can't start and what to do
+ */
 export async function openFileEngine(options: FileEngineOptions): Promise<LogEngine> {
   const { folder, warn, disk = nodeDisk, now = Date.now } = options;
   const open = (): Promise<Store> => openStore({ ...options, disk, now });

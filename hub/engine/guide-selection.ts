@@ -1,12 +1,16 @@
 /** Tells a request to mark a guide from one for an entry. Both are named as `project/…`. */
+
 import path from 'node:path';
 import { parseGuideReference } from '../../core/guides/guide';
-import type { MarkRequest } from '../../core/protocol/requests';
 import { isPage } from '../../core/guides/page-names';
+import type { MarkRequest } from '../../core/protocol/requests';
 import { type GuideMark, guideMarkSchema } from '../state/guide-holds';
 import type { LogEngine } from './log-engine';
 
-/** Accepts a path as a search prints it, with a line number. @returns undefined if no guide can have this path */
+/**
+ * Accepts a path as a search prints it, with a line number.
+ * @returns undefined if no guide can have this path
+ */
 export function parseGuidePath(text: string): string | undefined {
   const { name } = parseGuideReference(text);
   return isPage(name) ? path.posix.normalize(name) : undefined;

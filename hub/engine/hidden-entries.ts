@@ -2,9 +2,10 @@
  * Tracks the entries that are withheld from readers because they were hidden or redacted. Without this filter, an entry
  * that was read from disk just before being hidden or redacted could still be sent to a reader afterward.
  */
-import { entryKey, type StampedEntry } from '../../core/entry/entry';
+
 import { HubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
+import { entryKey, type StampedEntry } from '../../core/entry/entry';
 import { type LogLine, parseMark, parseLineTail } from '../store/log-reader';
 import type { LogEngine } from './log-engine';
 

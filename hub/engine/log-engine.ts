@@ -1,8 +1,9 @@
 /** The engine interface. An engine orders commands, makes them durable and returns their results. */
-import { entryKey } from '../../core/entry/entry';
+
 import type { HubError } from '../../core/base/errors';
-import type { AlertCause } from '../monitoring/alerts';
+import { entryKey } from '../../core/entry/entry';
 import type { Gap, Watermark } from '../data-dir/meta-file';
+import type { AlertCause } from '../monitoring/alerts';
 import type { ClientDirectory } from '../state/client-directory';
 import type { Command, CommandResult } from '../state/commands';
 import type { HubState } from '../state/hub-state';
@@ -28,11 +29,17 @@ export interface LogEngine extends LogReader {
    * `no_leader`, `going_away`, …
    */
   readonly propose: (command: Command) => Promise<CommandResult>;
-  /** Resolves when this process has read everything currently in the log. @throws HubError */
+  /**
+   * Resolves when this process has read everything currently in the log.
+   * @throws HubError
+   */
   readonly catchUp: () => Promise<void>;
   readonly status: () => EngineStatus;
   readonly clients: ClientDirectory;
-  /** Loads client changes made by other hub processes. Absent if there are no other processes. @throws HubError */
+  /**
+   * Loads client changes made by other hub processes. Absent if there are no other processes.
+   * @throws HubError
+   */
   readonly refreshClients?: () => Promise<void>;
   /** Calls the listener after clients or users are added, changed or removed on any node. */
   readonly onClients: (listener: () => void) => void;

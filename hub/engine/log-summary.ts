@@ -3,8 +3,9 @@
  * have published entries for each project. The summary scans the log on first use and then reads only new lines, so no
  * request triggers a full rescan.
  */
-import { entryKey, isEntryType, type StoredEntry } from '../../core/entry/entry';
+
 import { SerialQueue } from '../../core/base/serial-queue';
+import { entryKey, isEntryType, type StoredEntry } from '../../core/entry/entry';
 import { QUOTE_MARKERS, findQuotedKeys } from '../../core/lifecycle/references';
 import { type LogLine, type LogReader, readPages, parseLineTail, parseStoredEntry } from '../store/log-reader';
 
@@ -48,7 +49,10 @@ export class LogSummary {
     return changes.sort((a, b) => a.sequence - b.sequence).at(-1)?.mark;
   }
 
-  /** Returns the clients that have published entries for a project. @throws HubError if the log cannot be read */
+  /**
+   * Returns the clients that have published entries for a project.
+   * @throws HubError if the log cannot be read
+   */
   async listClients(project: string): Promise<ReadonlySet<string>> {
     await this.catchUp();
     return this.clientsByProject.get(project) ?? new Set();

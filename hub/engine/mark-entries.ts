@@ -1,6 +1,9 @@
 /** Applies marks to entries: redact, hide, unhide and flag. */
+
 import { randomUUID } from 'node:crypto';
-import { canRead, type ReadFilter } from '../../core/protocol/read-access';
+import { HubError } from '../../core/base/errors';
+import { MAX_MARK_IDS } from '../../core/base/limits';
+import { shellCommand } from '../../core/base/shell-quote';
 import {
   changesFlag,
   checkContent,
@@ -10,20 +13,18 @@ import {
   normalizeContent,
   type StoredEntry,
 } from '../../core/entry/entry';
-import { HubError } from '../../core/base/errors';
-import { shellCommand } from '../../core/base/shell-quote';
-import { isRepositoryClient } from '../../core/entry/untrusted-text';
-import { MAX_MARK_IDS } from '../../core/base/limits';
-import { isRedactedLine } from '../../core/protocol/log-line';
-import { getPersonName } from '../../core/protocol/roles';
-import type { MarkRequest } from '../../core/protocol/requests';
 import { RULE_ID_PREFIX, toRuleEntryId } from '../../core/entry/rule-id';
-import { sha256Hex } from '../../core/machine/files/sha256';
-import { formatLabel, parseLabel } from '../../core/records/number';
-import { parseRecordContent } from '../../core/text/record-content';
-import { isRuleName } from '../../core/rules/formats/model';
+import { isRepositoryClient } from '../../core/entry/untrusted-text';
 import { getQuoteKeys } from '../../core/lifecycle/references';
+import { sha256Hex } from '../../core/machine/files/sha256';
+import { isRedactedLine } from '../../core/protocol/log-line';
+import { canRead, type ReadFilter } from '../../core/protocol/read-access';
+import type { MarkRequest } from '../../core/protocol/requests';
 import type { MarkedEntry, MarkReport } from '../../core/protocol/responses';
+import { getPersonName } from '../../core/protocol/roles';
+import { formatLabel, parseLabel } from '../../core/records/number';
+import { isRuleName } from '../../core/rules/formats/model';
+import { parseRecordContent } from '../../core/text/record-content';
 import { createUnknownEntryError } from '../state/hub-state';
 import type { WithheldEntries } from '../store/import';
 import { type LogLine, readPages, StoredLine, parseLineTail, parseStoredEntry } from '../store/log-reader';
@@ -64,7 +65,10 @@ interface SelectedEntry extends MarkedEntry {
   readonly hash: string;
 }
 
-/** Parses a line. @returns undefined if the line isn't an entry or doesn't match the selection (ignoring the ID) */
+/**
+ * Parses a line.
+ * @returns undefined if the line isn't an entry or doesn't match the selection (ignoring the ID)
+ */
 function parseSelectedEntry(line: LogLine, { origin, person, since, type }: Selection): SelectedEntry | undefined {
   if (!isEntryType(line.type) || (type !== undefined && line.type !== type)) return undefined;
   if (origin !== undefined && line.origin !== origin) return undefined;
@@ -158,7 +162,10 @@ async function findEntryBySequence({ engine, author }: MarkContext, origin: stri
 const readLabel = (line: LogLine): string | undefined =>
   parseRecordContent(parseStoredEntry(line).content)?.fields.get('Record');
 
-/** Finds an entry by ID, ID prefix, number, label or rule name. @throws HubError `invalid` if several match */
+/**
+ * Finds an entry by ID, ID prefix, number, label or rule name.
+ * @throws HubError `invalid` if several match
+ */
 async function findEntryById(context: MarkContext, origin: string | undefined, reference: string) {
   const { engine, summary, author } = context;
   const id =
@@ -340,7 +347,10 @@ function createNoEntriesError({ origin, id, person }: Selection): HubError {
   return new HubError('invalid', `This hub has no entries ${criteria}.`, { subcode: 'unknown_entry' });
 }
 
-/** After a restore, reapplies the marks from the replaced log. @returns the number of marked entries */
+/**
+ * After a restore, reapplies the marks from the replaced log.
+ * @returns the number of marked entries
+ */
 export async function withholdAgain(engine: LogEngine, withheld: WithheldEntries): Promise<number> {
   const entries = (await scanEntries(engine, {})).filter(({ isRedacted }) => !isRedacted);
   let count = 0;

@@ -1,4 +1,5 @@
 /** Finds a project's lines in the log. It scans the log on first use, and then only its new lines. */
+
 import { HubError } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { isFlagKind } from '../../core/entry/entry';

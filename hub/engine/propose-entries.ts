@@ -2,10 +2,11 @@
  * Validates entries and proposes them to the engine. Every entry passes through this module, so engines and logs don't
  * need to validate entries again.
  */
+
 import * as z from 'zod';
-import { checkPublishedEntry, type PublishedEntry, type StampedEntry } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
+import { checkPublishedEntry, type PublishedEntry, type StampedEntry } from '../../core/entry/entry';
 import { encodeJsonString } from '../../core/protocol/log-line';
 import { stampedFields } from '../../core/protocol/requests';
 import type { AcceptedEntry, EntryResult } from '../state/commands';
@@ -56,7 +57,10 @@ export const importOutcomeSchema = z.object({
 });
 export type ImportOutcome = Readonly<z.infer<typeof importOutcomeSchema>>;
 
-/** Imports a batch of stamped entries. @throws HubError if the whole batch fails */
+/**
+ * Imports a batch of stamped entries.
+ * @throws HubError if the whole batch fails
+ */
 export async function importEntries(
   engine: LogEngine,
   entries: readonly StampedEntry[],

@@ -2,16 +2,17 @@
  * Stores keyed hashes of the lines that are about to be erased, so that they aren't published again unattended. See
  * ADR-8.
  */
+
 import { randomBytes } from 'node:crypto';
 import { HubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
 import type { StoredEntry } from '../../core/entry/entry';
-import { listErasedLines } from '../withholding/comparable-lines';
-import { encloseHashes, hashAll, listHashGroups, type Remembered } from '../withholding/erased-hashes';
+import type { ClientTable } from '../state/client-table';
 import { HASH_LENGTH, type HashGroup } from '../state/erased-lines';
 import { parseStoredEntry } from '../store/log-reader';
+import { listErasedLines } from '../withholding/comparable-lines';
+import { encloseHashes, hashAll, listHashGroups, type Remembered } from '../withholding/erased-hashes';
 import { executeCommand, type LogEngine } from './log-engine';
-import type { ClientTable } from '../state/client-table';
 
 /** Writers and operators each have these limits, which keep the client table at a few megabytes. */
 const MAX_HUB_LINES = 250_000;

@@ -1,14 +1,15 @@
 /** After a restore, redacts or hides any entries that were redacted or hidden after the backup was made. */
+
 import * as z from 'zod';
-import { entryKey } from '../../core/entry/entry';
 import { onHubError } from '../../core/base/errors';
+import { entryKey } from '../../core/entry/entry';
 import { markRequestFields } from '../../core/protocol/requests';
 import type { AuditLine } from '../../core/protocol/responses';
 import { MARK_STATE } from '../monitoring/audit-log';
 import type { WithheldEntries } from '../store/import';
 import { parseLineTail } from '../store/log-reader';
-import { type AuditHistory, getTextField } from '../store/replay/audit-history';
 import { type MarkRecord, toMarkRecord } from '../store/mark-record';
+import { type AuditHistory, getTextField } from '../store/replay/audit-history';
 import type { RedoItem } from '../store/replay/redo';
 import { HiddenEntries } from './hidden-entries';
 import type { LogEngine } from './log-engine';

@@ -1,4 +1,5 @@
 /** Reads and changes the items that a hub's nodes share. */
+
 import { HubError } from '../../core/base/errors';
 import { COMMAND_VERSION } from '../state/commands';
 import { findSharedItem, getSharingMode, type SharedItem } from '../state/shared-items';

@@ -2,6 +2,7 @@
  * A reader links an entry's versions through `supersedes`, and never receives a hidden or redacted version. If a later
  * version supersedes that one, the reader would take the versions before and after the gap for two entries.
  */
+
 import { entryKey, isEntryType } from '../../core/entry/entry';
 import type { WithheldVersion } from '../../core/entry/version-chains';
 import { type LogLine, type LogReader, parseLineTail } from '../store/log-reader';

@@ -2,6 +2,7 @@
  * The file with one project's guides: a checksum, a line of JSON, the term table's cells and the texts. Every change
  * replaces the whole file, so no removed text or term stays behind.
  */
+
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import type { Guide, GuideName } from '../../core/guides/guide';

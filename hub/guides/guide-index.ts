@@ -1,4 +1,5 @@
 /** Indexes and searches the mirrored guides, in a worker thread. Terms are in memory, and texts stay on disk. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { setImmediate as yieldToQueries } from 'node:timers/promises';
@@ -180,7 +181,10 @@ export class GuideIndex {
     this.terms.delete(project);
   }
 
-  /** Reads a project's file, unless it is unchanged. @returns undefined if it is missing or corrupt */
+  /**
+   * Reads a project's file, unless it is unchanged.
+   * @returns undefined if it is missing or corrupt
+   */
   private load(project: string): LoadedProject | undefined {
     const file = path.join(this.folder, project);
     try {

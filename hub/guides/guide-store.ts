@@ -3,6 +3,7 @@
  * snapshots. The store keeps no decisions. The mirrors remember the opt-in and what an operator has hidden or redacted.
  * See ADR-9.
  */
+
 import fs from 'node:fs/promises';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';

@@ -1,4 +1,5 @@
 /** The guides that one reader may see. Every route reads through this, so other guides affect no response. */
+
 import { HubError, onHubError } from '../../core/base/errors';
 import { type GuideView, NO_PAGES, type ProjectPages } from '../../core/guides/guide';
 import type { GuideCoverage, GuideReadRequest, GuideSearchRequest } from '../../core/protocol/guide-search';

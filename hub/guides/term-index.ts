@@ -2,6 +2,7 @@
  * Finds terms in the guides of many projects. The projects share one vocabulary, because they use mostly the same words,
  * and a search has to look at every word. No I/O.
  */
+
 import { getAt } from '../../core/base/get-at';
 import type { Postings } from '../../core/search/rank';
 import { COUNT_BITS, MAX_COUNT, type TermClassifier, type TermTable } from '../../core/search/term-table';

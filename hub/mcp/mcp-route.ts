@@ -2,15 +2,19 @@
  * The `/mcp` route: Model Context Protocol search and read tools for agents that don't have ctx installed. Requests are
  * stateless and read-only (docs/reference/protocol/wire.md#agents).
  */
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createMcpHandler, McpServer } from '@modelcontextprotocol/server';
-import { toToolResult } from '../../core/agent/tool-results';
 import { toInputSchema, READ_INPUT, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/tool-definitions';
+import { toToolResult } from '../../core/agent/tool-results';
 import { type AgentSearch, parseAgentSearch } from '../../core/machine/lookup/agent-search';
 
 declare const CTX_VERSION: string;
 
-/** Runs a search or reads entries by ID. @throws HubError with a message that is returned to the agent */
+/**
+ * Runs a search or reads entries by ID.
+ * @throws HubError with a message that is returned to the agent
+ */
 export type AgentQuery = (query: AgentSearch | readonly string[]) => Promise<string>;
 
 function createServer(runQuery: AgentQuery): McpServer {

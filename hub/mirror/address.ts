@@ -1,4 +1,5 @@
 /** Validates what an operator types for a mirror, and keeps credentials out of what is shown. No I/O. */
+
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import { shellCommand } from '../../core/base/shell-quote';

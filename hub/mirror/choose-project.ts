@@ -1,4 +1,5 @@
 /** Chooses the project of a new mirror: the one that the repository's clones use, and never another repository's. */
+
 import { HubError, type HubErrorOptions } from '../../core/base/errors';
 import type { Membership } from '../data-dir/mirror-list';
 import type { ClientDirectory } from '../state/client-directory';

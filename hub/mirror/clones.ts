@@ -1,4 +1,5 @@
 /** The folder of private clones. A clone has one user at a time. */
+
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { SerialQueue } from '../../core/base/serial-queue';

@@ -2,6 +2,7 @@
  * Follows the mirrors that other nodes run. It indexes their guides at the commit that the runner has published, so
  * that every node serves the same pages. It publishes nothing, and asks the code host only when that commit changes.
  */
+
 import type { Logger } from 'pino';
 import { HubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';

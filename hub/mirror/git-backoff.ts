@@ -1,4 +1,5 @@
 /** Keeps all mirrors away from a server that has told one of them to slow down. */
+
 import { HubError, onHubError } from '../../core/base/errors';
 import { pluralize } from '../../core/base/units';
 import { MAX_BACKOFF_MS, MIN_BACKOFF_MS } from './limits';

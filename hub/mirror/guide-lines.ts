@@ -1,4 +1,5 @@
 /** Remembers the lines of a hidden or redacted guide, and those that other guides may keep. */
+
 import { onHubError } from '../../core/base/errors';
 import type { GuideView } from '../../core/guides/guide';
 import type { LogEngine } from '../engine/log-engine';

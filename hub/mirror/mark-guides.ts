@@ -1,17 +1,18 @@
 /** What `ctx hub hide`, `unhide` and `redact` do to guides. A node can mark only those whose mirror it knows. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../core/base/errors';
+import { shellCommand } from '../../core/base/shell-quote';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { GuideMarkReport } from '../../core/protocol/responses';
-import { ALL_GUIDES, type GuideMark, type HoldDetails } from '../state/guide-holds';
 import { GUIDE_MARK } from '../monitoring/audit-log';
 import type { GuideMarker, MarkedGuide } from '../server/entry-marker';
 import type { Match } from '../server/find-repeats';
 import type { HashGroup } from '../state/erased-lines';
+import { ALL_GUIDES, type GuideMark, type HoldDetails } from '../state/guide-holds';
 import { keepGuideLines, rememberGuide } from './guide-lines';
 import type { MirrorService } from './mirror-service';
 import { findMirror, isPublisher, toHubError } from './pass-context';
-import { shellCommand } from '../../core/base/shell-quote';
 
 /** The command's own time limit is longer. */
 const PASS_WAIT_MS = 20_000;

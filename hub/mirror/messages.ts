@@ -1,13 +1,14 @@
 /** The calls that the hub makes to the mirror process, and their results. */
+
 import type { ErrorCode } from '../../core/base/errors';
 import type { PublishedEntry } from '../../core/entry/entry';
 import type { FolderCount, OmissionCount } from '../../core/guides/page-summary';
-import type { Baseline, MirrorSettings } from '../data-dir/mirror-list';
-import type { GuideHold } from '../state/guide-holds';
-import type { GuideChanges } from '../guides/guide-index';
-import type { Remembered } from '../withholding/erased-hashes';
-import type { HashGroup } from '../state/erased-lines';
 import type { ReaderNote } from '../../core/protocol/mirror';
+import type { Baseline, MirrorSettings } from '../data-dir/mirror-list';
+import type { GuideChanges } from '../guides/guide-index';
+import type { HashGroup } from '../state/erased-lines';
+import type { GuideHold } from '../state/guide-holds';
+import type { Remembered } from '../withholding/erased-hashes';
 
 export interface BranchTip {
   readonly branch: string;

@@ -1,12 +1,13 @@
 /** The control actions behind `ctx hub mirror`. Only the hub's machine can call them. */
+
 import * as z from 'zod';
 import { parseWithSchema, projectSchema } from '../../core/protocol/schemas';
 import { mirrorSettingsSchema } from '../data-dir/mirror-list';
 import type { ControlAction } from '../server/http-routes';
+import { releaseJobHold } from '../server/job-holds';
 import type { MirrorService } from './mirror-service';
 import { isArchived, toHubError } from './pass-context';
 import { previewRequestSchema } from './preview';
-import { releaseJobHold } from '../server/job-holds';
 
 const inProjectSchema = z.object({ project: projectSchema });
 

@@ -1,4 +1,5 @@
 /** The process that runs Git and the parsers for all mirrors. It starts with the first call, and again after a crash. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import path from 'node:path';
 import { getErrorMessage, HubError } from '../../core/base/errors';

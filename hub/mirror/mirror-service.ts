@@ -1,4 +1,5 @@
 /** Adds, lists, updates and removes the hub's mirrors. */
+
 import path from 'node:path';
 import type { Logger } from 'pino';
 import { HubError, onHubError } from '../../core/base/errors';
@@ -6,9 +7,11 @@ import { hideLogins } from '../../core/git/remote-url';
 import type { MirrorInfo } from '../../core/protocol/mirror';
 import { hasFormerGuides, type Membership, type MirrorSettings, type StoredMirror } from '../data-dir/mirror-list';
 import type { Organization } from '../data-dir/organization-list';
+import type { GuideStore } from '../guides/guide-store';
 import { describeMirror } from '../state/mirrors';
 import type { Newcomer } from './choose-project';
 import { Clones, type CloneSource, removeClone } from './clones';
+import { Follower } from './follower';
 import { MAX_MIRRORS } from './limits';
 import type { CallFailure, HeldEntry } from './messages';
 import { MirrorProcess } from './mirror-process';
@@ -24,8 +27,8 @@ import {
 import { PassScheduler } from './pass-scheduler';
 import { describePause } from './pauses';
 import { type MirrorPreview, previewMirror, type PreviewRequest } from './preview';
+import { PublishedGuides } from './published-guides';
 import type { PassResult } from './run-pass';
-import { Follower } from './follower';
 import { createMirrorKind } from './sharing/list-kinds';
 import { createReachWarner } from './sharing/reach';
 import type { SharedState } from './sharing/shared-state';
@@ -33,8 +36,6 @@ import { Sharing } from './sharing/sharing';
 import { type RunnerNode, SilentNodes } from './sharing/silent-nodes';
 import { loadOnce, StoredList } from './sharing/stored-list';
 import { Takeover } from './takeover';
-import type { GuideStore } from '../guides/guide-store';
-import { PublishedGuides } from './published-guides';
 
 /** Spreads the mirrors' checks after a start. */
 const START_GAP_MS = 250;

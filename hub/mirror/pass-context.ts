@@ -1,4 +1,5 @@
 /** What previews and passes work with. */
+
 import { getErrorMessage, HubError, onHubError } from '../../core/base/errors';
 import type { Membership, MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
 import type { HubContext } from '../server/hub-context';
@@ -6,9 +7,9 @@ import type { MirrorAdmin } from '../server/mirror-admin';
 import { type Clones, removeClone } from './clones';
 import type { CallFailure, Remote } from './messages';
 import type { MirrorProcess } from './mirror-process';
-import type { StoredList } from './sharing/stored-list';
-import type { SharedState } from './sharing/shared-state';
 import type { PublishedGuides } from './published-guides';
+import type { SharedState } from './sharing/shared-state';
+import type { StoredList } from './sharing/stored-list';
 
 /** What a mirror needs from the organization that its repository belongs to. */
 export interface OrganizationAccess {
@@ -53,7 +54,10 @@ export const isPublisher = ({ hub }: PassContext, { project, publisher }: Stored
 export const isArchived = ({ hub }: PassContext, project: string): boolean =>
   hub.engine.clients.findMirror(project)?.archived_at !== undefined;
 
-/** Makes a mirror the project's only publisher. @returns the publisher's ID */
+/**
+ * Makes a mirror the project's only publisher.
+ * @returns the publisher's ID
+ */
 export async function setPublisher({ hub }: PassContext, settings: MirrorSettings): Promise<string> {
   const { project, branch, folder, repository } = settings;
   const source = { project, branch, ...(repository && { repository }), ...(folder && { folder }) };

@@ -1,4 +1,5 @@
 /** Runs each mirror's passes on its own timer, and records how they end. */
+
 import type { Logger } from 'pino';
 import { HubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';

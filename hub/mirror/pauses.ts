@@ -1,4 +1,5 @@
 /** Why a mirror is paused, and what an operator can do about it. */
+
 import type { Pause, StoredMirror } from '../data-dir/mirror-list';
 import type { CallFailure } from './messages';
 

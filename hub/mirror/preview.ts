@@ -1,4 +1,5 @@
 /** Works out a new mirror's settings, and what its first pass would do. It changes nothing but the private clone. */
+
 import * as z from 'zod';
 import { isRepositoryClient } from '../../core/protocol/roles';
 import { projectSchema } from '../../core/protocol/schemas';
@@ -9,8 +10,8 @@ import { chooseProject, type Newcomer } from './choose-project';
 import type { CloneSource } from './clones';
 import type { BranchTip, PassPlan, PassReport, ProjectInfo, Remote } from './messages';
 import { getRemote, isArchived, type PassContext, retryWithNewClone } from './pass-context';
-import { findBaseline, findLastCommit } from './run-pass';
 import { readProjectLog } from './project-log';
+import { findBaseline, findLastCommit } from './run-pass';
 
 export const previewRequestSchema = z.object({
   url: z.string(),

@@ -1,9 +1,10 @@
 /** Collects what the mirror process needs to know about a project's versions. */
+
 import { HubError } from '../../core/base/errors';
 import type { LineCounts } from '../engine/project-lines';
-import { listHashGroups } from '../withholding/erased-hashes';
 import type { HubContext } from '../server/hub-context';
 import { concatLines, type LogLine } from '../store/log-reader';
+import { listHashGroups } from '../withholding/erased-hashes';
 import { MAX_PROJECT_LOG_BYTES, MIB } from './limits';
 import type { ProjectLog } from './messages';
 

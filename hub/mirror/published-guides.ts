@@ -1,8 +1,15 @@
 /** Keeps the guide store in step with the mirrors, their passes and the holds. Taking a guide away needs no pass. */
+
 import { posix } from 'node:path';
-import { entryKey, isFlagKind, type StoredEntry } from '../../core/entry/entry';
-import { getSourcePath } from '../../core/text/parse';
+import { getErrorMessage, onHubError } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
+import { entryKey, isFlagKind, type StoredEntry } from '../../core/entry/entry';
+import type { GuideView } from '../../core/guides/guide';
+import { getSourcePath } from '../../core/text/parse';
+import type { MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
+import { storeHashes } from '../engine/remember-lines';
+import type { GuideStore } from '../guides/guide-store';
+import type { HubContext } from '../server/hub-context';
 import {
   addHolds,
   ALL_GUIDES,
@@ -12,19 +19,13 @@ import {
   type HoldDetails,
 } from '../state/guide-holds';
 import type { SharedPass } from '../state/records';
-import type { MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
-import type { GuideStore } from '../guides/guide-store';
-import type { HubContext } from '../server/hub-context';
 import { type LogLine, parseMark } from '../store/log-reader';
-import type { Chapter, GuideRequest, GuideUpdate } from './messages';
-import type { GuideView } from '../../core/guides/guide';
 import { isReleasedHold } from '../withholding/guide-releases';
 import { rememberGuide } from './guide-lines';
-import { loadOnce, StoredList } from './sharing/stored-list';
+import type { Chapter, GuideRequest, GuideUpdate } from './messages';
 import { createHoldKind } from './sharing/list-kinds';
 import type { SharedState } from './sharing/shared-state';
-import { storeHashes } from '../engine/remember-lines';
-import { getErrorMessage, onHubError } from '../../core/base/errors';
+import { loadOnce, StoredList } from './sharing/stored-list';
 
 /** What a runner tells the other nodes about its guides. */
 type GuideSource = Omit<SharedPass, 'has_findings'>;

@@ -1,14 +1,15 @@
 /** One pass of a mirror: compares the tip of its branch with the log, and publishes the difference. */
+
 import { HubError, onHubError } from '../../core/base/errors';
 import { MAX_BATCH_ENTRIES, MAX_CONTENT_BYTES } from '../../core/base/limits';
 import { DAY_MS, HOUR_MS, pluralize } from '../../core/base/units';
 import type { PublishedEntry } from '../../core/entry/entry';
 import type { Baseline, StoredMirror } from '../data-dir/mirror-list';
+import type { LineCounts } from '../engine/project-lines';
 import { handlePublish } from '../server/publish';
 import { createOldEpochError } from '../state/mirrors';
 import type { BranchTip, PassReport } from './messages';
 import { changeMirror, getRemote, type PassContext, retryWithNewClone, toHubError } from './pass-context';
-import type { LineCounts } from '../engine/project-lines';
 import { readProjectLog } from './project-log';
 
 /** A user can take a version's ID, or retract an entry, between planning and publishing. */
@@ -36,7 +37,8 @@ function* splitIntoBatches(versions: readonly PublishedEntry[]): Generator<reado
   for (const version of versions) {
     if (batch.length === MAX_BATCH_ENTRIES || length >= MAX_CONTENT_BYTES) {
       yield batch;
-      [batch, length] = [[], 0];
+      batch = [];
+      length = 0;
     }
     batch.push(version);
     length += version.content.length;
@@ -44,7 +46,10 @@ function* splitIntoBatches(versions: readonly PublishedEntry[]): Generator<reado
   if (batch.length > 0) yield batch;
 }
 
-/** @returns how many versions were stored @throws HubError if the hub rejects one */
+/**
+ * @returns how many versions were stored
+ * @throws HubError if the hub rejects one
+ */
 async function publish(
   { hub, sharing }: PassContext,
   { project, publisher }: StoredMirror,

@@ -1,4 +1,5 @@
 /** Moves a mirror to this node: when its runner's node is gone, or when an operator needs a pass here. */
+
 import type { Logger } from 'pino';
 import type { StoredMirror } from '../data-dir/mirror-list';
 import { CHECK_INTERVAL_MS } from './limits';

@@ -2,6 +2,7 @@
  * Defines the hub's alerts. Status output, health checks, metrics, log messages and error responses all use these
  * definitions.
  */
+
 import type { Logger } from 'pino';
 import type { HubError } from '../../core/base/errors';
 

@@ -2,14 +2,15 @@
  * The audit log, `audit.jsonl`. The log records who did what and who was granted or denied access. It never contains
  * tokens, codes or entry text.
  */
+
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
-import { rethrowFileError, ignoreErrno } from '../../core/machine/files/file-errors';
-import { getPersonName } from '../../core/protocol/roles';
-import type { AuditLine } from '../../core/protocol/responses';
 import { tryParseJson } from '../../core/base/try-parse-json';
+import { rethrowFileError, ignoreErrno } from '../../core/machine/files/file-errors';
+import type { AuditLine } from '../../core/protocol/responses';
+import { getPersonName } from '../../core/protocol/roles';
 import { type WriteErrorHandler, LOG_FILES, RotatingFile } from './logger';
 
 type AuditFields = Readonly<Record<string, string | number>>;
@@ -34,10 +35,21 @@ export const RECOVERY_RECORDS: ReadonlySet<string> = new Set([ACCESS_STATE, MARK
 export const GUIDE_MARK = 'guide_mark';
 /** The events whose effects are also captured in recovery records. */
 export const ACCESS_EVENTS: ReadonlySet<string> = new Set([
-  ...['register', 'revoke', 'grant', 'approve'],
-  ...['invite', 'join', 'role', 'remove', 'mark'],
-  ...['link', 'identity', 'sign_in'],
-  ...['mirror', 'unmirror', 'archive'],
+  'register',
+  'revoke',
+  'grant',
+  'approve',
+  'invite',
+  'join',
+  'role',
+  'remove',
+  'mark',
+  'link',
+  'identity',
+  'sign_in',
+  'mirror',
+  'unmirror',
+  'archive',
 ]);
 
 export const MAX_VALUE_LENGTH = 256;

@@ -1,4 +1,5 @@
 /** Hub logging. Lines are written synchronously, so that the last messages before a crash aren't lost. */
+
 import fs from 'node:fs';
 import { type DestinationStream, type Logger, pino } from 'pino';
 import { NO_FOLLOW, NO_WAIT, PRIVATE_FILE_MODE } from '../../core/machine/files/platform';
@@ -6,7 +7,10 @@ import { NO_FOLLOW, NO_WAIT, PRIVATE_FILE_MODE } from '../../core/machine/files/
 /** Called with a write error, or with `undefined` once writing has recovered. */
 export type WriteErrorHandler = (error: Error | undefined) => void;
 
-/** Creates a logger. @param onWriteError called when a write fails. A full disk or closed pipe must not stop the hub. */
+/**
+ * Creates a logger.
+ * @param onWriteError called when a write fails. A full disk or closed pipe must not stop the hub.
+ */
 export function createLogger(destination: string | number, onWriteError: WriteErrorHandler): Logger {
   const stream: DestinationStream =
     typeof destination === 'number'

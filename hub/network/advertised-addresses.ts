@@ -1,4 +1,5 @@
 /** Finds the hub addresses to include in invitations. */
+
 import { X509Certificate } from 'node:crypto';
 import os from 'node:os';
 import { createHubAddress, isLoopbackHost, parseHubAddress } from '../../core/protocol/hub-address';

@@ -1,4 +1,5 @@
 /** Chooses the origin of a sign-in link, and predicts whether browsers will trust the certificate there. */
+
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import tls from 'node:tls';

@@ -2,6 +2,7 @@
  * Rejects requests from untrusted origins. Also rejects plain HTTP unless it comes from this machine or the operator's
  * proxy.
  */
+
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import net, { type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';

@@ -2,21 +2,22 @@
  * TLS setup: the hub key that clients pin, the key's self-signed certificate, and the operator's certificate, which is
  * served to all other callers.
  */
+
 import crypto, { X509Certificate } from 'node:crypto';
 import fs from 'node:fs';
-import path from 'node:path';
 import type http from 'node:http';
 import type { Socket } from 'node:net';
+import path from 'node:path';
 import tls from 'node:tls';
 import { HubError } from '../../core/base/errors';
-import { MIN_TLS_VERSION, EMPTY_CA_OPTIONS, computeKeyPin } from '../../core/machine/tls-pinning';
+import { DAY_MS } from '../../core/base/units';
 import { createOnce, writeFileAtomic } from '../../core/machine/files/atomic-file';
 import { rethrowFileError, ignoreErrno, withFileErrors } from '../../core/machine/files/file-errors';
-import { readSmallFile } from '../../core/machine/files/regular-file';
 import { PRIVATE_FILE_MODE, syncDirectory } from '../../core/machine/files/platform';
+import { readSmallFile } from '../../core/machine/files/regular-file';
+import { MIN_TLS_VERSION, EMPTY_CA_OPTIONS, computeKeyPin } from '../../core/machine/tls-pinning';
 import type { Trust } from '../../core/protocol/token';
 import { UPGRADE_TIMEOUT_MS } from '../config/limits';
-import { DAY_MS } from '../../core/base/units';
 import type { AlertCause } from '../monitoring/alerts';
 
 export type CertificateFiles = Readonly<Record<'certFile' | 'keyFile', string>>;

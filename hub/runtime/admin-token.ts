@@ -2,15 +2,16 @@
  * Manages `admin.token`, which is created on first start. The file holds the token in plain text so that the operator
  * can read it. The hub itself needs only the token's digest.
  */
+
 import fs from 'node:fs';
 import { HubError } from '../../core/base/errors';
 import { getErrno } from '../../core/machine/files/file-errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { parseToken, splitTrust, type Trust, withTrust } from '../../core/protocol/token';
-import { readSecret, writeSecret } from '../network/tls-certificate';
-import { dataFiles } from '../data-dir/data-directory';
-import type { StoredToken } from '../server/authenticator';
 import { mintToken } from '../../core/machine/mint-token';
+import { parseToken, splitTrust, type Trust, withTrust } from '../../core/protocol/token';
+import { dataFiles } from '../data-dir/data-directory';
+import { readSecret, writeSecret } from '../network/tls-certificate';
+import type { StoredToken } from '../server/authenticator';
 
 /** How often to check whether another process has replaced the admin token. */
 const CHECK_INTERVAL_MS = 500;

@@ -1,11 +1,12 @@
 /** A minimal server for a node that is waiting to join a cluster. It handles only health checks and stop requests. */
-import { createHubAddress } from '../../core/protocol/hub-address';
-import { deriveInstanceId, removeHubFile } from '../../core/machine/local-hub/hub-file';
+
 import { SerialQueue } from '../../core/base/serial-queue';
+import { deriveInstanceId, removeHubFile } from '../../core/machine/local-hub/hub-file';
+import { createHubAddress } from '../../core/protocol/hub-address';
 import type { BootstrapView } from '../cluster/bootstrap';
 import { Authenticator } from '../server/authenticator';
-import { RequestGate } from '../server/request-gate';
 import { createHttpHandler } from '../server/http-routes';
+import { RequestGate } from '../server/request-gate';
 import { ClientDirectory } from '../state/client-directory';
 import { NO_CLIENTS } from '../state/client-table';
 import { createStopAction } from './control-actions';

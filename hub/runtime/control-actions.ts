@@ -1,19 +1,20 @@
 /** Local control: the actions available to an operator on the hub's machine (docs/reference/protocol/wire.md#wire). */
+
 import * as z from 'zod';
-import { limitsSchema, parseWithSchema } from '../../core/protocol/schemas';
-import type { StampedEntry } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
+import type { StampedEntry } from '../../core/entry/entry';
 import { parseRequest } from '../../core/protocol/requests';
+import { limitsSchema, parseWithSchema } from '../../core/protocol/schemas';
 import type { AdminRequest } from '../cluster/cluster-admin';
 import type { ClusterNode } from '../cluster/open';
 import { importEntries, importSchema } from '../engine/propose-entries';
-import type { ControlAction } from '../server/http-routes';
-import { ADMIN_REQUESTS, type AdminContext, handleAdminRequest, type HubAdminRequest } from '../server/admin-requests';
-import { LOCAL_OPERATOR } from '../server/authenticator';
 import { createMirrorActions } from '../mirror/mirror-actions';
 import type { MirrorService } from '../mirror/mirror-service';
 import { createOrganizationActions } from '../mirror/organization/organization-actions';
 import type { OrganizationService } from '../mirror/organization/organization-service';
+import { ADMIN_REQUESTS, type AdminContext, handleAdminRequest, type HubAdminRequest } from '../server/admin-requests';
+import { LOCAL_OPERATOR } from '../server/authenticator';
+import type { ControlAction } from '../server/http-routes';
 import type { AccessChange } from '../state/commands';
 import type { OpenedEngine } from './open-engine';
 

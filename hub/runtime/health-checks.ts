@@ -1,15 +1,16 @@
 /** Periodic health checks for problems that handling requests wouldn't reveal. */
+
 import fsp from 'node:fs/promises';
 import { HubError } from '../../core/base/errors';
+import type { DiskReserve } from '../data-dir/disk-reserve';
+import type { LogEngine } from '../engine/log-engine';
+import type { AlertCause, Alerts } from '../monitoring/alerts';
 import {
   type CertificateFiles,
   checkExpiry,
   openCertificate,
   type OperatorCertificate,
 } from '../network/tls-certificate';
-import type { AlertCause, Alerts } from '../monitoring/alerts';
-import type { DiskReserve } from '../data-dir/disk-reserve';
-import type { LogEngine } from '../engine/log-engine';
 
 const CHECK_INTERVAL_MS = 2_000;
 const LOW_DISK_BYTES = 64 * 1024 * 1024;

@@ -2,30 +2,31 @@
  * Starts a hub. When the hub shuts down or fails to start, its resources are closed in the reverse of the order they
  * were opened.
  */
+
 import { randomBytes } from 'node:crypto';
 import fsp from 'node:fs/promises';
 import type { Logger } from 'pino';
-import { rethrowFileError } from '../../core/machine/files/file-errors';
 import { HubError } from '../../core/base/errors';
+import { rethrowFileError } from '../../core/machine/files/file-errors';
 import { processStartTime } from '../../core/machine/files/platform';
 import { removeHubFile, writeHubFile, type HubFile } from '../../core/machine/local-hub/hub-file';
-import { createStdoutAuditLog, openAuditLog } from '../monitoring/audit-log';
-import { createSecret, openCertificate, openHubKey, writeSecret } from '../network/tls-certificate';
+import { mintToken } from '../../core/machine/mint-token';
 import type { HubConfig } from '../config/config';
-import type { WriteErrorHandler } from '../monitoring/logger';
-import { Alerts } from '../monitoring/alerts';
 import { createDataFolders, dataFiles, lockDataDirectory, prepareDataDirectory } from '../data-dir/data-directory';
 import { nodeDisk } from '../data-dir/disk';
 import { DiskReserve } from '../data-dir/disk-reserve';
 import { readWholeFile } from '../data-dir/durable-file';
 import { recordAccess } from '../engine/access-recorder';
-import { mintToken } from '../../core/machine/mint-token';
+import { Alerts } from '../monitoring/alerts';
+import { createStdoutAuditLog, openAuditLog } from '../monitoring/audit-log';
+import type { WriteErrorHandler } from '../monitoring/logger';
+import { createSecret, openCertificate, openHubKey, writeSecret } from '../network/tls-certificate';
 import { openAdminToken, watchAdminToken } from './admin-token';
 import { createBootstrapView } from './bootstrap-server';
 import { watchCertificate, watchDisk } from './health-checks';
+import { chooseHost, type ExposureOptions, isOnlyHere, recordStart, watchLockout } from './network-exposure';
 import { type OpenedEngine, openEngine } from './open-engine';
 import type { RunningHubDeps } from './running-hub';
-import { chooseHost, type ExposureOptions, isOnlyHere, recordStart, watchLockout } from './network-exposure';
 
 export type StartedHub = Awaited<ReturnType<typeof startHub>>;
 

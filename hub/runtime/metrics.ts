@@ -1,9 +1,10 @@
 /** Hub and process metrics in the Prometheus text format. They contain no names or entry content. */
+
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { ErrorCode } from '../../core/base/errors';
 import type { ClusterNode } from '../cluster/open';
-import { ALERTS, type Alerts } from '../monitoring/alerts';
 import type { LogEngine } from '../engine/log-engine';
+import { ALERTS, type Alerts } from '../monitoring/alerts';
 
 export class Metrics {
   private readonly registry = new Registry();

@@ -1,4 +1,5 @@
 /** The alert and the metrics for mirrors. Neither names a project, because users with read limits see alerts too. */
+
 import { pluralize } from '../../core/base/units';
 import type { MirrorService } from '../mirror/mirror-service';
 import type { OrganizationService } from '../mirror/organization/organization-service';

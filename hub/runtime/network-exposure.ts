@@ -1,4 +1,5 @@
 /** Decides whether a starting hub opens to the network, records how it started, and notices a lockout. */
+
 import { getErrorMessage } from '../../core/base/errors';
 import { describeLockout, formatReopenAdvice, LOCKOUT_ALERT } from '../../core/machine/local-hub/private-hub';
 import { type SavedStart, writeSavedStart } from '../../core/machine/local-hub/saved-start';

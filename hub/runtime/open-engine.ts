@@ -1,14 +1,15 @@
 /** Opens the configured engine: single node, Raft cluster or PostgreSQL. */
+
 import { assertNotClusterNode } from '../cluster/node-data';
 import { type ClusterNode, openRaftEngine, type RaftEngineOptions } from '../cluster/open';
 import type { HubConfig } from '../config/config';
-import { openNodeId } from '../data-dir/node-id';
-import { nodeDisk } from '../data-dir/disk';
 import { writeDatabaseMarker, assertNotInDatabase, assertNoLocalEntries } from '../data-dir/database-marker';
+import { nodeDisk } from '../data-dir/disk';
 import type { DiskReserve } from '../data-dir/disk-reserve';
+import { openNodeId } from '../data-dir/node-id';
+import { openFileEngine } from '../engine/file-engine';
 import { HiddenEntries } from '../engine/hidden-entries';
 import type { LogEngine } from '../engine/log-engine';
-import { openFileEngine } from '../engine/file-engine';
 
 type Options = Omit<RaftEngineOptions, 'disk' | 'folder' | 'config' | 'host' | 'port'> & {
   readonly config: HubConfig;

@@ -2,30 +2,38 @@
  * Wires together a running hub's components (engine, clients, feed, request gate and server) and closes them on
  * shutdown.
  */
+
 import type { Logger } from 'pino';
-import { createHubAddress, parseHubAddress } from '../../core/protocol/hub-address';
-import { sha256Hex } from '../../core/machine/files/sha256';
 import { HEARTBEAT_INTERVAL_MS, MAX_BATCH_ENTRIES, MAX_CONTENT_BYTES, MAX_FRAME_BYTES } from '../../core/base/limits';
+import { sha256Hex } from '../../core/machine/files/sha256';
+import { hashHostName } from '../../core/machine/host-name-hash';
 import { deriveInstanceId } from '../../core/machine/local-hub/hub-file';
-import type { HubOverview } from '../../core/protocol/web-api';
-import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
+import { createHubAddress, parseHubAddress } from '../../core/protocol/hub-address';
+import type { PublicAddress } from '../../core/protocol/public-address';
+import { NO_ACCESS } from '../../core/protocol/read-access';
 import { type Hello, PROTOCOL_VERSION, type StatusInfo } from '../../core/protocol/responses';
-import type { AuditLog } from '../monitoring/audit-log';
-import type { HubKey, OperatorCertificate } from '../network/tls-certificate';
+import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
+import type { HubOverview } from '../../core/protocol/web-api';
 import type { HubConfig } from '../config/config';
-import { type AlertCause, type Alerts, formatAlert } from '../monitoring/alerts';
-import { findAdvertisedAddresses, findWebAddress } from '../network/advertised-addresses';
 import { dataFiles } from '../data-dir/data-directory';
 import { readFreeBytes } from '../data-dir/disk';
+import { getDraftSupport } from '../engine/batch';
 import { LogSummary } from '../engine/log-summary';
+import { ProjectLines } from '../engine/project-lines';
 import { GuideStore } from '../guides/guide-store';
 import { ReadableGuides } from '../guides/readable-guides';
-import { NO_ACCESS } from '../../core/protocol/read-access';
-import { adminTokenPath, createAdminToken } from './admin-token';
-import { createControlActions } from './control-actions';
-import type { OpenedEngine } from './open-engine';
-import { HubStats, type NodeSample, toNodeSamples, toPersonRows } from '../web-data/hub-stats';
-import { IndexService } from '../web-data/index-service';
+import { MirrorGuideMarker } from '../mirror/mark-guides';
+import { MirrorService } from '../mirror/mirror-service';
+import { OrganizationService } from '../mirror/organization/organization-service';
+import { Organizations } from '../mirror/organization/organizations';
+import { SharedState } from '../mirror/sharing/shared-state';
+import { type AlertCause, type Alerts, formatAlert } from '../monitoring/alerts';
+import type { AuditLog } from '../monitoring/audit-log';
+import { findAdvertisedAddresses, findWebAddress } from '../network/advertised-addresses';
+import type { HubKey, OperatorCertificate } from '../network/tls-certificate';
+import { SemanticService } from '../semantic/semantic-service';
+import { removeVectors } from '../semantic/vector-file';
+import { AuditReader, deriveNodeToken } from '../server/audit-reader';
 import {
   Authenticator,
   hasBearerSecret,
@@ -33,43 +41,36 @@ import {
   type StoredToken,
   type SessionIdentity,
 } from '../server/authenticator';
-import { AuditReader, deriveNodeToken } from '../server/audit-reader';
-import { EntryMarker } from '../server/entry-marker';
 import { ClientAdmin } from '../server/client-admin';
 import { DailyQuota } from '../server/daily-quota';
+import { EntryMarker } from '../server/entry-marker';
 import { Feed } from '../server/feed';
-import { RequestGate } from '../server/request-gate';
+import type { Routes } from '../server/http-routes';
 import type { HubContext } from '../server/hub-context';
 import { HubServer } from '../server/hub-server';
-import type { Routes } from '../server/http-routes';
-import { MirrorAdmin } from '../server/mirror-admin';
-import { listReadableArchivedProjects, listReadableMirrors, findReadableHeldFiles } from '../server/readable-mirrors';
+import { proveIdentity } from '../server/identity-route';
 import { LastSeen } from '../server/last-seen';
+import { MirrorAdmin } from '../server/mirror-admin';
+import { PeopleAdmin } from '../server/people-admin';
+import { RateLimiter } from '../server/rate-limiter';
+import { listReadableArchivedProjects, listReadableMirrors, findReadableHeldFiles } from '../server/readable-mirrors';
+import { RequestGate } from '../server/request-gate';
 import type { SessionContext } from '../server/session';
 import { SessionTable } from '../server/session-table';
-import { PeopleAdmin } from '../server/people-admin';
+import { SignInCodes } from '../server/sign-in-codes';
+import { handleSignIn } from '../server/sign-in-routes';
+import { WebSignInRoutes } from '../server/web-sign-in-routes';
 import { WebUiRoutes } from '../server/web-ui-routes';
 import { WebUiSignIn } from '../server/web-ui-sign-in';
-import { RateLimiter } from '../server/rate-limiter';
-import { MirrorService } from '../mirror/mirror-service';
-import { SignInCodes } from '../server/sign-in-codes';
-import { OrganizationService } from '../mirror/organization/organization-service';
-import { Organizations } from '../mirror/organization/organizations';
-import { SharedState } from '../mirror/sharing/shared-state';
-import { watchMirrors } from './mirror-health';
-import { SemanticService } from '../semantic/semantic-service';
-import { removeVectors } from '../semantic/vector-file';
-import { hashHostName } from '../../core/machine/host-name-hash';
-import { Metrics } from './metrics';
 import { ProviderKeys } from '../sign-in/provider-keys';
 import type { SignInContext } from '../sign-in/sign-in-context';
-import { WebSignInRoutes } from '../server/web-sign-in-routes';
-import { handleSignIn } from '../server/sign-in-routes';
-import { proveIdentity } from '../server/identity-route';
-import type { PublicAddress } from '../../core/protocol/public-address';
-import { getDraftSupport } from '../engine/batch';
-import { MirrorGuideMarker } from '../mirror/mark-guides';
-import { ProjectLines } from '../engine/project-lines';
+import { HubStats, type NodeSample, toNodeSamples, toPersonRows } from '../web-data/hub-stats';
+import { IndexService } from '../web-data/index-service';
+import { adminTokenPath, createAdminToken } from './admin-token';
+import { createControlActions } from './control-actions';
+import { Metrics } from './metrics';
+import { watchMirrors } from './mirror-health';
+import type { OpenedEngine } from './open-engine';
 
 export interface RunningHubDeps {
   readonly config: HubConfig;

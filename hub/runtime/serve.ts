@@ -1,16 +1,17 @@
 /** Runs a hub in the foreground until it is stopped, or in a background process with `--daemon`. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
 import type { Logger } from 'pino';
-import { formatJsonOutput, type JsonFlag } from '../../core/command-line/program';
 import { type ErrorCode, HubError } from '../../core/base/errors';
-import { showProgress } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';
+import { formatJsonOutput, type JsonFlag } from '../../core/command-line/program';
+import { showProgress } from '../../core/machine/terminal/process-io';
 import type { BackgroundStart } from '../config/background-start';
 import type { HubConfig } from '../config/config';
-import { createLogger } from '../monitoring/logger';
 import { asIoError } from '../data-dir/disk';
+import { createLogger } from '../monitoring/logger';
 import { adminTokenPath } from './admin-token';
 import { type StartedHub, startHub } from './lifecycle';
 
@@ -38,7 +39,10 @@ const BUG_EXIT_CODE = 70;
 
 const hubLogPath = (dataDir: string): string => path.join(dataDir, 'hub.log');
 
-/** Builds the startup message. @param showToken false if a service manager might store the output */
+/**
+ * Builds the startup message.
+ * @param showToken false if a service manager might store the output
+ */
 function formatStartupMessage(
   { address, adminToken }: StartedHub,
   { dataDir, secretsDir }: HubConfig,

@@ -1,4 +1,5 @@
 /** Runs the MiniLM model, which turns a text into a vector. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import v8 from 'node:v8';

@@ -1,4 +1,5 @@
 /** Reads the model's files from a folder, or downloads them. A file is used only if its checksum is the expected one. */
+
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';

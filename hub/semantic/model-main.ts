@@ -2,6 +2,7 @@
  * The entry point of the model process, which is bundled as `model.js`. The process does one thing at a time: it answers
  * the hub's requests, and indexes entries whenever there are none.
  */
+
 import { EventEmitter, once } from 'node:events';
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../core/base/errors';

@@ -1,4 +1,5 @@
 /** The messages between the hub and its model process. */
+
 import type { ReadFilter } from '../../core/protocol/read-access';
 import type { SimilarEntries, SimilarFilter } from '../../core/protocol/semantic-search';
 import type { ModelSource } from './model-files';

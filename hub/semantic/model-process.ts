@@ -1,4 +1,5 @@
 /** One run of the model process. It works at a low priority, and neither its crash nor its backlog affects the hub. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import os from 'node:os';
 import path from 'node:path';

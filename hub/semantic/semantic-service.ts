@@ -1,4 +1,5 @@
 /** Semantic search on the hub: keeps the model process running, sends it the log, and passes queries to it. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { HubError, onHubError } from '../../core/base/errors';
@@ -105,7 +106,11 @@ export class SemanticService {
     }
   }
 
-  /** Runs one model process. @returns why it ended @throws HubError */
+  /**
+   * Runs one model process.
+   * @returns why it ended
+   * @throws HubError
+   */
   private async runModel(): Promise<string> {
     const { options, logger } = this.deps;
     let model: ModelProcess | undefined;
@@ -126,7 +131,10 @@ export class SemanticService {
     }
   }
 
-  /** Sends the log until the hub or the process stops. @returns the error, if the log can't be read */
+  /**
+   * Sends the log until the hub or the process stops.
+   * @returns the error, if the log can't be read
+   */
   private async sendLog(model: ModelProcess): Promise<HubError | undefined> {
     const { log } = this.deps;
     const { signal } = this.closing;

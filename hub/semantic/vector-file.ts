@@ -1,4 +1,5 @@
 /** `entries.vectors`, which saves embedding every entry again after a restart. Vectors are keyed by a hash of their text. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
@@ -12,7 +13,10 @@ const SCHEMA = ['create table vectors (hash text primary key, vector text not nu
 const MIN_FREE_BYTES = 128 * 1024 * 1024;
 const ROWS_PER_READ = 2_000;
 
-/** Deletes the vectors when no model process can erase those of redacted entries. @throws HubError */
+/**
+ * Deletes the vectors when no model process can erase those of redacted entries.
+ * @throws HubError
+ */
 export function removeVectors(file: string): void {
   for (const name of [file, `${file}-journal`]) withFileErrors('delete', name, () => fs.rmSync(name, { force: true }));
 }

@@ -1,6 +1,8 @@
 /** The entries' vectors in memory, kept in step with the log. A query is compared with every entry that its reader can see. */
+
 import { entryKey, ENTRY_TYPES, type EntryType, type StoredEntry } from '../../core/entry/entry';
 import { type EntryKind, getEntryKind } from '../../core/entry/entry-kind';
+import { getUtcTimestamp } from '../../core/entry/entry-time';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import type { SimilarEntries, SimilarEntry, SimilarFilter } from '../../core/protocol/semantic-search';
@@ -8,7 +10,6 @@ import { listEmbeddingTexts } from '../../core/search/embedding-text';
 import { classifyIncoming } from '../../core/sync/validate-incoming';
 import { MODEL_ID } from './model-files';
 import { computeCosine, type StoredVector } from './vectors';
-import { getUtcTimestamp } from '../../core/entry/entry-time';
 
 /** Enough for a page of related entries, and for the keyword matches that deserve to move up. */
 const MAX_SIMILAR_ENTRIES = 100;
@@ -63,7 +64,10 @@ export class VectorIndex {
     return this.pendingTexts.size;
   }
 
-  /** Adds the next lines of the log. @returns whether an entry was redacted */
+  /**
+   * Adds the next lines of the log.
+   * @returns whether an entry was redacted
+   */
   addLines(lines: readonly StoredEntry[]): boolean {
     const { receivedEntries, marks } = classifyIncoming(lines, { origin: '', types: ENTRY_TYPES });
     // Redacted lines count too, because they link the versions before and after them.
@@ -82,7 +86,10 @@ export class VectorIndex {
     return marks.some(({ kind }) => kind === 'redacted');
   }
 
-  /** Forgets the texts and vectors that no entry has. Call it only after the whole log was added. @returns their hashes */
+  /**
+   * Forgets the texts and vectors that no entry has. Call it only after the whole log was added.
+   * @returns their hashes
+   */
   prune(): readonly string[] {
     const usedHashes = new Set([...this.entries.values()].flatMap(({ hashes }) => hashes));
     const unusedHashes = [...this.vectors.keys(), ...this.pendingTexts.keys()].filter((hash) => !usedHashes.has(hash));

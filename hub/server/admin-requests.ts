@@ -1,4 +1,5 @@
 /** Declares each admin request once: who may send it, what it costs and what handles it. */
+
 import { formatPublicAddress, type PublicAddress } from '../../core/protocol/public-address';
 import type { Request, RequestKind } from '../../core/protocol/requests';
 import type { Role } from '../../core/protocol/roles';
@@ -130,7 +131,10 @@ export const ADMIN_REQUESTS: { readonly [K in AdminRequestKind]: AdminRequestRul
 export const isAdminRequest = (request: Request): request is HubAdminRequest =>
   Object.hasOwn(ADMIN_REQUESTS, request.kind);
 
-/** Handles a request. The caller must have checked permissions. @throws HubError if the request is rejected */
+/**
+ * Handles a request. The caller must have checked permissions.
+ * @throws HubError if the request is rejected
+ */
 export async function handleAdminRequest<K extends AdminRequestKind>(
   context: AdminContext,
   request: AdminRequests[K] & { readonly kind: K },

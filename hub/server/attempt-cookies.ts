@@ -1,4 +1,5 @@
 /** The cookies that hold a browser's unfinished single sign-on attempts. Each has its own, so several can be open. */
+
 import type { IncomingHttpHeaders } from 'node:http';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { parseAttempt } from '../sign-in/browser-sso';

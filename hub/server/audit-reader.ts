@@ -1,4 +1,5 @@
 /** Reads the audit logs of all of the hub's processes, so that an operator can ask any one of them. */
+
 import { createHmac } from 'node:crypto';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { sha256Hex } from '../../core/machine/files/sha256';

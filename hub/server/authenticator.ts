@@ -1,14 +1,15 @@
 /** Resolves an `Authorization` header to an identity, without ever logging or returning the token. */
+
 import { timingSafeEqual } from 'node:crypto';
 import { HubError } from '../../core/base/errors';
 import { formatUtcTime } from '../../core/base/units';
-import { type ClientAccess, NO_ACCESS, type ReadFilter, toReadFilter } from '../../core/protocol/read-access';
 import { sha256Hex } from '../../core/machine/files/sha256';
+import { type ClientAccess, NO_ACCESS, type ReadFilter, toReadFilter } from '../../core/protocol/read-access';
 import { repositoryClientName, type Role } from '../../core/protocol/roles';
+import { JOB_TOKEN_KINDS } from '../../core/protocol/sign-in';
 import { parseToken, splitTrust, type Token, type TokenKind } from '../../core/protocol/token';
 import type { ClientDirectory } from '../state/client-directory';
 import { formatSessionOwner } from '../state/ended-sessions';
-import { JOB_TOKEN_KINDS } from '../../core/protocol/sign-in';
 
 /** A stored token, consisting of its public ID and the hex-encoded SHA-256 of its secret. */
 export interface StoredToken {
@@ -131,7 +132,10 @@ export class Authenticator {
     private readonly getNodeToken?: () => StoredToken,
   ) {}
 
-  /** Authenticates a request. @returns undefined for an invalid token, regardless of the reason */
+  /**
+   * Authenticates a request.
+   * @returns undefined for an invalid token, regardless of the reason
+   */
   authenticate(authorization: string | undefined): Identity | undefined {
     return unlessExpired(this.authenticateEvenIfExpired(authorization));
   }

@@ -1,15 +1,16 @@
 /** Registers, approves and revokes clients on behalf of sessions and local control. Every change is audited. */
-import { type ClientAccess, formatReadLimits } from '../../core/protocol/read-access';
-import { isClientName, isProjectName } from '../../core/entry/entry';
+
 import { HubError, onHubError } from '../../core/base/errors';
-import { getPersonName, repositoryClientName } from '../../core/protocol/roles';
+import { isClientName, isProjectName } from '../../core/entry/entry';
+import { mintToken } from '../../core/machine/mint-token';
+import { type ClientAccess, formatReadLimits } from '../../core/protocol/read-access';
 import type { AgentInfo } from '../../core/protocol/responses';
+import { getPersonName, repositoryClientName } from '../../core/protocol/roles';
 import { executeCommand } from '../engine/log-engine';
 import { withGranted } from '../state/client-table';
 import { type AccessChange, PER_CLIENT_APPROVAL_VERSION } from '../state/commands';
 import type { ClientRecord, PersonRecord } from '../state/records';
 import { getAuditName, type Identity, type MachineIdentity } from './authenticator';
-import { mintToken } from '../../core/machine/mint-token';
 import type { HubContext } from './hub-context';
 import { checkNotRepositoryName, checkRevocation, reliesOnAdminToken } from './repository-tokens';
 
@@ -85,7 +86,10 @@ export class ClientAdmin {
     return this.createClient({ ...registration, client, person, ...guestFields }, person, ({ id }) => id === clientId);
   }
 
-  /** Changes a client's read access. @returns the new access, or undefined for unlimited access */
+  /**
+   * Changes a client's read access.
+   * @returns the new access, or undefined for unlimited access
+   */
   async grant(clientId: string, change: AccessChange, actor: string): Promise<ClientAccess | undefined> {
     const { engine } = this.context;
     const minVersion = this.wouldLeavePending(clientId, change) ? PER_CLIENT_APPROVAL_VERSION : undefined;

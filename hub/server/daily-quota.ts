@@ -2,9 +2,10 @@
  * Limits how many bytes a user can publish per UTC day. Usage is computed from the log, so the quota applies across all
  * nodes and survives restarts.
  */
+
 import { HubError, onHubError } from '../../core/base/errors';
-import { getPersonName } from '../../core/protocol/roles';
 import { DAY_MS } from '../../core/base/units';
+import { getPersonName } from '../../core/protocol/roles';
 import type { LogEngine } from '../engine/log-engine';
 import { type LogLine, readPages, parseLineTail } from '../store/log-reader';
 import { findLastBefore } from './line-filter';

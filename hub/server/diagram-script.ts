@@ -1,4 +1,5 @@
 /** The diagram worker's script. It is larger than the rest of the hub, so it is read only when a page first needs it. */
+
 import fs from 'node:fs/promises';
 import path from 'node:path';
 import { promisify } from 'node:util';

@@ -1,18 +1,19 @@
 /** Handles mark requests from sessions, the web UI and local control, and records them in the audit log. */
+
 import { HubError } from '../../core/base/errors';
-import { checkReason } from '../../core/protocol/secret-scanner';
+import { entryKey, type StoredEntry } from '../../core/entry/entry';
 import type { MarkRequest } from '../../core/protocol/requests';
 import type { GuideMarkReport, MarkReport } from '../../core/protocol/responses';
-import { PerUserQueue } from './per-user-queue';
-import { isClientOf, markEntries, type MarkAuthor, OPERATOR } from '../engine/mark-entries';
-import { type Identity, getAuditName } from './authenticator';
-import type { HubContext } from './hub-context';
-import type { GuideMark } from '../state/guide-holds';
-import { entryKey, type StoredEntry } from '../../core/entry/entry';
-import type { HashGroup } from '../state/erased-lines';
-import { listErasedLines } from '../withholding/comparable-lines';
-import { findEntriesWith, type Match, toRepeats } from './find-repeats';
+import { checkReason } from '../../core/protocol/secret-scanner';
 import { findGuideMark } from '../engine/guide-selection';
+import { isClientOf, markEntries, type MarkAuthor, OPERATOR } from '../engine/mark-entries';
+import type { HashGroup } from '../state/erased-lines';
+import type { GuideMark } from '../state/guide-holds';
+import { listErasedLines } from '../withholding/comparable-lines';
+import { type Identity, getAuditName } from './authenticator';
+import { findEntriesWith, type Match, toRepeats } from './find-repeats';
+import type { HubContext } from './hub-context';
+import { PerUserQueue } from './per-user-queue';
 
 /**
  * The number of entries that one user can redact remotely per hour. The limit prevents an attacker with a stolen token
@@ -65,7 +66,10 @@ export class EntryMarker {
     private readonly guides: GuideMarker,
   ) {}
 
-  /** Applies a mark. The caller must have checked permissions. @throws HubError see {@link markEntries} */
+  /**
+   * Applies a mark. The caller must have checked permissions.
+   * @throws HubError see {@link markEntries}
+   */
   async mark(request: MarkRequest, identity: Identity): Promise<MarkReport> {
     checkReason(request.reason);
     const {

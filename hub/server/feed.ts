@@ -3,6 +3,7 @@
  * batch, live listeners with the same filter share one frame, which is built from the bytes that were just committed.
  * Lagging listeners read the log at their own pace until they have caught up.
  */
+
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { HubError } from '../../core/base/errors';
 import type { Cursor } from '../../core/protocol/log-line';
@@ -74,7 +75,10 @@ export class Feed {
     });
   }
 
-  /** Adds a listener. @throws HubError `diverged` if the cursor doesn't match this log */
+  /**
+   * Adds a listener.
+   * @throws HubError `diverged` if the cursor doesn't match this log
+   */
   async listen(
     socket: FeedSocket,
     requestedFilter: LineFilter,

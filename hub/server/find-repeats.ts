@@ -1,4 +1,5 @@
 /** Finds the published entries and guides that still have lines of a text that was just erased or hidden. */
+
 import { entryKey } from '../../core/entry/entry';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import type { Repeat } from '../../core/protocol/responses';

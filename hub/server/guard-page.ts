@@ -1,4 +1,5 @@
 /** Tells a person what to do after opening the hub's address in a browser over plain HTTP. */
+
 import { createHash } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { sendText } from './http-responses';

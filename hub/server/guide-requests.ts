@@ -1,4 +1,5 @@
 /** Answers the requests for guides that programs send with a token (docs/reference/protocol/wire.md#guides). */
+
 import * as z from 'zod';
 import type { GuideView } from '../../core/guides/guide';
 import { MAX_GUIDES } from '../../core/guides/limits';

@@ -2,12 +2,13 @@
  * Helpers for HTTP requests and responses. Each error status code has a default message that reveals nothing about
  * the hub's tokens.
  */
+
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { HubError } from '../../core/base/errors';
-import { parseStrictJson } from '../../core/protocol/strict-json';
 import { toWireError } from '../../core/protocol/responses';
+import { parseStrictJson } from '../../core/protocol/strict-json';
 
 const REJECTIONS = {
   400: { code: 'invalid', message: 'Invalid request.' },
@@ -40,7 +41,10 @@ function buildRejection(status: RejectionStatus, reason: string | HubError = REJ
   return { body, headers };
 }
 
-/** Rejects a WebSocket upgrade and closes the connection. @param reason overrides the default message */
+/**
+ * Rejects a WebSocket upgrade and closes the connection.
+ * @param reason overrides the default message
+ */
 export function rejectUpgrade(stream: Duplex, status: RejectionStatus, reason?: string | HubError): void {
   const { body, headers } = buildRejection(status, reason);
   const headerLines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
@@ -54,7 +58,10 @@ export function rejectRequest(response: ServerResponse, status: RejectionStatus,
   response.writeHead(status, headers).end(body);
 }
 
-/** Sets the `Allow` header, which HTTP requires in a 405 response. @returns the status to reply with */
+/**
+ * Sets the `Allow` header, which HTTP requires in a 405 response.
+ * @returns the status to reply with
+ */
 export function allowOnly(response: ServerResponse, methods: string): 405 {
   response.setHeader('allow', methods);
   return 405;
@@ -77,7 +84,10 @@ export const sendJson = (response: ServerResponse, status: number, value: object
 /** A response body, a rejection status, or undefined if the response has already been sent. */
 export type Reply = object | RejectionStatus | undefined;
 
-/** Sends the reply once it is ready. @param crash called for unexpected errors other than connection errors */
+/**
+ * Sends the reply once it is ready.
+ * @param crash called for unexpected errors other than connection errors
+ */
 export function sendReply(
   replyPromise: Promise<Reply>,
   request: IncomingMessage,
@@ -99,7 +109,11 @@ export function sendReply(
 
 const DISCARD_BODY_MS = 1_000;
 
-/** Reads the body as any JSON value. @returns undefined if the body is too large @throws HubError `invalid` */
+/**
+ * Reads the body as any JSON value.
+ * @returns undefined if the body is too large
+ * @throws HubError `invalid`
+ */
 export async function readJsonValue(request: IncomingMessage, maxBytes: number): Promise<unknown> {
   const chunks: Buffer[] = [];
   let totalBytes = 0;
@@ -116,7 +130,11 @@ export async function readJsonValue(request: IncomingMessage, maxBytes: number):
   return totalBytes === 0 ? {} : parseStrictJson(Buffer.concat(chunks).toString('utf8'));
 }
 
-/** Reads the body as a JSON object. @returns undefined if the body is too large @throws HubError `invalid` */
+/**
+ * Reads the body as a JSON object.
+ * @returns undefined if the body is too large
+ * @throws HubError `invalid`
+ */
 export async function readJsonBody(
   request: IncomingMessage,
   maxBytes: number,

@@ -2,19 +2,20 @@
  * HTTP routes. The health, readiness, identity and sign-in routes are public. The hello, status and metrics routes require a
  * token. The control route accepts only local requests.
  */
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { IDENTITY_PATH } from '../../core/protocol/hub-identity';
 import type { Hello, StatusInfo } from '../../core/protocol/responses';
+import { JOB_SIGN_IN_PATH, SIGN_IN_PATH } from '../../core/protocol/sign-in';
 import { MAX_CONTROL_BODY_BYTES } from '../config/limits';
 import { isFromThisMachine } from '../network/origin-guard';
 import type { Identity, SessionIdentity } from './authenticator';
 import { isFromBrowser, sendGuardPage } from './guard-page';
-import type { RequestGate } from './request-gate';
 import { allowOnly, sendJson, sendText, readJsonBody, rejectRequest, type Reply, sendReply } from './http-responses';
+import { hasPermission } from './permissions';
+import type { RequestGate } from './request-gate';
 import { rejectUnknownUrl } from './web-ui-files';
 import type { WebUiRoutes } from './web-ui-routes';
-import { hasPermission } from './permissions';
-import { IDENTITY_PATH } from '../../core/protocol/hub-identity';
-import { JOB_SIGN_IN_PATH, SIGN_IN_PATH } from '../../core/protocol/sign-in';
 
 export type ControlAction = (parameters: Readonly<Record<string, unknown>>) => Promise<object>;
 

@@ -1,12 +1,13 @@
 /** The state and services shared by the components of a running hub. */
-import type { AuditLog } from '../monitoring/audit-log';
+
+import type { SsoConfig } from '../config/sso-config';
 import type { HiddenEntries } from '../engine/hidden-entries';
 import type { LogEngine } from '../engine/log-engine';
 import type { LogSummary } from '../engine/log-summary';
-import type { Authenticator } from './authenticator';
-import type { SsoConfig } from '../config/sso-config';
 import type { ProjectLines } from '../engine/project-lines';
+import type { AuditLog } from '../monitoring/audit-log';
 import type { GuideHold } from '../state/guide-holds';
+import type { Authenticator } from './authenticator';
 
 export interface HubContext {
   readonly engine: LogEngine;

@@ -1,4 +1,5 @@
 /** The hub's network server. It handles HTTP requests and turns each WebSocket connection into a session. */
+
 import { once } from 'node:events';
 import http, { type IncomingMessage } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
@@ -8,9 +9,7 @@ import { type WebSocket, WebSocketServer } from 'ws';
 import { HubError, onHubError } from '../../core/base/errors';
 import { MAX_FRAME_BYTES } from '../../core/base/limits';
 import { SUBPROTOCOL } from '../../core/protocol/responses';
-import { addTls, type Certificate } from '../network/tls-certificate';
-import { type Alerts, formatAlert } from '../monitoring/alerts';
-import { getRemoteAddress, isFromThisMachine } from '../network/origin-guard';
+import { isPeerPath, type PeerServer } from '../cluster/peers/peer-server';
 import {
   CLOSE_TIMEOUT_MS,
   MAX_HEADER_BYTES,
@@ -19,7 +18,9 @@ import {
   UNAUTHENTICATED_GRACE_MS,
   UPGRADE_TIMEOUT_MS,
 } from '../config/limits';
-import { isPeerPath, type PeerServer } from '../cluster/peers/peer-server';
+import { type Alerts, formatAlert } from '../monitoring/alerts';
+import { getRemoteAddress, isFromThisMachine } from '../network/origin-guard';
+import { addTls, type Certificate } from '../network/tls-certificate';
 import type { SessionIdentity } from './authenticator';
 import { type RejectionStatus, rejectUpgrade } from './http-responses';
 import { createHttpHandler, type Routes } from './http-routes';

@@ -1,4 +1,5 @@
 /** Signs a client's challenge with the hub key. The route needs no token, because the client doesn't trust us yet. */
+
 import { createPublicKey, sign } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { formatIdentityStatement, type IdentityProof, identityRequestSchema } from '../../core/protocol/hub-identity';

@@ -1,4 +1,5 @@
 /** Holds back what the share job sends if it has an erased or hidden line, until an operator releases it. */
+
 import { HubError, onHubError } from '../../core/base/errors';
 import { isAdoptionEntry } from '../../core/entry/adoption-id';
 import { entryKey, type PublishedEntry } from '../../core/entry/entry';
@@ -6,12 +7,12 @@ import { isRuleVersion } from '../../core/entry/rule-id';
 import { JOB_TOOL } from '../../core/entry/stage';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { storeHashes } from '../engine/remember-lines';
+import { parseStoredEntry } from '../store/log-reader';
 import { listComparableLines } from '../withholding/comparable-lines';
 import { describeFindings } from '../withholding/describe-findings';
 import { listHashGroups } from '../withholding/erased-hashes';
 import { type Finding, findHolds } from '../withholding/find-holds';
 import { WithheldText, type WithheldVersion } from '../withholding/withheld-text';
-import { parseStoredEntry } from '../store/log-reader';
 import type { ClientIdentity } from './authenticator';
 import type { HubContext } from './hub-context';
 

@@ -1,4 +1,5 @@
 /** Records the day that each client and machine last connected, across all nodes. */
+
 import { onHubError } from '../../core/base/errors';
 import type { LogEngine } from '../engine/log-engine';
 

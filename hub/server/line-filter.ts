@@ -6,8 +6,9 @@
  * cursor sent to it afterward is altered to indicate the gap. After a repair, the hub no longer recognizes the altered
  * cursors, so the reader starts over and receives the recovered entries.
  */
-import { canRead, type ReadFilter, toReadFilter, type ReadLimits } from '../../core/protocol/read-access';
+
 import type { Cursor } from '../../core/protocol/log-line';
+import { canRead, type ReadFilter, toReadFilter, type ReadLimits } from '../../core/protocol/read-access';
 import { type LogLine, type LogReader, parseMark, parseLineTail } from '../store/log-reader';
 
 export interface LineFilter {

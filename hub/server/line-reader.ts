@@ -1,10 +1,10 @@
 /** Reads the log in bounded ranges for listeners and `sync`, skipping corrupt parts. */
+
 import { HubError } from '../../core/base/errors';
-import type { Cursor } from '../../core/protocol/log-line';
 import type { WithheldVersion } from '../../core/entry/version-chains';
+import type { Cursor } from '../../core/protocol/log-line';
 import type { HiddenEntries } from '../engine/hidden-entries';
 import { findWithheldParents } from '../engine/withheld-parents';
-import { PerUserQueue } from './per-user-queue';
 import type { LogLine, LogReader } from '../store/log-reader';
 import {
   filterLines,
@@ -14,6 +14,7 @@ import {
   toReaderCursor,
   reverseCursorHash,
 } from './line-filter';
+import { PerUserQueue } from './per-user-queue';
 
 const READ_BYTES = 256 * 1024;
 const PAGE_BYTES = 512 * 1024;

@@ -1,4 +1,5 @@
 /** Starts, archives and ends the mirroring of a project, and records its passes. Only the hub's machine can call this. */
+
 import { randomBytes } from 'node:crypto';
 import type { MirrorSource, ReaderNote } from '../../core/protocol/mirror';
 import { isRepositoryClient } from '../../core/protocol/roles';

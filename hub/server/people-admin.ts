@@ -1,7 +1,11 @@
 /** Invites, lists and removes users, and changes their roles. Every change is audited. */
+
 import { randomBytes } from 'node:crypto';
-import { isWithin, type ReadLimits } from '../../core/protocol/read-access';
 import { HubError } from '../../core/base/errors';
+import { groupBy } from '../../core/base/group-by';
+import { shellQuote } from '../../core/base/shell-quote';
+import { DAY_MS } from '../../core/base/units';
+import { sha256Hex } from '../../core/machine/files/sha256';
 import { parseHubAddress } from '../../core/protocol/hub-address';
 import {
   formatAccessString,
@@ -9,30 +13,27 @@ import {
   formatInvitation,
   deriveInvitationToken,
 } from '../../core/protocol/invitation';
-import { sha256Hex } from '../../core/machine/files/sha256';
-import { isPersonName, getPersonName, parseRepositoryInvitee, repositoryClientName } from '../../core/protocol/roles';
-import { DAY_MS } from '../../core/base/units';
+import { formatPublicAddress } from '../../core/protocol/public-address';
+import { isWithin, type ReadLimits } from '../../core/protocol/read-access';
 import type { Request } from '../../core/protocol/requests';
-import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
 import type { HubResponse, PersonInfo } from '../../core/protocol/responses';
+import { isPersonName, getPersonName, parseRepositoryInvitee, repositoryClientName } from '../../core/protocol/roles';
+import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
+import { executeCommand } from '../engine/log-engine';
+import { isClientOf } from '../engine/mark-entries';
 import { findCertifiedAddress, isLoopbackOnly } from '../network/advertised-addresses';
 import { findLinkOrigin } from '../network/link-origin';
 import { createLinkSecret, deriveLinkRecord, LINKS_DISABLED } from '../sign-in/browser-link';
-import { executeCommand } from '../engine/log-engine';
-import { isClientOf } from '../engine/mark-entries';
 import { BROWSER_VERSION, RESTRICTED_TOKEN_VERSION } from '../state/commands';
+import { isActiveLink } from '../state/links';
 import { findInvitees, type RemovalTarget } from '../state/people';
 import type { ClientRecord, InvitationRecord, MachineRecord, PersonRecord } from '../state/records';
-import { groupBy } from '../../core/base/group-by';
 import { type Identity, getAuditName } from './authenticator';
 import type { ClientAdmin } from './client-admin';
 import type { HubContext } from './hub-context';
 import { checkRepositoryTokenIssuer, checkRevocation, reliesOnAdminToken } from './repository-tokens';
 import { listTokensWithoutExpiry } from './sign-in-admin';
 import { checkUserName } from './user-name';
-import { formatPublicAddress } from '../../core/protocol/public-address';
-import { isActiveLink } from '../state/links';
-import { shellQuote } from '../../core/base/shell-quote';
 
 type RequestOfKind<K extends Request['kind']> = Extract<Request, { kind: K }>;
 type JoiningMachine = RequestOfKind<'join'>['machine'] & Pick<MachineRecord, 'is_agent'>;

@@ -1,4 +1,5 @@
 /** Runs jobs serially per user, so that one user's requests can't delay another's. */
+
 import { HubError } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
 

@@ -1,7 +1,8 @@
 /** Decides who may send each request, in a session, from the web UI or over HTTP. */
+
 import { HubError } from '../../core/base/errors';
-import { includesRole } from '../../core/protocol/roles';
 import type { RequestKind } from '../../core/protocol/requests';
+import { includesRole } from '../../core/protocol/roles';
 import { type AccessRule, ADMIN_REQUESTS } from './admin-requests';
 import type { Credential, Identity, SessionIdentity } from './authenticator';
 
@@ -51,7 +52,10 @@ export function hasPermission(identity: Identity, action: Action): boolean {
   return minRole !== undefined && includesRole(identity.role, minRole);
 }
 
-/** Checks a permission. @throws HubError `forbidden`, explaining what the action requires */
+/**
+ * Checks a permission.
+ * @throws HubError `forbidden`, explaining what the action requires
+ */
 export function requirePermission(identity: SessionIdentity, action: Action): void {
   if (!hasPermission(identity, action)) throw new HubError('forbidden', explainDenial(identity, action));
 }
@@ -77,7 +81,10 @@ function explainDenial(identity: SessionIdentity, action: Action): string {
   return `${person} has the ${role} role on this hub, but "${action}" requires the ${minRole} role. An operator can change roles: ctx hub role`;
 }
 
-/** Returns a request's rate limit cost. @param kind any request other than `publish` */
+/**
+ * Returns a request's rate limit cost.
+ * @param kind any request other than `publish`
+ */
 export function getRequestCost(kind: RequestKind, { credential }: SessionIdentity): number {
   // A registration with the admin token costs the same as an invitation, because setting up a hub involves many
   // registrations.

@@ -2,17 +2,18 @@
  * Handles `publish` requests. Scans the entries for secrets, stamps them, proposes them as one batch and returns a
  * result for each entry.
  */
-import { isAdoptionEntry } from '../../core/entry/adoption-id';
-import { ACCEPT_TOOL, isMergeTool } from '../../core/entry/stage';
-import type { LogEngine } from '../engine/log-engine';
-import { parseLineTail } from '../store/log-reader';
-import type { PublishedEntry } from '../../core/entry/entry';
+
 import { HubError, toWireCode } from '../../core/base/errors';
+import { isAdoptionEntry } from '../../core/entry/adoption-id';
+import type { PublishedEntry } from '../../core/entry/entry';
+import { ACCEPT_TOOL, isMergeTool } from '../../core/entry/stage';
 import { encodeJsonString } from '../../core/protocol/log-line';
-import { checkForSecrets, type FoundSecret } from '../../core/protocol/secret-scanner';
 import { type PublishResult, toWireError } from '../../core/protocol/responses';
+import { checkForSecrets, type FoundSecret } from '../../core/protocol/secret-scanner';
+import type { LogEngine } from '../engine/log-engine';
 import { proposeEntries } from '../engine/propose-entries';
 import type { AcceptedEntry, EntryResult } from '../state/commands';
+import { parseLineTail } from '../store/log-reader';
 import type { ClientIdentity } from './authenticator';
 import type { HubContext } from './hub-context';
 
@@ -72,7 +73,10 @@ interface PublishOptions {
   readonly epoch?: string | undefined;
 }
 
-/** Publishes a batch. @throws HubError if the whole batch fails: `disk_full`, `store_failed`, `no_leader`, … */
+/**
+ * Publishes a batch.
+ * @throws HubError if the whole batch fails: `disk_full`, `store_failed`, `no_leader`, …
+ */
 export async function handlePublish(
   { engine, hiddenEntries, audit }: HubContext,
   identity: ClientIdentity,

@@ -1,4 +1,5 @@
 /** A token bucket rate limiter, keyed by user or address. Times are in monotonic milliseconds. */
+
 import { HubError } from '../../core/base/errors';
 import type { SessionIdentity } from './authenticator';
 
@@ -14,7 +15,10 @@ export class RateLimiter {
     private readonly perSecond: number,
   ) {}
 
-  /** Deducts a request's cost, measured in entries, from the caller's bucket. @throws HubError `rate_limited` */
+  /**
+   * Deducts a request's cost, measured in entries, from the caller's bucket.
+   * @throws HubError `rate_limited`
+   */
   spend({ id, person }: SessionIdentity, cost: number, nowMs: number): void {
     const retryAfterMs = cost === 0 ? 0 : this.tryConsume(person ?? `token ${id}`, cost, nowMs);
     if (retryAfterMs === 0) return;

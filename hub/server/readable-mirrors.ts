@@ -1,11 +1,12 @@
 /** Tells a client which of the projects that it may read are mirrored or archived, and which of their files are held. */
+
+import { entryKey } from '../../core/entry/entry';
+import type { HeldFiles } from '../../core/entry/held-files';
 import type { MirrorInfo } from '../../core/protocol/mirror';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import type { ClientDirectory } from '../state/client-directory';
 import { describeMirror } from '../state/mirrors';
 import type { Authenticator, Identity } from './authenticator';
-import type { HeldFiles } from '../../core/entry/held-files';
-import { entryKey } from '../../core/entry/entry';
 
 const getOwnProject = (identity: Identity): string | undefined =>
   identity.kind === 'client' ? identity.project : undefined;

@@ -2,6 +2,7 @@
  * Controls who can create and revoke repository tokens. Followers treat whatever such a token publishes as reviewed, so
  * the admin token must not be enough to obtain one or to cut one off.
  */
+
 import { HubError } from '../../core/base/errors';
 import { REPOSITORY_CLIENT_PREFIX } from '../../core/entry/entry';
 import { isWithin, type ReadLimits } from '../../core/protocol/read-access';

@@ -2,12 +2,13 @@
  * Admits sessions and HTTP requests, checking the host and origin first and then the token. All authentication errors
  * look the same, and repeated failures from one address get delayed responses.
  */
+
 import type { IncomingMessage } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { onHubError } from '../../core/base/errors';
-import type { AuditLog } from '../monitoring/audit-log';
 import { AUTH_FAILURE_DELAY_MS, FREE_AUTH_FAILURES_PER_MINUTE, MAX_DELAYED_AUTH_FAILURES } from '../config/limits';
+import type { AuditLog } from '../monitoring/audit-log';
 import { RejectionLog } from '../monitoring/logger';
 import { findGuardViolation, getRemoteAddress, type OriginGuard } from '../network/origin-guard';
 import {
@@ -18,8 +19,8 @@ import {
   type Identity,
   isJob,
 } from './authenticator';
-import { readTabSession, type WebUiSignIn } from './web-ui-sign-in';
 import { RateLimiter } from './rate-limiter';
+import { readTabSession, type WebUiSignIn } from './web-ui-sign-in';
 
 const GUARD_MESSAGES = {
   origin: 'Requests from this origin are not allowed.',

@@ -2,12 +2,13 @@
  * A session's connection. This module writes frames directly to the TCP or TLS socket. Its frames are never interleaved
  * with partial frames from `ws`, because `ws` also writes only complete frames.
  */
+
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { WebSocket } from 'ws';
+import { HEARTBEAT_TIMEOUT_MS } from '../../core/base/limits';
 import type { WithheldVersion } from '../../core/entry/version-chains';
 import { COMMA, type Cursor } from '../../core/protocol/log-line';
-import { HEARTBEAT_TIMEOUT_MS } from '../../core/base/limits';
 import { STALLED_LISTENER_MS } from '../config/limits';
 import type { LogLine } from '../store/log-reader';
 
@@ -66,7 +67,10 @@ export class SessionSocket {
     this.queuedBytes += frame.length;
   }
 
-  /** Like `send`, unless more than `maxUnsentBytes` bytes are buffered. @returns whether the frame was accepted */
+  /**
+   * Like `send`, unless more than `maxUnsentBytes` bytes are buffered.
+   * @returns whether the frame was accepted
+   */
   offer(frame: Uint8Array, maxUnsentBytes: number): boolean {
     this.flush();
     if (this.stream.writableLength > maxUnsentBytes) return false;

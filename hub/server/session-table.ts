@@ -1,4 +1,5 @@
 /** Tracks open sessions: counts them per token, disconnects unresponsive ones and closes them all on shutdown. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { HEARTBEAT_INTERVAL_MS } from '../../core/base/limits';

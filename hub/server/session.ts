@@ -2,31 +2,32 @@
  * A WebSocket session, which reads requests and responds to them. The session applies backpressure when needed, and
  * rechecks its token on every message. An error in one request doesn't affect other requests.
  */
-import { accessKey } from '../../core/protocol/read-access';
+
 import { type ErrorCode, HubError, toWireCode } from '../../core/base/errors';
-import type { Cursor } from '../../core/protocol/log-line';
 import type { Clock } from '../../core/base/program-io';
 import { SerialQueue } from '../../core/base/serial-queue';
-import { parseStrictJson } from '../../core/protocol/strict-json';
+import type { HeldFiles } from '../../core/entry/held-files';
+import type { Cursor } from '../../core/protocol/log-line';
+import { accessKey } from '../../core/protocol/read-access';
 import { parseRequest, type Request } from '../../core/protocol/requests';
 import { type HubResponse, type Hello, type StatusInfo, toWireError } from '../../core/protocol/responses';
+import { parseStrictJson } from '../../core/protocol/strict-json';
 import { MAX_PENDING_REQUEST_BYTES, MAX_PENDING_REQUESTS, MAX_UNSENT_RESPONSE_BYTES } from '../config/limits';
+import type { ProjectNote } from '../state/client-directory';
 import { type AdminContext, handleAdminRequest, type HubAdminRequest, isAdminRequest } from './admin-requests';
 import { type ClientIdentity, getAuditName, hasExpired, type SessionIdentity } from './authenticator';
 import type { DailyQuota } from './daily-quota';
 import type { Feed, FeedListener } from './feed';
-import type { RequestGate } from './request-gate';
+import { findJobHolds, isFromJob } from './job-holds';
 import type { LastSeen } from './last-seen';
 import { createLineFilter, findLastBefore, type LineFilter } from './line-filter';
-import type { WebUiSignIn } from './web-ui-sign-in';
+import { getRequestCost, requirePermission } from './permissions';
 import { handlePublish } from './publish';
 import type { RateLimiter } from './rate-limiter';
 import { listReadableArchivedProjects, findReadableHeldFiles } from './readable-mirrors';
-import { getRequestCost, requirePermission } from './permissions';
+import type { RequestGate } from './request-gate';
 import { encodeEntriesFrame, encodePageFrame, type SessionSocket, encodeTextFrame } from './session-socket';
-import { findJobHolds, isFromJob } from './job-holds';
-import type { ProjectNote } from '../state/client-directory';
-import type { HeldFiles } from '../../core/entry/held-files';
+import type { WebUiSignIn } from './web-ui-sign-in';
 
 export interface SessionContext extends AdminContext {
   readonly feed: Feed;
@@ -358,7 +359,10 @@ export class Session {
     this.context.rateLimiter.spend(this.identity, cost, this.context.clock.monotonic());
   }
 
-  /** Builds the line filter for a read request. @throws HubError `forbidden` if the client hasn't been approved yet */
+  /**
+   * Builds the line filter for a read request.
+   * @throws HubError `forbidden` if the client hasn't been approved yet
+   */
   private buildFilter(request: ReadRequest): LineFilter {
     const { auth } = this.context;
     if (auth.access(this.identity)?.pending === true) {

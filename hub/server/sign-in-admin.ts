@@ -1,4 +1,5 @@
 /** Handles operators' requests to link a repository to a project, or an account to a user. Every change is audited. */
+
 import { randomBytes } from 'node:crypto';
 import { HubError } from '../../core/base/errors';
 import { requireIssuerUrl } from '../../core/machine/openid-provider';
@@ -6,8 +7,8 @@ import type { RepositoryLink } from '../../core/protocol/repository-link';
 import { isRepositoryClient } from '../../core/protocol/roles';
 import { parseWithSchema } from '../../core/protocol/schemas';
 import { executeCommand } from '../engine/log-engine';
-import type { ProviderKeys } from '../sign-in/provider-keys';
 import { SSO_OFF_ERROR } from '../sign-in/person-sign-in';
+import type { ProviderKeys } from '../sign-in/provider-keys';
 import type { ClientDirectory } from '../state/client-directory';
 import { findLink } from '../state/links';
 import { accountSchema, type ClientRecord } from '../state/records';

@@ -1,4 +1,5 @@
 /** The one-time codes that sign a browser in. Behind a load balancer, the browser may reach any node. */
+
 import { createHmac, randomBytes } from 'node:crypto';
 import * as z from 'zod';
 import { onHubError } from '../../core/base/errors';

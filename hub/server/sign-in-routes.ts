@@ -1,4 +1,5 @@
 /** The HTTP routes for signing in with an ID token. They need no hub token, and every refusal is audited. */
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { HubError } from '../../core/base/errors';
 import { parseWithSchema } from '../../core/protocol/schemas';
@@ -6,8 +7,8 @@ import { JOB_SIGN_IN_PATH, jobSignInRequestSchema, signInRequestSchema } from '.
 import { getRemoteAddress } from '../network/origin-guard';
 import { signInJob } from '../sign-in/job-sign-in';
 import { getSignInSettings, signInPerson, SSO_OFF_ERROR } from '../sign-in/person-sign-in';
-import { SignInError } from '../sign-in/sign-in-error';
 import type { SignInContext } from '../sign-in/sign-in-context';
+import { SignInError } from '../sign-in/sign-in-error';
 import { allowOnly, readJsonBody, type Reply } from './http-responses';
 import type { HubContext } from './hub-context';
 import type { RequestGate } from './request-gate';

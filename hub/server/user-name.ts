@@ -1,4 +1,5 @@
 /** Validates the name that an operator chooses for a user. */
+
 import { HubError } from '../../core/base/errors';
 import { isPersonName, RESERVED_NAMES } from '../../core/protocol/roles';
 

@@ -1,4 +1,5 @@
 /** The routes that start and end a web UI session: with a code from ctx, a sign-in link or single sign-on. */
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { HubError, onHubError } from '../../core/base/errors';
 import { type SignedOut, type SignInOptions, SSO_START_PATH } from '../../core/protocol/browser-sign-in';

@@ -1,4 +1,5 @@
 /** Serves the parts of the web UI that need no session: static files, redirects and pages with one message. */
+
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import { gzipSync } from 'node:zlib';
 import { escapeHtml } from '../../core/page/print-html';

@@ -2,9 +2,24 @@
  * Serves the web UI: public static files, and the entries that a signed-in user can read
  * (docs/reference/protocol/wire.md#web-ui).
  */
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { HubError } from '../../core/base/errors';
 import { isEntryType, isProjectName } from '../../core/entry/entry';
 import { isEntryKind } from '../../core/entry/entry-kind';
+import { normalizeProjectName, parseProjectFilter } from '../../core/machine/lookup/typed-names';
+import { SIGN_IN_OPTIONS_PATH, SSO_CALLBACK_PATH, SSO_START_PATH } from '../../core/protocol/browser-sign-in';
+import {
+  GUIDE_LIST_PATH,
+  GUIDE_READ_PATH,
+  HELD_GUIDE_NOTICE,
+  GUIDE_SEARCH_PATH,
+} from '../../core/protocol/guide-search';
+import { formatPendingApproval } from '../../core/protocol/read-access';
+import { parseRequest } from '../../core/protocol/requests';
+import { getPersonName, isRepositoryClient } from '../../core/protocol/roles';
+import { parseWithSchema } from '../../core/protocol/schemas';
+import { SIMILAR_PATH, type SimilarFinder, similarRequestSchema } from '../../core/protocol/semantic-search';
 import {
   type WebQuery,
   type HubOverview,
@@ -13,13 +28,17 @@ import {
   type ProjectHome,
   type ProjectRow,
 } from '../../core/protocol/web-api';
-import { getPersonName, isRepositoryClient } from '../../core/protocol/roles';
-import { parseRequest } from '../../core/protocol/requests';
+import type { ReadableGuides } from '../guides/readable-guides';
+import type { AgentQuery } from '../mcp/mcp-route';
 import { isSharedHostName, getRemoteAddress, needsTabSession } from '../network/origin-guard';
+import type { SemanticService } from '../semantic/semantic-service';
+import { describeMirror } from '../state/mirrors';
 import { AdoptionIndex } from '../web-data/adoption-index';
 import type { IndexService, WebReader } from '../web-data/index-service';
-import type { AgentQuery } from '../mcp/mcp-route';
+import { findGuideDetail, listProjectGuides } from '../web-data/query-guides';
+import { ADMIN_REQUESTS, handleAdminRequest, isAdminRequest } from './admin-requests';
 import type { SessionIdentity } from './authenticator';
+import { answerGuideList, answerGuideRead, answerGuideSearch, MAX_GUIDE_REQUEST_BYTES } from './guide-requests';
 import {
   allowOnly,
   readJsonBody,
@@ -30,28 +49,10 @@ import {
   sendJson,
   sendReply,
 } from './http-responses';
-import { RateLimiter } from './rate-limiter';
-import type { SemanticService } from '../semantic/semantic-service';
-import { SIMILAR_PATH, type SimilarFinder, similarRequestSchema } from '../../core/protocol/semantic-search';
-import { parseWithSchema } from '../../core/protocol/schemas';
 import { PerUserQueue } from './per-user-queue';
-import { ADMIN_REQUESTS, handleAdminRequest, isAdminRequest } from './admin-requests';
 import { getRequestCost, hasPermission, requirePermission } from './permissions';
+import { RateLimiter } from './rate-limiter';
 import type { SessionContext } from './session';
-import { HubError } from '../../core/base/errors';
-import { formatPendingApproval } from '../../core/protocol/read-access';
-import {
-  GUIDE_LIST_PATH,
-  GUIDE_READ_PATH,
-  HELD_GUIDE_NOTICE,
-  GUIDE_SEARCH_PATH,
-} from '../../core/protocol/guide-search';
-import type { ReadableGuides } from '../guides/readable-guides';
-import { findGuideDetail, listProjectGuides } from '../web-data/query-guides';
-import { answerGuideList, answerGuideRead, answerGuideSearch, MAX_GUIDE_REQUEST_BYTES } from './guide-requests';
-import { describeMirror } from '../state/mirrors';
-import { normalizeProjectName, parseProjectFilter } from '../../core/machine/lookup/typed-names';
-import { SIGN_IN_OPTIONS_PATH, SSO_CALLBACK_PATH, SSO_START_PATH } from '../../core/protocol/browser-sign-in';
 import type { WebSignInRoutes } from './web-sign-in-routes';
 import { sendRedirect, serveDiagramScript, serveFile, SHELL_PATH } from './web-ui-files';
 
@@ -72,7 +73,10 @@ const QUERIES_PER_SECOND = 10;
 
 const SIMILAR_REQUEST = similarRequestSchema();
 
-/** Parses a query string. @returns undefined for a query that the web UI would never send */
+/**
+ * Parses a query string.
+ * @returns undefined for a query that the web UI would never send
+ */
 function parseQuery(params: URLSearchParams): WebQuery | undefined {
   const [type, kind, from, to] = ['type', 'kind', 'from', 'to'].map((name) => params.get(name) ?? undefined);
   const project = parseProjectFilter(params.get('project'));
@@ -112,7 +116,10 @@ export class WebUiRoutes {
     this.adoptionIndex = new AdoptionIndex(context.engine, context.hiddenEntries.sequences);
   }
 
-  /** Handles a request. @returns whether the path belongs to the web UI */
+  /**
+   * Handles a request.
+   * @returns whether the path belongs to the web UI
+   */
   handle(request: IncomingMessage, response: ServerResponse): boolean {
     const [path = '', ...queryParts] = (request.url ?? '').split('?');
     const query = new URLSearchParams(queryParts.join('?'));
@@ -173,7 +180,10 @@ export class WebUiRoutes {
     return this.userQueue.run((identity.person ?? identity.id) + queue, runQuery);
   }
 
-  /** Checks a POST request from a program that reads with a token. @returns its identity, or the status to reject it with */
+  /**
+   * Checks a POST request from a program that reads with a token.
+   * @returns its identity, or the status to reject it with
+   */
   private async identifyReader(
     action: 'mcp' | 'similar' | 'guides',
     request: IncomingMessage,

@@ -7,9 +7,13 @@
  * A browser that can't keep the cookie gets the same value as a tab session. The web UI stores the value in the tab and
  * sends it explicitly, so it never reaches a server on another port.
  */
+
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
+import { DAY_MS } from '../../core/base/units';
+import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
 import { isSameOrigin } from '../network/origin-guard';
+import { type EndedSession, formatSessionOwner } from '../state/ended-sessions';
 import {
   type Authenticator,
   createSignInExpiredError,
@@ -18,10 +22,7 @@ import {
   isJob,
   type WebIdentity,
 } from './authenticator';
-import { type EndedSession, formatSessionOwner } from '../state/ended-sessions';
 import type { SignInCodes } from './sign-in-codes';
-import { DAY_MS } from '../../core/base/units';
-import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
 
 /** A cookie expires after this long without use. */
 const IDLE_TIMEOUT_MS = 30 * DAY_MS;
@@ -86,13 +87,19 @@ export class WebUiSignIn {
     this.cookieName = `__Host-ctx-${hubId.slice(0, 8)}`;
   }
 
-  /** Redeems a code. @returns undefined if the code is invalid */
+  /**
+   * Redeems a code.
+   * @returns undefined if the code is invalid
+   */
   async redeem(text: string): Promise<Redemption | undefined> {
     const owner = await this.codes.redeem(text);
     return owner && this.startSession(owner);
   }
 
-  /** The caller must have authenticated the owner. @returns undefined if the owner no longer has access */
+  /**
+   * The caller must have authenticated the owner.
+   * @returns undefined if the owner no longer has access
+   */
   startSession(owner: Owner): Redemption | undefined {
     const identity = toWebIdentity(this.auth.findOwner(owner));
     if (identity === undefined) return undefined;

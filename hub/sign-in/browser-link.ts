@@ -1,4 +1,5 @@
 /** A sign-in link is an invitation that only a browser can redeem. The browser becomes one of the user's machines. */
+
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { LINK_SECRET_PREFIX } from '../../core/protocol/browser-sign-in';

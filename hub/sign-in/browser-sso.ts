@@ -3,6 +3,7 @@
  * cookie, and every secret is derived from that with a key that all nodes share. So any node can finish a sign-in, and
  * starting one stores nothing on the hub.
  */
+
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { Configuration } from 'openid-client';
 import { HubError } from '../../core/base/errors';
@@ -30,7 +31,10 @@ export class BrowserSso {
     private readonly getSigningKey: () => string,
   ) {}
 
-  /** Returns the address of the provider's sign-in page. @throws HubError */
+  /**
+   * Returns the address of the provider's sign-in page.
+   * @throws HubError
+   */
   async start(attempt: string): Promise<string> {
     const { config } = this;
     const { issuer } = config.client;
@@ -59,7 +63,10 @@ export class BrowserSso {
     return actual.length === expected.length && timingSafeEqual(actual, expected);
   }
 
-  /** Checks that the provider's response belongs to this browser's attempt. @throws SignInError */
+  /**
+   * Checks that the provider's response belongs to this browser's attempt.
+   * @throws SignInError
+   */
   private checkAttempt(attempt: string, query: URLSearchParams): void {
     if (!this.isResponseTo(attempt, query)) {
       const problem = "This sign-in is out of date, or wasn't started in this browser.";
@@ -73,7 +80,11 @@ export class BrowserSso {
       );
   }
 
-  /** @param query the provider's response @returns the new machine's ID @throws HubError */
+  /**
+   * @param query the provider's response
+   * @returns the new machine's ID
+   * @throws HubError
+   */
   async finish(attempt: string, query: URLSearchParams, remoteAddress: string): Promise<string> {
     this.checkAttempt(attempt, query);
     const { context, config } = this;

@@ -2,6 +2,7 @@
  * A challenge proves when a sign-in began. If the client chose that time, it could prepare a nonce for next month, and
  * then enroll a machine with a refreshed ID token.
  */
+
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { SIGN_IN_WINDOW_MS } from '../state/identities';
 

@@ -1,4 +1,5 @@
 /** The checks that apply to every ID token, whether it identifies a person or a CI job. */
+
 import type { JWTPayload, JWTVerifyGetKey } from 'jose';
 import { HubError } from '../../core/base/errors';
 import type { PublicAddress } from '../../core/protocol/public-address';
@@ -49,7 +50,10 @@ function toSignInError(error: unknown, issuer: string, now: Date): HubError {
   return new SignInError('signature', `The ID token is not signed with a key of ${issuer}.`, advice);
 }
 
-/** Verifies the signature, issuer, expiry and age. The caller must check the audience. @throws HubError */
+/**
+ * Verifies the signature, issuer, expiry and age. The caller must check the audience.
+ * @throws HubError
+ */
 export async function verifyIdToken(
   idToken: string,
   issuer: string,

@@ -2,6 +2,7 @@
  * Decides what a CI job may do, from the claims in its ID token. The claims follow the references for GitHub Actions
  * and GitLab CI/CD. Anything that isn't listed here is refused.
  */
+
 import type { LinkHost, RepositoryLink } from '../../core/protocol/repository-link';
 import type { JobPurpose } from '../../core/protocol/sign-in';
 import type { Claims } from './id-token';
@@ -115,7 +116,10 @@ function checkWorkflow(job: JobClaims, link: RepositoryLink, purpose: JobPurpose
   throw new SignInError('workflow', problem, 'Move the job there, or ask an operator to link again with --workflow.');
 }
 
-/** Checks a job of the linked repository. @throws SignInError */
+/**
+ * Checks a job of the linked repository.
+ * @throws SignInError
+ */
 export function authorizeJob(job: JobClaims, link: RepositoryLink, purpose: JobPurpose): void {
   if (job.ownerId !== link.owner_id) {
     const problem = `${quoteClaim(job.repository)} has a different owner than when it was linked.`;

@@ -1,4 +1,5 @@
 /** Exchanges a CI job's ID token for a short-lived hub token, as in PyPI's trusted publishing. */
+
 import path from 'node:path';
 import { onHubError } from '../../core/base/errors';
 import { shellQuote } from '../../core/base/shell-quote';
@@ -10,8 +11,8 @@ import type { JobSignInRequest, SignedInJob } from '../../core/protocol/sign-in'
 import { isActiveLink, type LinkRecord, withJob } from '../state/links';
 import { type Claims, isOwnAddress, MAX_TOKEN_AGE_MS, readUnverifiedClaims, verifyIdToken } from './id-token';
 import { authorizeJob, readJobClaims } from './job-claims';
-import { quoteClaim, type SignInErrorReason, SignInError } from './sign-in-error';
 import { proposeIfEffective, type SignInContext } from './sign-in-context';
+import { quoteClaim, type SignInErrorReason, SignInError } from './sign-in-error';
 
 /** A job's record blocks its ID token. With the record's retention, this outlasts the token, even if clocks differ. */
 const JOB_LIFETIME_MS = MAX_TOKEN_AGE_MS;

@@ -1,4 +1,5 @@
 /** Checks the claims in a person's ID token (OpenID Connect Core, section 3.1.3.7), and the hub's admission rule. */
+
 import { toProjectName } from '../../core/entry/entry';
 import { isPersonName } from '../../core/protocol/roles';
 import type { RequiredClaim, SsoConfig } from '../config/sso-config';
@@ -51,7 +52,10 @@ function checkRequiredClaim(claims: VerifiedClaims, alternatives: readonly Requi
   throw new SignInError('claim', problem, advice, { claims: actual });
 }
 
-/** @returns the account, if it may use the hub @throws SignInError */
+/**
+ * @returns the account, if it may use the hub
+ * @throws SignInError
+ */
 export function admitAccount(claims: VerifiedClaims, { requiredClaims }: SsoConfig, clientId: string): Account {
   checkClientId(claims, clientId);
   for (const alternatives of requiredClaims) checkRequiredClaim(claims, alternatives);

@@ -1,18 +1,19 @@
 /** Enrolls or renews a person's machine, using an ID token from the company's OpenID provider. */
+
 import { HubError, onHubError } from '../../core/base/errors';
+import { shellQuote } from '../../core/base/shell-quote';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { deriveNonce, formatPublicAddress, parsePublicAddress } from '../../core/protocol/public-address';
 import { isPersonName } from '../../core/protocol/roles';
 import type { SignedInMachine, SignInRequest, SignInSettings } from '../../core/protocol/sign-in';
 import type { SsoConfig } from '../config/sso-config';
 import { withEnrolled, withRenewed } from '../state/identities';
-import { isOwnAddress, type VerifiedClaims, verifyIdToken } from './id-token';
-import { admitAccount, suggestUserName } from './person-claims';
-import { SignInError } from './sign-in-error';
-import { proposeIfEffective, type SignInContext } from './sign-in-context';
 import { createBrowserMachine } from './browser-link';
 import { createChallenge, isRecentChallenge } from './challenge';
-import { shellQuote } from '../../core/base/shell-quote';
+import { isOwnAddress, type VerifiedClaims, verifyIdToken } from './id-token';
+import { admitAccount, suggestUserName } from './person-claims';
+import { proposeIfEffective, type SignInContext } from './sign-in-context';
+import { SignInError } from './sign-in-error';
 
 export const SSO_OFF_ERROR = new HubError(
   'forbidden',
@@ -42,7 +43,10 @@ export async function getSignInSettings(context: SignInContext, sso: SsoConfig |
   return { time: context.now().toISOString(), provider };
 }
 
-/** Checks that the token was requested recently, for this hub and for this machine. @returns the nonce */
+/**
+ * Checks that the token was requested recently, for this hub and for this machine.
+ * @returns the nonce
+ */
 function checkNonce(context: SignInContext, claims: VerifiedClaims, enrollment: NonNullable<SignInRequest['enroll']>) {
   const { machine, address, challenge } = enrollment;
   const ownAddress = context.getAddress();
@@ -75,7 +79,10 @@ function computeExpiry(claims: VerifiedClaims, { maxAgeMs }: SsoConfig, now: Dat
   throw new SignInError('time', problem, "Ask an operator to check the hub's clock, or to increase --sso-max-age.");
 }
 
-/** Applies the hub's rules for who may sign in, for how long and how often. @throws HubError */
+/**
+ * Applies the hub's rules for who may sign in, for how long and how often.
+ * @throws HubError
+ */
 async function admitToken(context: SignInContext, sso: SsoConfig, id_token: string, clientId: string) {
   const { keys } = context;
   const { issuer } = sso.client;
@@ -92,7 +99,11 @@ async function admitToken(context: SignInContext, sso: SsoConfig, id_token: stri
   return { claims, account, expires_at, enforceRateLimit };
 }
 
-/** The caller must have checked the token's nonce. @returns the new machine's ID @throws HubError */
+/**
+ * The caller must have checked the token's nonce.
+ * @returns the new machine's ID
+ * @throws HubError
+ */
 export async function enrollBrowser(
   context: SignInContext,
   sso: SsoConfig,

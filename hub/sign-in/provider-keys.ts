@@ -2,11 +2,12 @@
  * Fetches and caches the signing keys of OpenID providers. Anyone can send the hub a token, so the number of fetches
  * depends only on the time, never on the number of requests.
  */
+
 import type { JSONWebKeySet, JWTVerifyGetKey } from 'jose';
 import type { Configuration } from 'openid-client';
-import type { OpenIdClient } from '../../core/protocol/sign-in';
 import { HubError, onHubError } from '../../core/base/errors';
 import { describeProviderError, discoverProvider, fetchFromProvider } from '../../core/machine/openid-provider';
+import type { OpenIdClient } from '../../core/protocol/sign-in';
 
 /** The minimum time between two fetches from one provider, whether or not they succeed. */
 const COOLDOWN_MS = 10_000;
@@ -77,7 +78,10 @@ export class ProviderKeys {
     if (ssoClient !== undefined) this.issuers.set(ssoClient.issuer, new IssuerKeys(ssoClient, now));
   }
 
-  /** Returns the configuration that was fetched with the keys. @throws HubError */
+  /**
+   * Returns the configuration that was fetched with the keys.
+   * @throws HubError
+   */
   async getProvider(issuer: string): Promise<Configuration> {
     return (await this.getIssuerKeys(issuer).load()).provider;
   }

@@ -1,4 +1,5 @@
 /** What the sign-in handlers need from a running hub. */
+
 import { HubError } from '../../core/base/errors';
 import type { PublicAddress } from '../../core/protocol/public-address';
 import { executeCommand, type LogEngine } from '../engine/log-engine';

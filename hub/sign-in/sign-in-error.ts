@@ -1,4 +1,5 @@
 /** The error for a sign-in that the hub rejects. */
+
 import { HubError } from '../../core/base/errors';
 import { escapeLine } from '../../core/entry/untrusted-text';
 

@@ -1,9 +1,10 @@
 /** Encodes the client table for the audit log: one row per client or user, with fingerprints in place of digests. */
+
 import { tryParseJson } from '../../core/base/try-parse-json';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { ClientTable } from './client-table';
-import { type ClientRecord, type PersonRecord, personSchema, recordSchema, withCurrentName } from './records';
 import { LINK_DIGEST } from './links';
+import { type ClientRecord, type PersonRecord, personSchema, recordSchema, withCurrentName } from './records';
 
 export type AccessRow = ClientRecord | PersonRecord;
 /** Changed rows by ID. `undefined` represents a deleted row. */
@@ -75,7 +76,10 @@ export function indexDigests(tables: readonly ClientTable[]): ReadonlyMap<string
 export const isPlaceholderDigest = ({ token_digest }: { readonly token_digest: string }): boolean =>
   token_digest.endsWith(DISABLED_DIGEST.slice(FINGERPRINT_CHARS));
 
-/** @param digests from {@link indexDigests}; other tokens get a placeholder @returns undefined for a corrupt row */
+/**
+ * @param digests from {@link indexDigests}; other tokens get a placeholder
+ * @returns undefined for a corrupt row
+ */
 export function decodeRow(text: string, digests: ReadonlyMap<string, string>): AccessRow | undefined {
   const resolvedText = text.replaceAll(/(?<="token_digest":")[0-9a-f]+/g, (fingerprint) => {
     return digests.get(fingerprint) ?? getFingerprint(fingerprint).padEnd(DISABLED_DIGEST.length, '0');

@@ -1,11 +1,12 @@
 /** Looks up clients, users, machines and invitations in the latest committed client table. */
+
 import { groupBy } from '../../core/base/group-by';
-import { coversSession, type EndedSession } from './ended-sessions';
+import type { ReaderNote } from '../../core/protocol/mirror';
 import type { ClientTable } from './client-table';
-import type { ClientRecord, InvitationRecord, JobRecord, MachineRecord, PersonRecord } from './records';
+import { coversSession, type EndedSession } from './ended-sessions';
 import { isActiveLink, LINK_DIGEST } from './links';
 import { isActiveMirror, type MirrorRecord } from './mirrors';
-import type { ReaderNote } from '../../core/protocol/mirror';
+import type { ClientRecord, InvitationRecord, JobRecord, MachineRecord, PersonRecord } from './records';
 
 export type ProjectNote = ReaderNote & { readonly origin: string };
 

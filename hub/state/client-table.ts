@@ -1,10 +1,11 @@
 /** The immutable table of registered clients and users. Every change returns a new version. */
-import { normalizeAccess, type ClientAccess } from '../../core/protocol/read-access';
+
 import { HubError } from '../../core/base/errors';
+import { normalizeAccess, type ClientAccess } from '../../core/protocol/read-access';
 import type { AccessChange, CommandFields } from './commands';
-import type { ClientRecord, MachineRecord, PersonRecord } from './records';
 import { type EndedSession, formatSessionOwner, mergeEndedSessions } from './ended-sessions';
 import { type HashGroup, mergeHashGroups } from './erased-lines';
+import type { ClientRecord, MachineRecord, PersonRecord } from './records';
 import type { SharedItem } from './shared-items';
 
 export interface ClientTable {
@@ -99,7 +100,10 @@ function findActivePerson({ people }: ClientTable, name: string | undefined): Pe
 const createUnknownClientError = (clientId: string): HubError =>
   new HubError('invalid', `Client ${clientId} not found. Run "ctx hub client list" to see all clients.`);
 
-/** Revokes a client. Revoking it again keeps the original time. @returns an error for an unknown ID */
+/**
+ * Revokes a client. Revoking it again keeps the original time.
+ * @returns an error for an unknown ID
+ */
 export function withRevoked(table: ClientTable, clientId: string, revokedAt: string): ClientTable | HubError {
   const client = table.records.find((record) => record.id === clientId);
   if (client === undefined) return createUnknownClientError(clientId);

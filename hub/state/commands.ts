@@ -1,12 +1,15 @@
 /** The commands that change hub state, and their results. A command carries everything a replica needs to apply it. */
+
 import * as z from 'zod';
+import { entryKey, isEntryId, isTimestamp, type StampedEntry } from '../../core/entry/entry';
 import { commitSchema, mirrorSourceSchema, readerNoteSchema } from '../../core/protocol/mirror';
 import { linkSchema } from '../../core/protocol/repository-link';
-import { accessSchema, limitsSchema, projectSchema } from '../../core/protocol/schemas';
-import { entryKey, isEntryId, isTimestamp, type StampedEntry } from '../../core/entry/entry';
-import { repositoryClientName, ROLES } from '../../core/protocol/roles';
 import { stampedMarkSchema, stampedFields } from '../../core/protocol/requests';
 import { fromWireError, type DeepReadonly, wireErrorSchema } from '../../core/protocol/responses';
+import { repositoryClientName, ROLES } from '../../core/protocol/roles';
+import { accessSchema, limitsSchema, projectSchema } from '../../core/protocol/schemas';
+import { endedSessionSchema } from './ended-sessions';
+import { hashGroupSchema } from './erased-lines';
 import {
   accountSchema,
   type ClientRecord,
@@ -20,8 +23,6 @@ import {
   sharedPassSchema,
   withCurrentName,
 } from './records';
-import { endedSessionSchema } from './ended-sessions';
-import { hashGroupSchema } from './erased-lines';
 import { sharedItemSchema } from './shared-items';
 
 const idSchema = z.string().refine(isEntryId, 'is not a valid ID');

@@ -2,6 +2,7 @@
  * The web UI sessions whose users have signed out. The hub stores no sessions, so it remembers those that have ended
  * until their cookies have expired.
  */
+
 import * as z from 'zod';
 import { groupBy } from '../../core/base/group-by';
 

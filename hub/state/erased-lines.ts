@@ -2,6 +2,7 @@
  * The keyed hashes of erased lines, as the client table stores them. They are kept there because that table is
  * replicated and backed up, and never reaches a reader. Hashes are only ever added, so tables can be merged.
  */
+
 import * as z from 'zod';
 import { projectSchema } from '../../core/protocol/schemas';
 

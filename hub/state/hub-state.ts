@@ -2,10 +2,11 @@
  * The hub's state machine, which does no I/O. `plan` computes a batch's effects, and `commit` applies them once they
  * are durable.
  */
-import { hashContent, type Cursor, encodeLine, encodeJsonString, type LineFields } from '../../core/protocol/log-line';
-import { sha256 } from '../../core/machine/files/sha256';
-import { entryKey, type LineType } from '../../core/entry/entry';
+
 import { HubError } from '../../core/base/errors';
+import { entryKey, type LineType } from '../../core/entry/entry';
+import { sha256 } from '../../core/machine/files/sha256';
+import { hashContent, type Cursor, encodeLine, encodeJsonString, type LineFields } from '../../core/protocol/log-line';
 import { isRepositoryClient } from '../../core/protocol/roles';
 import { ClientDirectory } from './client-directory';
 import {
@@ -19,7 +20,6 @@ import {
   type ClientTable,
 } from './client-table';
 import type { AcceptedEntry, Command, CommandResult, EntryResult, StampedMark } from './commands';
-import { validateRegistration, withInvited, withJoined, withoutPerson, withRole, withSeen } from './people';
 import { withEnrolled, withIdentity, withRenewed } from './identities';
 import { validateNotLinked, withJob, withLinked } from './links';
 import {
@@ -32,6 +32,7 @@ import {
   withMirror,
   withPass,
 } from './mirrors';
+import { validateRegistration, withInvited, withJoined, withoutPerson, withRole, withSeen } from './people';
 import { withSharedItem } from './shared-items';
 
 /** The entry metadata needed for deduplication. */

@@ -2,14 +2,15 @@
  * Operations on users who sign in with an OpenID provider. Such a user is identified by an issuer and a subject, and
  * each of their machines expires unless it is renewed. These functions are pure, so every node gets the same result.
  */
+
 import { HubError } from '../../core/base/errors';
+import { shellQuote } from '../../core/base/shell-quote';
 import { DAY_MS } from '../../core/base/units';
 import { getPersonName, RESERVED_NAMES } from '../../core/protocol/roles';
 import type { ClientTable } from './client-table';
 import type { CommandFields } from './commands';
 import { findFreeMachineName, withAdopted, withoutPerson, withPerson } from './people';
 import type { Account, MachineRecord, PersonRecord } from './records';
-import { shellQuote } from '../../core/base/shell-quote';
 
 /** How long a user has to finish signing in. */
 export const SIGN_IN_WINDOW_MS = 15 * 60_000;

@@ -2,9 +2,10 @@
  * Operations on repository links and their jobs in the client table. A link is a project's repository client, without
  * a token of its own. These functions are pure, so every node gets the same result.
  */
+
 import { HubError } from '../../core/base/errors';
-import { isRepositoryClient, repositoryClientName } from '../../core/protocol/roles';
 import { linkSchema, type RepositoryLink } from '../../core/protocol/repository-link';
+import { isRepositoryClient, repositoryClientName } from '../../core/protocol/roles';
 import type { ClientTable } from './client-table';
 import type { CommandFields } from './commands';
 import type { ClientRecord, JobRecord } from './records';

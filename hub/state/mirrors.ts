@@ -2,6 +2,7 @@
  * Operations on mirrors in the client table. A project is mirrored while its repository client has a `mirror` field, so
  * it has only one publisher. These functions are pure, so every node gets the same result.
  */
+
 import { HubError } from '../../core/base/errors';
 import type { MirrorInfo, MirrorSource, ReaderNote } from '../../core/protocol/mirror';
 import { isRepositoryClient, repositoryClientName } from '../../core/protocol/roles';

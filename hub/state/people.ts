@@ -2,10 +2,11 @@
  * Operations on users, machines and invitations in the client table. These functions are pure, so every node gets the
  * same result.
  */
+
 import { HubError } from '../../core/base/errors';
+import { DAY_MS, formatUtcTime } from '../../core/base/units';
 import { intersectLimits } from '../../core/protocol/read-access';
 import { getPersonName, type Role } from '../../core/protocol/roles';
-import { DAY_MS, formatUtcTime } from '../../core/base/units';
 import type { ClientTable } from './client-table';
 import type { CommandFields } from './commands';
 import type { ClientRecord, InvitationRecord, MachineRecord, PersonRecord } from './records';
@@ -166,7 +167,10 @@ export function withRole(table: ClientTable, name: string, role: Role): ClientTa
 /** The target of a removal: either a user and all of their machines, or a single machine. */
 export type RemovalTarget = Omit<CommandFields<'remove'>, 'at'>;
 
-/** Whether a client name matches the target. @param clientName a client name such as `ada@laptop` */
+/**
+ * Whether a client name matches the target.
+ * @param clientName a client name such as `ada@laptop`
+ */
 const matchesTarget = ({ name, machine }: RemovalTarget, clientName = ''): boolean =>
   machine === undefined ? getPersonName(clientName) === name : clientName === `${name}@${machine}`;
 
@@ -255,7 +259,10 @@ function countNewProjects({ records }: ClientTable, person: string, time: string
   return new Set(records.map(({ project }) => project).filter((project) => !oldProjects.has(project))).size;
 }
 
-/** Checks a registration. No token can register under another user's name. @returns an error if it must be rejected */
+/**
+ * Checks a registration. No token can register under another user's name.
+ * @returns an error if it must be rejected
+ */
 export function validateRegistration(
   table: ClientTable,
   record: ClientRecord,

@@ -1,11 +1,12 @@
 /** Schemas for the client, user, machine and invitation records stored in `clients.json`. */
+
 import * as z from 'zod';
-import { accessSchema, projectSchema } from '../../core/protocol/schemas';
 import { isClientName } from '../../core/entry/entry';
-import { isPersonName, repositoryClientName, ROLES } from '../../core/protocol/roles';
-import type { DeepReadonly } from '../../core/protocol/responses';
-import { linkSchema } from '../../core/protocol/repository-link';
 import { mirrorSourceSchema, readerNoteSchema } from '../../core/protocol/mirror';
+import { linkSchema } from '../../core/protocol/repository-link';
+import type { DeepReadonly } from '../../core/protocol/responses';
+import { isPersonName, repositoryClientName, ROLES } from '../../core/protocol/roles';
+import { accessSchema, projectSchema } from '../../core/protocol/schemas';
 import { JOB_PURPOSES } from '../../core/protocol/sign-in';
 
 /** The public part of a token. */

@@ -2,6 +2,7 @@
  * Merges two versions of the client table when there is no way to tell which is newer. Each token gets the more
  * restrictive of its two access settings.
  */
+
 import { type ClientAccess, normalizeAccess } from '../../core/protocol/read-access';
 import { includesRole } from '../../core/protocol/roles';
 import { type AccessRow, applyRows, DISABLED_DIGEST, isPersonRow, type RowChanges, indexRowsById } from './access-rows';

@@ -2,21 +2,22 @@
  * Backs up a running hub's data up to a fixed log position. meta.json is written last, after the copy has been
  * verified.
  */
+
 import path from 'node:path';
 import { HubError, getErrorMessage } from '../../core/base/errors';
+import { shellQuote } from '../../core/base/shell-quote';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { checkClients, decodeClients, encodeClients, withoutClusterFields } from '../data-dir/clients-file';
 import { dataFiles, type DataFiles, writeHubId } from '../data-dir/data-directory';
 import { type Disk, type DiskFile, isDiskFull } from '../data-dir/disk';
-import { DATA_FORMAT, type Gap, type Meta, requireMeta, type Watermark, writeMeta } from '../data-dir/meta-file';
 import { closeAfter, copyRange, createFile, readWholeFile, writeFully, writeNewFile } from '../data-dir/durable-file';
+import { DATA_FORMAT, type Gap, type Meta, requireMeta, type Watermark, writeMeta } from '../data-dir/meta-file';
 import { type ClientTable, NO_CLIENTS } from '../state/client-table';
-import { emptyLogEnd, toWatermark } from './integrity/hash-chain';
 import { examineLog } from './integrity/diagnose';
+import { emptyLogEnd, toWatermark } from './integrity/hash-chain';
 import { openRecoveredLog } from './integrity/interrupted-writes';
 import { concatLines, type LogLine, parseMark } from './log-reader';
 import { redactCopy, getRedactedSequences, readRedactedSequences } from './redaction';
-import { shellQuote } from '../../core/base/shell-quote';
 import { readSavedMirrors, writeSavedMirrors } from './saved-mirrors';
 
 const AUDIT_FILE_PATTERN = /^audit\.jsonl(\.\d)?$/;
@@ -62,7 +63,10 @@ async function copyAudit(disk: Disk, sourceDir: string, targetDir: string): Prom
   }
 }
 
-/** @param writeFiles writes everything except meta.json @throws HubError `bad_data` if the log is corrupt */
+/**
+ * @param writeFiles writes everything except meta.json
+ * @throws HubError `bad_data` if the log is corrupt
+ */
 async function backUp(
   options: BackupTarget,
   writeFiles: (targetFiles: DataFiles) => Promise<Meta>,
@@ -96,7 +100,10 @@ async function backUp(
   }
 }
 
-/** Backs up a data directory up to `options.watermark`. @throws HubError `bad_data` if the log is corrupt */
+/**
+ * Backs up a data directory up to `options.watermark`.
+ * @throws HubError `bad_data` if the log is corrupt
+ */
 export async function backUpData(
   options: BackupTarget & { readonly folder: string; readonly watermark: Watermark },
 ): Promise<BackupReport> {

@@ -1,14 +1,15 @@
 /** Reads and writes `entries.index`, a cache of the log's index tables that lets startup skip most of a long log. */
+
 import { randomInt } from 'node:crypto';
 import * as z from 'zod';
+import { sha256Hex } from '../../core/machine/files/sha256';
 import { LF } from '../../core/protocol/log-line';
 import { cursorSchema } from '../../core/protocol/schemas';
-import { sha256Hex } from '../../core/machine/files/sha256';
 import type { DataFiles } from '../data-dir/data-directory';
 import type { Disk } from '../data-dir/disk';
 import { readWholeFile, replaceWholeFile } from '../data-dir/durable-file';
-import type { LogEnd } from './integrity/hash-chain';
 import { IdTable } from './id-table';
+import type { LogEnd } from './integrity/hash-chain';
 import { LineTable } from './line-table';
 
 const CHECKPOINT_FORMAT = 3;

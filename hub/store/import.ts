@@ -1,6 +1,8 @@
 /** Reads a journal or log for `ctx hub import`. Each entry keeps its original project and client. */
+
 import fs from 'node:fs/promises';
 import * as z from 'zod';
+import { HubError, getErrorMessage } from '../../core/base/errors';
 import {
   checkMeta,
   ENTRY_TYPES,
@@ -11,9 +13,8 @@ import {
   toProjectName,
   type StampedEntry,
 } from '../../core/entry/entry';
-import { HubError, getErrorMessage } from '../../core/base/errors';
-import { LF } from '../../core/protocol/log-line';
 import { sha256Hex } from '../../core/machine/files/sha256';
+import { LF } from '../../core/protocol/log-line';
 import { metaSchema, stampedFields } from '../../core/protocol/requests';
 import { describeSchemaError } from '../../core/protocol/schemas';
 import { nodeDisk } from '../data-dir/disk';
@@ -61,7 +62,10 @@ function parseLine(bytes: Uint8Array, converter: LegacyEntryConverter): StampedE
   return text.trim() === '' ? undefined : parseEntry(text, converter);
 }
 
-/** @param converter converts entries from the original hub @param onRead called with the number of bytes read so far */
+/**
+ * @param converter converts entries from the original hub
+ * @param onRead called with the number of bytes read so far
+ */
 export async function* readImport(
   file: string,
   converter: LegacyEntryConverter,

@@ -1,4 +1,5 @@
 /** Tracks each log line's offset, and each block's CRC-32 at the time the block was verified. */
+
 import { crc32 } from 'node:zlib';
 
 const INITIAL_CAPACITY = 1024;
@@ -25,7 +26,10 @@ export class LineTable {
   count = 0;
   length = 0;
 
-  /** Appends verified lines. @param lengths the line lengths, including newlines */
+  /**
+   * Appends verified lines.
+   * @param lengths the line lengths, including newlines
+   */
   append(bytes: Uint8Array, lengths: Iterable<number>): void {
     let block = this.blocks.at(-1);
     let crcOffset = 0;

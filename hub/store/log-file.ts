@@ -2,10 +2,11 @@
  * The open `entries.jsonl` file. Appends each batch atomically. After a failed fsync the on-disk state is unknown, so
  * all further appends fail until a restart rereads the file.
  */
+
 import { HubError, getErrorMessage } from '../../core/base/errors';
-import { type AlertCause, toAlertCause, ALERTS } from '../monitoring/alerts';
 import { isDiskFull, type DiskFile } from '../data-dir/disk';
 import { readFully, writeFully } from '../data-dir/durable-file';
+import { type AlertCause, toAlertCause, ALERTS } from '../monitoring/alerts';
 
 const PROBE_BYTES = 64 * 1024;
 
@@ -71,7 +72,10 @@ export class LogFile {
     await work(this.file);
   }
 
-  /** Makes everything appended so far durable. @throws HubError `store_failed` with outcome `unknown` */
+  /**
+   * Makes everything appended so far durable.
+   * @throws HubError `store_failed` with outcome `unknown`
+   */
   async flush(): Promise<void> {
     if (this.fatalError !== undefined) throw this.fatalError;
     if (!this.hasUnsyncedBytes) return;

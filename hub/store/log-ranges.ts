@@ -1,8 +1,9 @@
 /** Looks up and reads log entries. Never serves bytes that changed after they were verified. */
+
 import { setImmediate } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
-import { entryKey } from '../../core/entry/entry';
 import { HubError, onHubError } from '../../core/base/errors';
+import { entryKey } from '../../core/entry/entry';
 import {
   readAscii,
   CONTENT_HASH_CHARS,
@@ -11,12 +12,12 @@ import {
   SPACE,
   splitLine,
 } from '../../core/protocol/log-line';
-import { type AlertCause, ALERTS, formatAlert } from '../monitoring/alerts';
 import type { Meta } from '../data-dir/meta-file';
+import { type AlertCause, ALERTS, formatAlert } from '../monitoring/alerts';
 import type { IndexedEntry } from '../state/hub-state';
+import type { IndexTables } from './checkpoint';
 import { ChainChecker, emptyLogEnd } from './integrity/hash-chain';
 import type { TextLocation } from './integrity/interrupted-writes';
-import type { IndexTables } from './checkpoint';
 import type { LineBlock } from './line-table';
 import type { LogFile } from './log-file';
 import { type LogLine, type PartialRead, StoredLine, parseLineTail } from './log-reader';

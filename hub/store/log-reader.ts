@@ -1,9 +1,10 @@
 /** The log's read interface: ranges of encoded lines, and a notification for each committed batch. */
-import { isMark, type LineType, type Mark, type StoredEntry } from '../../core/entry/entry';
+
 import { HubError } from '../../core/base/errors';
+import { tryParseJson } from '../../core/base/try-parse-json';
+import { isMark, type LineType, type Mark, type StoredEntry } from '../../core/entry/entry';
 import { type Cursor, LF, type LineParts, readEntryName, splitLine } from '../../core/protocol/log-line';
 import type { LogLine } from '../state/hub-state';
-import { tryParseJson } from '../../core/base/try-parse-json';
 import { readDigest, readLineType } from './integrity/hash-chain';
 
 export type { LogLine };
@@ -106,7 +107,10 @@ export interface LogReader {
   readonly hasCursor: (cursor: Cursor) => Promise<boolean>;
   readonly find: (entry: Pick<LogLine, 'origin' | 'id'>) => Promise<LogLine | undefined>;
   readonly marks: () => Promise<readonly LogLine[]>;
-  /** Calls the listener with the lines of each committed batch. @returns a function that unsubscribes */
+  /**
+   * Calls the listener with the lines of each committed batch.
+   * @returns a function that unsubscribes
+   */
   readonly onCommit: (listener: (lines: readonly LogLine[]) => void) => () => void;
 }
 

@@ -2,6 +2,7 @@
  * A summary of a mark for use in restores. The summary lists the entries that the mark redacts, hides or unhides, and
  * contains no entry content.
  */
+
 import type { Mark } from '../../core/entry/entry';
 import { type LogLine, parseMark, parseLineTail } from './log-reader';
 

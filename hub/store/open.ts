@@ -1,4 +1,5 @@
 /** Opens a data directory. Initializes the directory if it is new, rejects inconsistent files, and recovers the log. */
+
 import { crc32 } from 'node:zlib';
 import { readEntryKey, splitLine } from '../../core/protocol/log-line';
 import { openClients, describeActiveClients } from '../data-dir/clients-file';
@@ -11,6 +12,8 @@ import {
   writeHubId,
 } from '../data-dir/data-directory';
 import type { Disk } from '../data-dir/disk';
+import type { DiskReserve } from '../data-dir/disk-reserve';
+import { closeAfter, readFully, writeNewFile } from '../data-dir/durable-file';
 import {
   DATA_FORMAT,
   findIdentityMismatch,
@@ -19,13 +22,11 @@ import {
   readMeta,
   writeMeta,
 } from '../data-dir/meta-file';
-import type { DiskReserve } from '../data-dir/disk-reserve';
-import { closeAfter, readFully, writeNewFile } from '../data-dir/durable-file';
 import type { ClientTable } from '../state/client-table';
+import { type Checkpoint, createEmptyTables, readCheckpoint } from './checkpoint';
+import type { ScanOptions } from './integrity/find-corruption';
 import { readDigest, emptyLogEnd, readLineType, toWatermark } from './integrity/hash-chain';
 import { recoverLog } from './integrity/startup-recovery';
-import type { ScanOptions } from './integrity/find-corruption';
-import { type Checkpoint, createEmptyTables, readCheckpoint } from './checkpoint';
 import { LogFile } from './log-file';
 import { resumeRedaction } from './redaction';
 import { Store } from './store';

@@ -4,7 +4,9 @@
  * the checkpoint (which would no longer match), blank copies of the content in other files, and finally blank the
  * content in the log.
  */
+
 import path from 'node:path';
+import type { Mark } from '../../core/entry/entry';
 import {
   readAscii,
   CONTENT_HASH_CHARS,
@@ -14,7 +16,6 @@ import {
   readEntryName,
   SPACE,
 } from '../../core/protocol/log-line';
-import type { Mark } from '../../core/entry/entry';
 import type { DataFiles } from '../data-dir/data-directory';
 import type { Disk, DiskFile } from '../data-dir/disk';
 import {
@@ -25,13 +26,13 @@ import {
   replaceWholeFile,
   writeFully,
 } from '../data-dir/durable-file';
-import { readFileChunks } from './integrity/read-chunks';
 import {
   CONTENT_PREFIX,
   filterValidLocations,
   readPendingRedaction,
   type TextLocation,
 } from './integrity/interrupted-writes';
+import { readFileChunks } from './integrity/read-chunks';
 import { parseMarks } from './log-reader';
 
 export function locateText(bytes: Uint8Array, parts: LineParts, offset: number): TextLocation {

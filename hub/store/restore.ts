@@ -1,12 +1,10 @@
 /** Restores a hub's log from a backup, preserving access changes made after the backup. */
+
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
-import { listAuditFiles, listRotatedFiles } from '../monitoring/audit-log';
-import { parseHubKey } from '../network/tls-certificate';
 import { readClients, writeClients } from '../data-dir/clients-file';
 import { type DataFiles, dataFiles, prepareDataDirectory, readHubId, writeHubId } from '../data-dir/data-directory';
 import type { Disk } from '../data-dir/disk';
-import { type Meta, writeMeta } from '../data-dir/meta-file';
 import {
   closeAfter,
   copyRange,
@@ -15,18 +13,21 @@ import {
   removeIfExists,
   replaceWholeFile,
 } from '../data-dir/durable-file';
+import { type Meta, writeMeta } from '../data-dir/meta-file';
 import { MIRROR_LIST, type StoredMirror } from '../data-dir/mirror-list';
 import { ORGANIZATION_LIST } from '../data-dir/organization-list';
 import { removeSharedItems } from '../data-dir/shared-items-file';
-import { mergeLists, readSavedMirrors, writeSavedMirrors } from './saved-mirrors';
+import { listAuditFiles, listRotatedFiles } from '../monitoring/audit-log';
+import { parseHubKey } from '../network/tls-certificate';
 import { type ClientTable, NO_CLIENTS, withErasedLines } from '../state/client-table';
+import { addHolds } from '../state/guide-holds';
 import { isActiveMirror } from '../state/mirrors';
 import { requireIntact } from './integrity/diagnose';
 import { restoreAccess } from './replay/access';
 import { readAuditHistory } from './replay/audit-history';
 import { replayGuideMarks } from './replay/guide-marks';
 import type { RedoItem } from './replay/redo';
-import { addHolds } from '../state/guide-holds';
+import { mergeLists, readSavedMirrors, writeSavedMirrors } from './saved-mirrors';
 
 /** Returns the latest time for which the backup is known to include all earlier access changes. */
 async function findBackupTime(folder: string, meta: Meta, { records, people }: ClientTable): Promise<string> {
@@ -66,7 +67,10 @@ function createMirrorRedoItem(project: string, mirror: StoredMirror | undefined)
 
 export type RestorePlan = Awaited<ReturnType<typeof planRestore>>;
 
-/** @param auditFiles audit logs from outside the data directory @throws HubError if the backup cannot be used here */
+/**
+ * @param auditFiles audit logs from outside the data directory
+ * @throws HubError if the backup cannot be used here
+ */
 export async function planRestore(
   disk: Disk,
   backupDir: string,

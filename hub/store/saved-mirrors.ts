@@ -1,10 +1,11 @@
 /** Gathers a hub's mirrors, organizations and holds for a backup or a restore, from all of its nodes. */
+
+import { hasLogin, hideLogins } from '../../core/git/remote-url';
 import type { Disk } from '../data-dir/disk';
 import { GUIDE_HOLDS } from '../data-dir/guide-holds';
 import { type ListFile, readListOrNothing, writeListFile } from '../data-dir/list-file';
 import { MIRROR_LIST, pauseMirror, type StoredMirror } from '../data-dir/mirror-list';
 import { type Organization, ORGANIZATION_LIST } from '../data-dir/organization-list';
-import { hasLogin, hideLogins } from '../../core/git/remote-url';
 import type { ClientTable } from '../state/client-table';
 import type { GuideHold } from '../state/guide-holds';
 import { isActiveMirror } from '../state/mirrors';

@@ -1,17 +1,18 @@
 /** The running hub's store. Writes batches durably and reads the log. The engine must not append concurrently. */
-import type { Cursor } from '../../core/protocol/log-line';
+
 import { HubError, onHubError } from '../../core/base/errors';
+import type { Cursor } from '../../core/protocol/log-line';
 import { assertClientsNotEdited, writeClients } from '../data-dir/clients-file';
 import type { DataFiles } from '../data-dir/data-directory';
 import { type Disk, isDiskFull } from '../data-dir/disk';
-import { type Gap, type Meta, type Watermark, writeMeta } from '../data-dir/meta-file';
 import type { DiskReserve } from '../data-dir/disk-reserve';
 import { removeIfExists, ReplaceError } from '../data-dir/durable-file';
+import { type Gap, type Meta, type Watermark, writeMeta } from '../data-dir/meta-file';
 import type { ClientTable } from '../state/client-table';
 import { HubState } from '../state/hub-state';
+import { type Checkpoint, type IndexTables, writeCheckpoint } from './checkpoint';
 import { emptyLogEnd, type LogEnd, toWatermark } from './integrity/hash-chain';
 import { readPendingRedaction } from './integrity/interrupted-writes';
-import { type Checkpoint, type IndexTables, writeCheckpoint } from './checkpoint';
 import type { LogFile } from './log-file';
 import { LogRanges } from './log-ranges';
 import { concatLines, type LogLine, parseMark } from './log-reader';
@@ -219,7 +220,10 @@ export class Store extends LogRanges {
     return (await readPendingRedaction(this.deps.disk, this.files)) !== undefined;
   }
 
-  /** Completes a redaction once the engine has no copies left. @throws HubError the same errors as {@link redact} */
+  /**
+   * Completes a redaction once the engine has no copies left.
+   * @throws HubError the same errors as {@link redact}
+   */
   async endRedaction(): Promise<void> {
     await endRedaction(this.deps.disk, this.files).catch((error: unknown) => {
       throw this.toRedactionError(error);

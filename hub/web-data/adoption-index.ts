@@ -2,10 +2,11 @@
  * Serves the web UI's Rules page. The first query scans the log, and later queries read only the new lines. Of the
  * adoption entries, only the versions that count stay in memory with their text.
  */
+
+import { SerialQueue } from '../../core/base/serial-queue';
 import { isAdoptionEntry } from '../../core/entry/adoption-id';
 import type { EntryType, StoredEntry } from '../../core/entry/entry';
 import { isRuleVersion } from '../../core/entry/rule-id';
-import { SerialQueue } from '../../core/base/serial-queue';
 import type { AdoptionQuery, AdoptionReport } from '../../core/protocol/adoption-api';
 import type { Cursor } from '../../core/protocol/log-line';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';

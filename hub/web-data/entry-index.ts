@@ -3,7 +3,8 @@
  * allowed to read, even in counts or as related entries. Each node builds the index file from its log, using the same
  * full-text index as clients. The index runs in a worker thread (see hub/worker).
  */
-import { canRead, type ReadFilter } from '../../core/protocol/read-access';
+
+import type { RequestedGuide } from '../../core/agent/guide-results';
 import {
   formatFullEntries,
   formatNothingFound,
@@ -11,15 +12,34 @@ import {
   NO_SUCH_ENTRY,
   TELL_USER_HINT,
 } from '../../core/agent/tool-results';
+import { HubError } from '../../core/base/errors';
 import { ENTRY_TYPES, entryKey, type StoredEntry, getTitle } from '../../core/entry/entry';
 import { getEntryKind, getPreviewText } from '../../core/entry/entry-kind';
-import { HubError } from '../../core/base/errors';
+import { getUtcTimestamp } from '../../core/entry/entry-time';
+import type { HeldFiles } from '../../core/entry/held-files';
+import { listCorrections } from '../../core/entry/search-corrections';
+import { getStage } from '../../core/entry/stage';
 import { toSingleLine, toTitleLine, escapeInvisible } from '../../core/entry/untrusted-text';
-import type { Cursor } from '../../core/protocol/log-line';
-import type { Sqlite, SqlValue } from '../../core/machine/database/sqlite';
-import { selectSearchCandidates } from '../../core/machine/cache-db/queries';
+import { skipWithheldVersions, type WithheldVersion } from '../../core/entry/version-chains';
+import type { ProjectPages } from '../../core/guides/guide';
 import { selectSyncProgress, EntryCache } from '../../core/machine/cache-db/entry-cache';
+import { EntryReader } from '../../core/machine/cache-db/entry-reader';
+import { describeEntryText } from '../../core/machine/cache-db/path-targets';
+import { selectSearchCandidates } from '../../core/machine/cache-db/queries';
+import { selectReferencedRecords } from '../../core/machine/cache-db/record-queries';
 import { removeAdoptionEntries } from '../../core/machine/cache-db/remove-adoption';
+import { addSimilarCandidates } from '../../core/machine/cache-db/similar-candidates';
+import type { Sqlite, SqlValue } from '../../core/machine/database/sqlite';
+import { findShortIds } from '../../core/machine/lookup/agent-ids';
+import type { AgentSearch } from '../../core/machine/lookup/agent-search';
+import type { EntrySource } from '../../core/machine/lookup/entry-source';
+import { getRequestedVersion, lookUpEntries } from '../../core/machine/lookup/find-entry';
+import { findIdentifiedEntry } from '../../core/machine/lookup/identified-entry';
+import type { PageDocument } from '../../core/markdown/linked-paths';
+import { parseSectionReference } from '../../core/page/sections';
+import { describeUnsearched, type GuideCoverage, HELD_GUIDE_NOTICE } from '../../core/protocol/guide-search';
+import type { Cursor } from '../../core/protocol/log-line';
+import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import {
   MAX_SEARCH_RESULTS,
   type EntryLink,
@@ -32,15 +52,31 @@ import {
   type EntryDetail,
   type TextTargets,
 } from '../../core/protocol/web-api';
-import { listCorrections } from '../../core/entry/search-corrections';
-import { type Hit, highlightTerms, parseQuery, type Query } from '../../core/search/search';
-import type { Meaning } from '../../core/search/meaning';
-import { addSimilarCandidates } from '../../core/machine/cache-db/similar-candidates';
-import { describeUnknownProject } from '../../core/search/unknown-project';
-import { skipWithheldVersions, type WithheldVersion } from '../../core/entry/version-chains';
-import { classifyIncoming } from '../../core/sync/validate-incoming';
-import { toLinkedParts, toPageHistory, toWarningRows } from './entry-reports';
+import {
+  answerSearch,
+  countWantedCandidates,
+  NO_ENTRIES,
+  type SearchAnswer,
+  type SearchCandidates,
+  type SearchRequest,
+} from '../../core/search/answer';
+import { findExcerpts, toBriefLines } from '../../core/search/entry-passage';
 import { extractSummary, parseEntryFields } from '../../core/search/excerpts';
+import { describeExpiredDrafts } from '../../core/search/expired-drafts';
+import type { GuideCandidates } from '../../core/search/guide-candidates';
+import { listEntryHits } from '../../core/search/guide-hits';
+import type { Meaning } from '../../core/search/meaning';
+import { type Hit, highlightTerms, parseQuery, type Query } from '../../core/search/search';
+import { toSearchFilter } from '../../core/search/search-filter';
+import { describeUnknownProject } from '../../core/search/unknown-project';
+import { describeWeakMatch } from '../../core/search/weak-match';
+import { classifyIncoming } from '../../core/sync/validate-incoming';
+import { pickLifecycleFields, toReleasedText } from '../../core/view/entry-json';
+import { createEntryTest, type EntryQuery, type MixedQuery } from '../../core/view/entry-query';
+import type { ReceivedView, EntryView } from '../../core/view/entry-view';
+import { findRetirementReason } from '../../core/view/retirement-reason';
+import { toLinkedParts, toPageHistory, toWarningRows } from './entry-reports';
+import { countGuides, toGuideRows } from './guide-rows';
 import {
   sumByKind,
   sumByType,
@@ -67,43 +103,8 @@ import {
 import { listChainRows, ProjectIndex } from './project-index';
 import { readSharedRule } from './rule-details';
 import { buildGuideTargets, buildTextDetails, listLinks } from './text-details';
-import { countGuides, toGuideRows } from './guide-rows';
-import type { RequestedGuide } from '../../core/agent/guide-results';
-import { describeUnsearched, type GuideCoverage, HELD_GUIDE_NOTICE } from '../../core/protocol/guide-search';
-import type { GuideCandidates } from '../../core/search/guide-candidates';
-import { listEntryHits } from '../../core/search/guide-hits';
-import { getStage } from '../../core/entry/stage';
-import { getUtcTimestamp } from '../../core/entry/entry-time';
-import { EntryReader } from '../../core/machine/cache-db/entry-reader';
-import { pickLifecycleFields, toReleasedText } from '../../core/view/entry-json';
-import type { ReceivedView, EntryView } from '../../core/view/entry-view';
-import { findRetirementReason } from '../../core/view/retirement-reason';
-import { findExcerpts, toBriefLines } from '../../core/search/entry-passage';
-import {
-  answerSearch,
-  countWantedCandidates,
-  NO_ENTRIES,
-  type SearchAnswer,
-  type SearchCandidates,
-  type SearchRequest,
-} from '../../core/search/answer';
-import { findShortIds } from '../../core/machine/lookup/agent-ids';
-import { findIdentifiedEntry } from '../../core/machine/lookup/identified-entry';
-import { parseSectionReference } from '../../core/page/sections';
-import { describeWeakMatch } from '../../core/search/weak-match';
-import { selectReferencedRecords } from '../../core/machine/cache-db/record-queries';
-import { toEntryQuery, withAnyKind, withAnyProject } from './web-query';
-import { createEntryTest, type EntryQuery, type MixedQuery } from '../../core/view/entry-query';
-import { toSearchFilter } from '../../core/search/search-filter';
-import type { AgentSearch } from '../../core/machine/lookup/agent-search';
-import type { EntrySource } from '../../core/machine/lookup/entry-source';
-import { getRequestedVersion, lookUpEntries } from '../../core/machine/lookup/find-entry';
-import { describeExpiredDrafts } from '../../core/search/expired-drafts';
 import { TimelinePlaceFinder } from './timeline-places';
-import type { ProjectPages } from '../../core/guides/guide';
-import { describeEntryText } from '../../core/machine/cache-db/path-targets';
-import type { PageDocument } from '../../core/markdown/linked-paths';
-import type { HeldFiles } from '../../core/entry/held-files';
+import { toEntryQuery, withAnyKind, withAnyProject } from './web-query';
 
 const MAX_OTHER_ENTRIES = 3;
 
@@ -263,7 +264,10 @@ export class EntryIndex {
     this.cache = new EntryCache(file, undefined, { storesTermCounts: false });
   }
 
-  /** Opens the index. @returns the index's log cursor and the first indexed sequence number */
+  /**
+   * Opens the index.
+   * @returns the index's log cursor and the first indexed sequence number
+   */
   async open(): Promise<{ readonly cursor: Cursor | undefined; readonly firstSequence: number }> {
     const { cursor } = await this.cache.beginSync(undefined, false);
     await removeAdoptionEntries(this.cache);
@@ -274,7 +278,10 @@ export class EntryIndex {
     return { cursor, firstSequence: Number(firstSequence ?? (cursor?.sequence ?? 0) + 1) };
   }
 
-  /** Clears all entries from the index. @param lines all marks up to the cursor */
+  /**
+   * Clears all entries from the index.
+   * @param lines all marks up to the cursor
+   */
   async reset(cursor: Cursor, lines: Uint8Array): Promise<void> {
     this.projectIndex.clear();
     await this.cache.remove();
@@ -283,7 +290,10 @@ export class EntryIndex {
     await this.cache.applyBatch({ afterSequence: 0, entries: [], marks, cursor });
   }
 
-  /** Indexes the next log lines. @returns `behind` if the index must be rebuilt */
+  /**
+   * Indexes the next log lines.
+   * @returns `behind` if the index must be rebuilt
+   */
   indexLines(
     afterSequence: number,
     cursor: Cursor,
@@ -350,7 +360,10 @@ export class EntryIndex {
     });
   }
 
-  /** Returns an entry's details. @param entry the entry as stored in the log; the reader must be allowed to read it */
+  /**
+   * Returns an entry's details.
+   * @param entry the entry as stored in the log; the reader must be allowed to read it
+   */
   entry(entry: StoredEntry, isHidden: boolean, reader: IndexReader): Promise<EntryDetail> {
     return this.read((sql) => this.buildEntryDetail(createReaderView(sql, reader), entry, isHidden));
   }

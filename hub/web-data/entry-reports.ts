@@ -1,13 +1,14 @@
 /** Converts an entry's warnings, references and history for the web UI, limited to what one reader may see. */
+
 import { type EntryReports, getWarnings } from '../../core/entry/entry-warnings';
+import type { RelatedEntry } from '../../core/entry/stage';
+import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
+import { splitAtReferences } from '../../core/lifecycle/references';
+import { describeVersionChange, type VersionHistory } from '../../core/lifecycle/version-history';
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import type { ReadFilter } from '../../core/protocol/read-access';
 import type { EntryDetail, EntryField, WarningRow } from '../../core/protocol/web-api';
-import { splitAtReferences } from '../../core/lifecycle/references';
 import { selectReferencedEntry, toEntryLink } from './index-queries';
-import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
-import type { RelatedEntry } from '../../core/entry/stage';
-import { describeVersionChange, type VersionHistory } from '../../core/lifecycle/version-history';
 
 export const toWarningRows = (sql: Sqlite, reports: EntryReports, reader: ReadFilter): readonly WarningRow[] =>
   getWarnings(reports).map(({ label, text, replacement }) => {
@@ -20,7 +21,10 @@ export const toWarningRows = (sql: Sqlite, reports: EntryReports, reader: ReadFi
     };
   });
 
-/** Splits a field that refers to other entries into text and links. @param origin the project of the field's entry */
+/**
+ * Splits a field that refers to other entries into text and links.
+ * @param origin the project of the field's entry
+ */
 export const toLinkedParts = (
   sql: Sqlite,
   field: EntryField,
@@ -49,8 +53,11 @@ export function toPageHistory({ versions, replaces, replaced_by }: VersionHistor
   const toLink = (entry: RelatedEntry): RelatedEntry => ({ ...entry, title: toPlainTitle(entry.title) });
   return {
     versions: versions.slice(-MAX_HISTORY_VERSIONS).map(({ sequence, received_at, removed, added, ...version }) => ({
-      ...{ sequence, received_at, summary: describeVersionChange(version) },
-      ...{ removed: toLines(removed), added: toLines(added) },
+      sequence,
+      received_at,
+      summary: describeVersionChange(version),
+      removed: toLines(removed),
+      added: toLines(added),
     })),
     omitted: Math.max(0, versions.length - MAX_HISTORY_VERSIONS),
     replaces: replaces.map(toLink),

@@ -1,4 +1,5 @@
 /** Presents guides in the web UI's search results. No I/O. */
+
 import { groupBy } from '../../core/base/group-by';
 import { listCorrections } from '../../core/entry/search-corrections';
 import { toTitleLine } from '../../core/entry/untrusted-text';

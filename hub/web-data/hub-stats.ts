@@ -3,6 +3,10 @@
  * in a fixed-size memory buffer, so viewing them adds almost no load. Entry counts from before the hub started are
  * read from the log.
  */
+
+import { onHubError } from '../../core/base/errors';
+import { lazy } from '../../core/base/lazy';
+import type { PersonInfo } from '../../core/protocol/responses';
 import {
   type HubNode,
   type HubOverview,
@@ -10,9 +14,6 @@ import {
   SAMPLE_INTERVAL_MS,
   MAX_SAMPLES,
 } from '../../core/protocol/web-api';
-import { onHubError } from '../../core/base/errors';
-import { lazy } from '../../core/base/lazy';
-import type { PersonInfo } from '../../core/protocol/responses';
 import type { PeerRow } from '../cluster/member-status';
 import type { LogReader } from '../store/log-reader';
 import { countRecentEntries } from './recent-counts';

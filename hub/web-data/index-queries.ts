@@ -1,15 +1,23 @@
 /**
  * Index queries for the web UI. Results exclude superseded versions and any entries that aren't visible to the reader.
  */
-import type { ReadFilter } from '../../core/protocol/read-access';
-import { getField } from '../../core/text/parse';
-import { parseRecordContent } from '../../core/text/record-content';
-import { STATUS_MARKER } from '../../core/text/markers';
+
+import { groupBy } from '../../core/base/group-by';
+import { DAY_MS } from '../../core/base/units';
 import { ENTRY_TYPES, type EntryType, type StoredEntry, getTitle } from '../../core/entry/entry';
 import { ENTRY_KINDS, type EntryKind, getEntryKind, toEntryType } from '../../core/entry/entry-kind';
+import { getUtcTimestamp } from '../../core/entry/entry-time';
+import { isRuleEntryId } from '../../core/entry/rule-id';
+import type { LifecycleFields } from '../../core/entry/stage';
 import { toTitleLine, toPlainTitle } from '../../core/entry/untrusted-text';
-import type { Sqlite, SqlValue } from '../../core/machine/database/sqlite';
+import { insertReferenceTitles } from '../../core/lifecycle/references';
+import { NOT_A_RECORD_STATUS } from '../../core/lifecycle/verdicts';
+import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
+import { BACKLOG_CONDITION, RECEIVED_TIME, REPEAT_CONDITION } from '../../core/machine/cache-db/feed-queries';
 import { buildKindCondition, RULE_SEQUENCES } from '../../core/machine/cache-db/queries';
+import { parseStoredEntry } from '../../core/machine/cache-db/stored-line';
+import type { Sqlite, SqlValue } from '../../core/machine/database/sqlite';
+import type { ReadFilter } from '../../core/protocol/read-access';
 import {
   type EntryLink,
   type Overview,
@@ -18,19 +26,12 @@ import {
   PROJECT_WEEKS,
   type ProjectRow,
 } from '../../core/protocol/web-api';
-import { DAY_MS } from '../../core/base/units';
 import { computeFindings } from '../../core/review/findings';
-import { insertReferenceTitles } from '../../core/lifecycle/references';
-import type { LifecycleFields } from '../../core/entry/stage';
-import { groupBy } from '../../core/base/group-by';
-import { getUtcTimestamp } from '../../core/entry/entry-time';
-import { parseStoredEntry } from '../../core/machine/cache-db/stored-line';
-import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
-import type { ReceivedView } from '../../core/view/entry-view';
-import { NOT_A_RECORD_STATUS } from '../../core/lifecycle/verdicts';
-import { BACKLOG_CONDITION, RECEIVED_TIME, REPEAT_CONDITION } from '../../core/machine/cache-db/feed-queries';
+import { STATUS_MARKER } from '../../core/text/markers';
+import { getField } from '../../core/text/parse';
+import { parseRecordContent } from '../../core/text/record-content';
 import type { EntryQuery } from '../../core/view/entry-query';
-import { isRuleEntryId } from '../../core/entry/rule-id';
+import type { ReceivedView } from '../../core/view/entry-view';
 
 /** Matches the entries that an earlier version of ctx took for records. They aren't listed. */
 const MISTAKEN_CONDITION = `instr(line, '\\n${STATUS_MARKER}${NOT_A_RECORD_STATUS}')`;
@@ -82,7 +83,10 @@ export const toLimitParams = ({ types, origins }: ReadFilter): readonly [types: 
   toJsonList(origins),
 ];
 
-/** Selects entries for a reader. @param condition the SQL that follows `where` */
+/**
+ * Selects entries for a reader.
+ * @param condition the SQL that follows `where`
+ */
 export const selectEntriesWhere = (
   sql: Sqlite,
   reader: ReadFilter,
@@ -123,7 +127,10 @@ export interface EntryCount {
   readonly count: number;
 }
 
-/** Counts entries by project, kind and day. @param afterSequence count only entries after this sequence number */
+/**
+ * Counts entries by project, kind and day.
+ * @param afterSequence count only entries after this sequence number
+ */
 export function countEntries(
   sql: Sqlite,
   reader: ReadFilter,
@@ -198,8 +205,12 @@ export function selectRecentEntries(
     .all(
       `${READER_CTE} select line from (${page}) cross join entries using (sequence) ${order}`,
       ...toLimitParams(reader),
-      ...[...values, JSON.stringify([...ended, ...moved.keys()]), offset + OVERVIEW_ROWS],
-      ...[JSON.stringify([...moved]), ...values, offset],
+      ...values,
+      JSON.stringify([...ended, ...moved.keys()]),
+      offset + OVERVIEW_ROWS,
+      JSON.stringify([...moved]),
+      ...values,
+      offset,
     )
     .map(({ line }) => parseStoredEntry(line));
 }
@@ -218,7 +229,11 @@ export function selectNewestVersion(
        select entries.id, entries.sequence from version join entries on origin = ? and supersedes = version.id
        where entries.sequence > version.sequence and ${READABLE_CONDITION})
      select line from version join entries using (sequence) where sequence > ? order by sequence desc limit 1`,
-    ...[...toLimitParams(reader), id, sequence, origin, sequence],
+    ...toLimitParams(reader),
+    id,
+    sequence,
+    origin,
+    sequence,
   );
   return newestRow && parseStoredEntry(newestRow['line']);
 }

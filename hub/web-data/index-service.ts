@@ -3,13 +3,20 @@
  * worker thread starts on the first query and stops when idle. The index is a cache: missing entries are loaded from
  * the log, newest first.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { canRead, type ReadFilter } from '../../core/protocol/read-access';
-import type { StoredEntry } from '../../core/entry/entry';
 import { HubError, onHubError } from '../../core/base/errors';
+import type { StoredEntry } from '../../core/entry/entry';
+import type { HeldFiles } from '../../core/entry/held-files';
+import type { GuideView, ProjectPages } from '../../core/guides/guide';
+import { describeGuideText } from '../../core/machine/cache-db/path-targets';
+import type { AgentSearch } from '../../core/machine/lookup/agent-search';
+import { describeGaps } from '../../core/protocol/guide-search';
 import type { Cursor } from '../../core/protocol/log-line';
+import { canRead, type ReadFilter } from '../../core/protocol/read-access';
+import type { SimilarFinder } from '../../core/protocol/semantic-search';
 import {
   MAX_SEARCH_RESULTS,
   type EntryList,
@@ -22,24 +29,18 @@ import {
   type TextTargets,
 } from '../../core/protocol/web-api';
 import { isValidEntry } from '../../core/sync/validate-incoming';
-import type { AlertCause } from '../monitoring/alerts';
+import { allowsGuides } from '../../core/view/entry-query';
 import { readFreeBytes } from '../data-dir/disk';
 import { findWithheldParents } from '../engine/withheld-parents';
-import { concatLines, type LogLine, type LogReader } from '../store/log-reader';
-import type { AgentResult, EntryIndex, IndexReader } from './entry-index';
-import type { AgentSearch } from '../../core/machine/lookup/agent-search';
-import { describeListGuides, lookUpGuide, findGuides } from './query-guides';
-import { describeGaps } from '../../core/protocol/guide-search';
 import type { ReadableGuides } from '../guides/readable-guides';
-import { findMeaning } from './query-meaning';
-import type { SimilarFinder } from '../../core/protocol/semantic-search';
+import type { AlertCause } from '../monitoring/alerts';
+import { concatLines, type LogLine, type LogReader } from '../store/log-reader';
 import { IndexWorker } from '../worker/worker-client';
-import { toEntryQuery, withAnyKind, withAnyProject } from './web-query';
-import { allowsGuides } from '../../core/view/entry-query';
-import type { GuideView, ProjectPages } from '../../core/guides/guide';
-import { describeGuideText } from '../../core/machine/cache-db/path-targets';
+import type { AgentResult, EntryIndex, IndexReader } from './entry-index';
+import { describeListGuides, lookUpGuide, findGuides } from './query-guides';
+import { findMeaning } from './query-meaning';
 import { listLinks } from './text-details';
-import type { HeldFiles } from '../../core/entry/held-files';
+import { toEntryQuery, withAnyKind, withAnyProject } from './web-query';
 
 /** The number of log bytes indexed per step. An incoming query waits for at most one step. */
 const PAGE_BYTES = 256 * 1024;
@@ -184,7 +185,10 @@ export class IndexService {
     return this.runQuery(() => this.worker.call('overview', Date.now(), this.toIndexReader(reader)));
   }
 
-  /** Searches or fetches entries for an agent. @throws HubError see {@link EntryIndex.readForAgent} */
+  /**
+   * Searches or fetches entries for an agent.
+   * @throws HubError see {@link EntryIndex.readForAgent}
+   */
   async queryForAgent(
     query: AgentSearch | readonly string[],
     reader: ReadFilter,

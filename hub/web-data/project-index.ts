@@ -1,4 +1,5 @@
 /** Lists a project's entries for its home page, and finds those that mention one of them. */
+
 import { lazy } from '../../core/base/lazy';
 import { Mentions } from '../../core/code-links/mentions';
 import type { StoredEntry } from '../../core/entry/entry';
@@ -11,10 +12,10 @@ import { toCachedEntry, CACHED_ENTRY_COLUMNS } from '../../core/machine/cache-db
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import type { ReadFilter } from '../../core/protocol/read-access';
 import type { ChainRow, IndexRow, IndexRows } from '../../core/protocol/web-api';
+import { countOvertaking, toForgotten } from '../../core/review/log-findings';
+import { extractSentences } from '../../core/search/excerpts';
 import type { ReceivedView } from '../../core/view/entry-view';
 import { CURRENT_CONDITION, READER_CTE, toLimitParams } from './index-queries';
-import { extractSentences } from '../../core/search/excerpts';
-import { countOvertaking, toForgotten } from '../../core/review/log-findings';
 
 /** The index answers one query at a time, so a huge project must not hold up other readers. */
 const MAX_INDEXED_ENTRIES = 10_000;
@@ -62,7 +63,16 @@ const getFolder = (path = ''): string =>
 function toIndexRow(entry: ReceivedView): IndexRow {
   const { sequence, number, kind, stage, label, path, title, date = '', successor, held, doubt, rejection } = entry;
   return {
-    ...{ sequence, number, kind, stage, label, date, held, doubt, rejection, title: toPlainTitle(title) },
+    sequence,
+    number,
+    kind,
+    stage,
+    label,
+    date,
+    held,
+    doubt,
+    rejection,
+    title: toPlainTitle(title),
     folder: label === undefined ? undefined : toSingleLine(getFolder(path)),
     successor: successor?.project === entry.origin ? getShortName(successor) : undefined,
   };
@@ -157,7 +167,11 @@ export function listChainRows({ shared: { lifecycles } }: EntryReader, version: 
   const chain = lifecycle === undefined ? [] : listReplacementChain(lifecycles, lifecycle);
   const isLine = chain.every(({ successors }, index) => successors.every(({ id }) => id === chain[index + 1]?.id));
   return chain.map(({ project: origin, id, number = 0, label, title, stage, date, successors }) => ({
-    ...{ number, label, stage, date, title: toPlainTitle(title) },
+    number,
+    label,
+    stage,
+    date,
+    title: toPlainTitle(title),
     sequence: lifecycles.find({ origin, id })?.versions.at(-1)?.sequence ?? number,
     successor: isLine || successors.length === 0 ? undefined : successors.map(getShortName).join(', '),
   }));

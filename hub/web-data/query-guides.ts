@@ -1,14 +1,11 @@
 /** Gets the guides for a request from the web UI or `/mcp`. */
+
 import { HubError } from '../../core/base/errors';
 import { escapeInvisible, toTitleLine } from '../../core/entry/untrusted-text';
-import { parseGuideId } from '../../core/page/sections';
 import type { GuideView, ProjectPages } from '../../core/guides/guide';
-import { toCodeHostUrl } from '../../core/markdown/linked-paths';
-import { countGuides } from './guide-rows';
-import { OVERVIEW_ROWS } from './index-queries';
-import { toEntryQuery, withAnyKind, withAnyProject } from './web-query';
-import { countWantedCandidates } from '../../core/search/answer';
 import { compareStrings } from '../../core/markdown/fields';
+import { toCodeHostUrl } from '../../core/markdown/linked-paths';
+import { parseGuideId } from '../../core/page/sections';
 import { describeUnsearched, type GuideReadRequest } from '../../core/protocol/guide-search';
 import {
   type EntryList,
@@ -19,10 +16,14 @@ import {
   type TextTargets,
   type WebQuery,
 } from '../../core/protocol/web-api';
+import { countWantedCandidates } from '../../core/search/answer';
+import { allowsGuides, type EntryQuery } from '../../core/view/entry-query';
 import type { FoundGuides } from '../guides/guide-index';
 import type { ReadableGuides } from '../guides/readable-guides';
 import type { GuideLookup } from './entry-index';
-import { allowsGuides, type EntryQuery } from '../../core/view/entry-query';
+import { countGuides } from './guide-rows';
+import { OVERVIEW_ROWS } from './index-queries';
+import { toEntryQuery, withAnyKind, withAnyProject } from './web-query';
 
 export async function findGuides(
   text: string,

@@ -1,9 +1,10 @@
 /** Asks the model about a search from the web UI or `/mcp`. If it can't answer, the search continues with keywords. */
+
 import { onHubError } from '../../core/base/errors';
 import { formatKeywordsOnly, type SimilarFinder, STILL_INDEXING_NOTICE } from '../../core/protocol/semantic-search';
 import { isSemanticQuery, type Meaning } from '../../core/search/meaning';
-import type { EntryQuery } from '../../core/view/entry-query';
 import { toSimilarFilter } from '../../core/search/search-filter';
+import type { EntryQuery } from '../../core/view/entry-query';
 
 interface QueryMeaning {
   readonly meaning?: Meaning;

@@ -1,4 +1,5 @@
 /** Counts the entries that a log received in recent intervals, without reading every line. */
+
 import { type LogReader, parseLineTail } from '../store/log-reader';
 
 export interface CountedPeriod {

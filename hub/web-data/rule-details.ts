@@ -1,4 +1,5 @@
 /** Reads a shared rule's settings, so that the web UI can describe the rule in plain words. */
+
 import { escapeInvisible } from '../../core/entry/untrusted-text';
 import type { SharedRule } from '../../core/protocol/web-api';
 import { parseRuleEntry } from '../../core/rules/formats/rule-entry';

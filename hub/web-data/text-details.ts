@@ -1,25 +1,26 @@
 /** Finds what the web UI needs to render an entry or a guide: where its links lead, and a record's front matter. */
+
 import { blankFencedCode } from '../../core/base/code-fence';
 import { type Citation, findCitations, isExternalNumber } from '../../core/code-links/citations';
 import { CitedRecords } from '../../core/code-links/cited-records';
 import { splitIntoParts } from '../../core/code-links/mentions';
 import type { StoredEntry } from '../../core/entry/entry';
-import { parseRecordContent, splitDocument } from '../../core/text/record-content';
-import { getSourcePath } from '../../core/text/parse';
-import { SOURCE_MARKER, RECORD_MARKER } from '../../core/text/markers';
 import { escapeInvisible, toTitleLine } from '../../core/entry/untrusted-text';
-import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
-import type { Sqlite } from '../../core/machine/database/sqlite';
 import type { ProjectPages } from '../../core/guides/guide';
+import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import {
   describeEntryText,
   describeGuideText,
   type LinkingText,
   resolvePathTargets,
 } from '../../core/machine/cache-db/path-targets';
+import type { Sqlite } from '../../core/machine/database/sqlite';
 import type { PageDocument } from '../../core/markdown/linked-paths';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import type { EntryDetail, TextTargets } from '../../core/protocol/web-api';
+import { SOURCE_MARKER, RECORD_MARKER } from '../../core/text/markers';
+import { getSourcePath } from '../../core/text/parse';
+import { parseRecordContent, splitDocument } from '../../core/text/record-content';
 import type { ReceivedView } from '../../core/view/entry-view';
 import { CURRENT_CONDITION, READER_CTE, selectEntriesWhere, toEntryLink, toLimitParams } from './index-queries';
 

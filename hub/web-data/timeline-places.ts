@@ -1,4 +1,5 @@
 /** Finds the entries that the timeline leaves out, or doesn't list at their newest version. See `core/lifecycle/news.ts`. */
+
 import { HOUR_MS } from '../../core/base/units';
 import { REPEAT_CONDITION } from '../../core/machine/cache-db/feed-queries';
 import { REPLACING_CONDITION } from '../../core/machine/cache-db/schema';

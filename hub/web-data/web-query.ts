@@ -1,4 +1,5 @@
 /** Converts the web UI's filters to the query that clients use. */
+
 import { toEntryType } from '../../core/entry/entry-kind';
 import type { WebQuery } from '../../core/protocol/web-api';
 import type { EntryQuery } from '../../core/view/entry-query';

@@ -2,11 +2,12 @@
  * The entry point for the index worker threads. This file is bundled separately as `page-index.js`, without the rest of
  * the hub, to keep the thread's memory use low.
  */
+
 import { parentPort, workerData } from 'node:worker_threads';
 import { HubError } from '../../core/base/errors';
 import { GuideIndex } from '../guides/guide-index';
-import { EntryIndex } from './entry-index';
 import type { WorkerResponse, WorkerRequest, WorkerTarget } from '../worker/worker-client';
+import { EntryIndex } from './entry-index';
 
 const target = workerData as WorkerTarget;
 const index = (target.kind === 'guides'

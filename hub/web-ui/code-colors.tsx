@@ -1,4 +1,5 @@
 /** Colors the comments, strings, keys and keywords of a code block. One pattern serves each family of languages. */
+
 import type { ComponentChildren } from 'preact';
 
 /** Bounds the time that a line full of unclosed quotes can take. */

@@ -1,9 +1,10 @@
 /** Components and helpers shared by several screens: icons, internal links, compact entry lists and date formats. */
+
 import type { ComponentChildren, JSX, RenderableProps } from 'preact';
+import { DAY_MS } from '../../core/base/units';
 import { type EntryKind, getKindInfo } from '../../core/entry/entry-kind';
 import { describeEnding } from '../../core/entry/stage';
 import type { EntryLink, HighlightedText } from '../../core/protocol/web-api';
-import { DAY_MS } from '../../core/base/units';
 import { entryHref, navigate } from './state';
 
 const SHIELD = 'M8 1.5 2.5 3.5v4.3c0 3.2 2.2 5.6 5.5 6.7 3.3-1.1 5.5-3.5 5.5-6.7V3.5ZM5.6 8l1.7 1.7 3.1-3.4';

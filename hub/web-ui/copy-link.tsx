@@ -1,8 +1,9 @@
 /** Copies a link to the open entry or guide, or to one of its sections. */
+
 import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { formatEntryLink, type LinkedHub } from '../../core/protocol/entry-link';
 import { formatGuideLink } from '../../core/guides/guide-link';
+import { formatEntryLink, type LinkedHub } from '../../core/protocol/entry-link';
 import { Icon } from './components';
 import * as state from './state';
 

@@ -1,4 +1,5 @@
 /** A Mermaid diagram in an entry's text. The worker is downloaded when the first diagram is shown. */
+
 import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';

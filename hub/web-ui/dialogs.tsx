@@ -1,9 +1,10 @@
 /** Dialogs, and the operator actions that hide or redact an entry. These actions follow the same rules as `ctx hub`. */
+
 import { useSignal } from '@preact/signals';
 import type { ComponentChildren, JSX, RenderableProps, TargetedSubmitEvent } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import type { EntryDetail } from '../../core/protocol/web-api';
 import { getErrorMessage } from '../../core/base/errors';
+import type { EntryDetail } from '../../core/protocol/web-api';
 import { formatEntryCount, Icon } from './components';
 import * as state from './state';
 

@@ -1,21 +1,17 @@
 /** The Entries screen: recent entries or search results on the left, the selected entry on the right. */
+
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { describeCorrections } from '../../core/entry/search-corrections';
-import { MAX_SEARCH_RESULTS, type EntryLink, type EntryDetail } from '../../core/protocol/web-api';
-import { buildEntryLink, describeRenumberedLink } from '../../core/protocol/entry-link';
-import { toGuidePage } from '../../core/guides/guide-link';
 import { listCredits } from '../../core/entry/stage-notes';
-import { capitalize } from '../../core/text/labels';
 import { formatAuthor } from '../../core/entry/untrusted-text';
-import { copiedButtonId, copy, CopyLinkButton, getLinkedHub } from './copy-link';
-import { OperatorActions } from './dialogs';
-import { EntryBody } from './entry-body';
-import { Row } from './entry-row';
-import { FacetMenu } from './facets';
-import { GuidePane, GuideResult } from './guides';
-import { History } from './history';
+import { toGuidePage } from '../../core/guides/guide-link';
+import { buildEntryLink, describeRenumberedLink } from '../../core/protocol/entry-link';
+import { MAX_SEARCH_RESULTS, type EntryLink, type EntryDetail } from '../../core/protocol/web-api';
+import { capitalize } from '../../core/text/labels';
+import { renderField } from '../../core/text/labels';
+import { SOURCE_MARKER } from '../../core/text/markers';
 import {
   describeStage,
   EntryBrief,
@@ -31,13 +27,18 @@ import {
   formatFullDay,
   TitleLink,
 } from './components';
+import { copiedButtonId, copy, CopyLinkButton, getLinkedHub } from './copy-link';
+import { OperatorActions } from './dialogs';
+import { EntryBody } from './entry-body';
+import { Row } from './entry-row';
+import { FacetMenu } from './facets';
+import { GuidePane, GuideResult } from './guides';
+import { History } from './history';
 import { PagePane, PageTitle } from './page-pane';
 import { IndexBesidePage, ProjectHomePane } from './project-home';
-import { StartSections } from './start';
 import { MentionedBy, ReplacementChain } from './related-entries';
+import { StartSections } from './start';
 import * as state from './state';
-import { SOURCE_MARKER } from '../../core/text/markers';
-import { renderField } from '../../core/text/labels';
 
 /* List. */
 

@@ -1,4 +1,5 @@
 /** The text of an entry, below its title and byline. */
+
 import { signal, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
@@ -6,8 +7,8 @@ import { omitImageData } from '../../core/entry/embedded-images';
 import type { EntryDetail, EntryField } from '../../core/protocol/web-api';
 import { TitleLink } from './components';
 import type * as EntryText from './entry-text';
-import { RuleFields } from './rule-page';
 import { isReturning } from './place';
+import { RuleFields } from './rule-page';
 import { entryPage, openSection, passageLine } from './state';
 import type { PageText } from './text-links';
 

@@ -1,11 +1,12 @@
 /** A compact list of entries, each with its number, title, stage and date. */
+
 import type { JSX } from 'preact';
+import { HELD_LABELS } from '../../core/entry/held-files';
 import type { Stage } from '../../core/entry/stage';
 import type { ChainRow } from '../../core/protocol/web-api';
+import { capitalize } from '../../core/text/labels';
 import { formatFullDay, Link } from './components';
 import { entryHref } from './state';
-import { capitalize } from '../../core/text/labels';
-import { HELD_LABELS } from '../../core/entry/held-files';
 
 export const STAGE_NAMES: Readonly<Record<Stage, string>> = {
   current: 'Current',

@@ -1,4 +1,5 @@
 /** An entry in the timeline or in search results. */
+
 import type { JSX } from 'preact';
 import type { EntryRow } from '../../core/protocol/web-api';
 import {

@@ -1,14 +1,15 @@
 /** Lays out a field's text or a whole record. This module is loaded lazily when the first entry is displayed. */
+
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { omitImageData } from '../../core/entry/embedded-images';
-import { useSectionScrolling } from './text-anchors';
-import { createTextLinks, type PageText } from './text-links';
 import { buildPage } from '../../core/page/build-page';
 import { element } from '../../core/page/tree';
 import { printPage } from './print-page';
 import { pageHref } from './state';
+import { useSectionScrolling } from './text-anchors';
+import { createTextLinks, type PageText } from './text-links';
 
 export interface TextProps {
   /** The part of the field that is shown, which is all of it unless it is very long. */

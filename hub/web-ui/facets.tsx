@@ -1,4 +1,5 @@
 /** The type and project filters. They appear beside the entry list on large screens and above it on small screens. */
+
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { getKindInfo } from '../../core/entry/entry-kind';

@@ -1,10 +1,11 @@
 /** A project's guides by folder. A closed folder costs nothing, so thousands of guides open quickly. */
+
 import { computed, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useLayoutEffect } from 'preact/hooks';
 import { escapeLine } from '../../core/entry/untrusted-text';
-import { buildGuideTree, type GuideFolder, isMainFolder } from '../../core/guides/guide-tree';
 import { toGuidePage } from '../../core/guides/guide-link';
+import { buildGuideTree, type GuideFolder, isMainFolder } from '../../core/guides/guide-tree';
 import type { GuideLink } from '../../core/protocol/web-api';
 import { formatCount, formatNumber, Link } from './components';
 import * as state from './state';

@@ -1,9 +1,10 @@
 /** A mirrored guide as a search result, as a page, and as the start of its project's home page. */
+
 import type { JSX } from 'preact';
 import { describeMirrorState } from '../../core/entry/mirror-notes';
 import { escapeLine } from '../../core/entry/untrusted-text';
-import { toDocumentLine } from '../../core/guides/line-map';
 import { toGuidePage } from '../../core/guides/guide-link';
+import { toDocumentLine } from '../../core/guides/line-map';
 import type { GuideDetail, GuideRow } from '../../core/protocol/web-api';
 import { formatFullDay, formatShortDate, Highlighted, Icon, Link, Passage } from './components';
 import { CopyLinkButton } from './copy-link';

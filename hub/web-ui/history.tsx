@@ -1,4 +1,5 @@
 /** An entry's versions, and its replacements across projects, which its chain doesn't have. */
+
 import type { JSX } from 'preact';
 import type { RelatedEntry } from '../../core/entry/stage';
 import { toLatestVersionPath } from '../../core/protocol/entry-link';

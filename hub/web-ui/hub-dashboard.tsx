@@ -1,4 +1,5 @@
 /** The Hub screen for operators: a health summary and charts on a shared time axis. */
+
 import { signal } from '@preact/signals';
 import type { JSX, RenderableProps } from 'preact';
 import { useEffect } from 'preact/hooks';

@@ -1,18 +1,19 @@
 /** The web UI entry point: layout, sign-in and keyboard shortcuts. */
+
 import { signal } from '@preact/signals';
 import { type JSX, render } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { LINK_SECRET_PREFIX, SIGN_IN_CODE } from '../../core/protocol/browser-sign-in';
 import { INVITATION_PATTERN, isInvitationTo } from '../../core/protocol/invitation-link';
-import { WEB_UI_HOST } from '../../core/protocol/web-api';
 import { getPersonName } from '../../core/protocol/roles';
-import { CloseButton, Dialog } from './dialogs';
+import { WEB_UI_HOST } from '../../core/protocol/web-api';
+import { Icon, Link, formatTime } from './components';
 import { copyLink } from './copy-link';
+import { CloseButton, Dialog } from './dialogs';
 import { EntriesScreen } from './entries';
 import { Facets } from './facets';
 import { HubScreen } from './hub-dashboard';
 import { OverviewScreen } from './overview';
-import { Icon, Link, formatTime } from './components';
 import { ProjectHomePane } from './project-home';
 import { ProjectsScreen } from './projects';
 import { RulesScreen } from './rules';

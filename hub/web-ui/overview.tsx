@@ -1,8 +1,8 @@
 /** The Overview screen: open proposals across all projects, recent decisions and entries that need review. */
+
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import type { OverviewRow } from '../../core/protocol/web-api';
-import { CloseButton, Dialog } from './dialogs';
 import {
   EntryBrief,
   type EntryBriefProps,
@@ -14,6 +14,7 @@ import {
   formatShortDate,
   sumCounts,
 } from './components';
+import { CloseButton, Dialog } from './dialogs';
 import * as state from './state';
 
 const MAX_COLLAPSED_ROWS = 8;

@@ -1,4 +1,5 @@
 /** What the pages of entries and guides have in common: the bar above them, and the title that takes the focus. */
+
 import type { ComponentChildren, JSX, RenderableProps } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { Icon, Link } from './components';

@@ -1,14 +1,15 @@
 /** User management for operators: the People table, and the invite and remove dialogs. */
+
 import { signal, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
+import { getErrorMessage } from '../../core/base/errors';
+import { shellCommand } from '../../core/base/shell-quote';
+import { DAY_MS, HOUR_MS } from '../../core/base/units';
 import { buildInvitationLink } from '../../core/protocol/invitation-link';
 import type { HubOverview, PersonRow } from '../../core/protocol/web-api';
-import { DAY_MS, HOUR_MS } from '../../core/base/units';
-import { getErrorMessage } from '../../core/base/errors';
-import { ConfirmDialog } from './dialogs';
 import { formatEntryCount, Icon, Link, formatLongDate, formatNumber, formatCount, formatShortDate } from './components';
+import { ConfirmDialog } from './dialogs';
 import * as state from './state';
-import { shellCommand } from '../../core/base/shell-quote';
 
 function CopyField({ name, text }: { readonly name: string; readonly text: string }): JSX.Element {
   const isCopied = useSignal(false);

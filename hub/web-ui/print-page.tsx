@@ -1,4 +1,5 @@
 /** Prints a page tree with Preact. Raw HTML is never inserted. */
+
 import { type ComponentChildren, h } from 'preact';
 import { ANCHOR_PREFIX, type PageNode } from '../../core/page/tree';
 import { colorCode } from './code-colors';

@@ -1,4 +1,5 @@
 /** A project's home page: its README, and an index of its entries with the open proposals set apart. */
+
 import type { JSX, TargetedSubmitEvent } from 'preact';
 import { useEffect, useLayoutEffect } from 'preact/hooks';
 import { groupBy } from '../../core/base/group-by';

@@ -1,4 +1,5 @@
 /** The Projects screen, which shows how much each project shares and which projects are inactive. */
+
 import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { DAY_MS } from '../../core/base/units';

@@ -1,4 +1,5 @@
 /** The entries around an entry: its chain of replacements, and those that mention it. */
+
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import type { EntryDetail } from '../../core/protocol/web-api';

@@ -1,4 +1,5 @@
 /** The building blocks of the Rules screen: state bars and labels, and a list with filters. */
+
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { ADOPTION_STATES, type AdoptionState, type ReportedException } from '../../core/protocol/adoption-api';

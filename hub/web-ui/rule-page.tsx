@@ -1,11 +1,12 @@
 /** The body of a rule's page: why the rule exists, what it checks, and which projects follow it. */
+
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { SourceAdoption } from '../../core/protocol/adoption-api';
 import type { EntryDetail, SharedRule } from '../../core/protocol/web-api';
 import { describeExceptionScope } from '../../core/rules/adoption/adoption-wording';
-import type { SummaryText } from '../../core/rules/patterns/pattern-summary';
 import { type SummaryField, summarizeRule } from '../../core/rules/formats/summary-fields';
+import type { SummaryText } from '../../core/rules/patterns/pattern-summary';
 import { formatCount, Link } from './components';
 import { entryList, fetchRuleAdoption, rulesHref } from './state';
 

@@ -1,4 +1,5 @@
 /** The Rules screen: a summary of each source, with drill-downs into one rule or one project. */
+
 import type { ComponentChildren, JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { AdoptionState, Follower, RuleAdoption, SourceAdoption } from '../../core/protocol/adoption-api';

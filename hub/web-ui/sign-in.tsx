@@ -1,12 +1,13 @@
 /** Screens for visitors without access: sign-in, pending approval and invitation instructions. */
+
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
+import { shellQuote } from '../../core/base/shell-quote';
 import type { SignInOptions } from '../../core/protocol/browser-sign-in';
 import { buildInvitationLink } from '../../core/protocol/invitation-link';
 import { CloseButton, Dialog } from './dialogs';
 import * as state from './state';
-import { shellQuote } from '../../core/base/shell-quote';
 
 declare const CTX_VERSION: string;
 

@@ -1,8 +1,9 @@
 /** What the first screen has besides the search: the projects and the recent decisions. */
+
 import type { JSX } from 'preact';
 import { formatContents, Link } from './components';
-import { countByProject } from './facets';
 import { Row } from './entry-row';
+import { countByProject } from './facets';
 import * as state from './state';
 
 const MAX_PROJECTS = 12;

@@ -1,16 +1,17 @@
 /** Web UI state: the current URL, cached API responses and connection status. */
+
 import { computed, type ReadonlySignal, signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { ENTRY_KINDS, type EntryKind } from '../../core/entry/entry-kind';
-import type { AdoptionReport, SourceAdoption } from '../../core/protocol/adoption-api';
-import type * as page from '../../core/protocol/web-api';
-import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
-import { SIGN_IN_OPTIONS_PATH, type SignedOut, type SignInOptions } from '../../core/protocol/browser-sign-in';
-import { ID_PARAM, LATEST_PARAM, SECTION_PARAM } from '../../core/protocol/entry-link';
 import { toGuidePage } from '../../core/guides/guide-link';
 import { findFrontPage } from '../../core/guides/guide-tree';
+import type { AdoptionReport, SourceAdoption } from '../../core/protocol/adoption-api';
+import { SIGN_IN_OPTIONS_PATH, type SignedOut, type SignInOptions } from '../../core/protocol/browser-sign-in';
+import { ID_PARAM, LATEST_PARAM, SECTION_PARAM } from '../../core/protocol/entry-link';
 import type { Request } from '../../core/protocol/requests';
 import type { HubResponse } from '../../core/protocol/responses';
+import type * as page from '../../core/protocol/web-api';
+import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
 import { savePlace, stopReturning } from './place';
 
 /* Routing. Every UI state has its own URL. */

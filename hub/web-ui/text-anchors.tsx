@@ -1,4 +1,5 @@
 /** Links to a place in a record or a guide. The URL names the place in its query, which survives a sign-in, unlike a fragment. */
+
 import type { JSX, RenderableProps } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { toAnchorId } from '../../core/page/tree';

@@ -1,9 +1,10 @@
 /** Tells where the paths, citations and links in an entry or a guide lead in the web UI. */
+
 import { isExternalNumber } from '../../core/code-links/citations';
+import { toGuidePage } from '../../core/guides/guide-link';
+import { splitHref } from '../../core/markdown/site-links';
 import type { LinkTarget, TextLinks } from '../../core/page/links';
 import type { EntryDetail, EntryLink, GuideLink, TextTargets } from '../../core/protocol/web-api';
-import { splitHref } from '../../core/markdown/site-links';
-import { toGuidePage } from '../../core/guides/guide-link';
 import { entryPage } from './state';
 import { sectionHref } from './text-anchors';
 

@@ -2,6 +2,7 @@
  * Reduces a text to the lines, list items, paragraphs and sentences by which erased text is recognized. Hubs store hashes
  * of the result, so a change to `reduceLine` makes them forget lines.
  */
+
 import { blankFencedCode } from '../../core/base/code-fence';
 import { REMOVED_STATUS } from '../../core/lifecycle/verdicts';
 import { isBookkeepingField, readLabelKey } from '../../core/text/labels';

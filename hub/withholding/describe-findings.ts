@@ -1,4 +1,5 @@
 /** Says where a text is held back, and why, without repeating any of it. No I/O. */
+
 import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';
 import { formatLineNumbers } from '../../core/protocol/secret-scanner';

@@ -1,4 +1,5 @@
 /** Hashes what a project's erasures remember, and looks it up. No I/O. */
+
 import { createHmac } from 'node:crypto';
 import { lazy } from '../../core/base/lazy';
 import type { ClientTable } from '../state/client-table';

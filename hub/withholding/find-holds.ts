@@ -2,6 +2,7 @@
  * Decides whether a text may be published unattended. Entries, rules and guides all pass through here, whether a
  * mirror or the share job sends them. No I/O.
  */
+
 import { findSecret, findSecrets } from '../../core/protocol/secret-scanner';
 import { parseRecordContent } from '../../core/text/record-content';
 import { listPassages, type Passage } from './comparable-lines';

@@ -2,6 +2,7 @@
  * The command that releases a hold. A pass may find more between the listing and the release, so the command has a
  * fingerprint of what was listed. No I/O.
  */
+
 import { shellCommand } from '../../core/base/shell-quote';
 import { sha256Hex } from '../../core/machine/files/sha256';
 

@@ -1,4 +1,5 @@
 /** What was taken from a project's readers: its erased lines, and those of its hidden entries and guides. No I/O. */
+
 import { lazy } from '../../core/base/lazy';
 import { type HashGroup, splitHashes } from '../state/erased-lines';
 import type { GuideHold } from '../state/guide-holds';

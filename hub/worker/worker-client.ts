@@ -1,4 +1,5 @@
 /** Runs an index in a worker thread, so that searches don't block the hub. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { Worker } from 'node:worker_threads';
@@ -48,7 +49,10 @@ export class IndexWorker<Index extends Methods<Index>> {
     return this.worker !== undefined;
   }
 
-  /** Calls an index method in the worker. Buffers are transferred, not copied. @throws HubError */
+  /**
+   * Calls an index method in the worker. Buffers are transferred, not copied.
+   * @throws HubError
+   */
   call<K extends keyof Index & string>(kind: K, ...args: Parameters<Index[K]>): Promise<Awaited<ReturnType<Index[K]>>> {
     // A worker started during shutdown would keep the process alive.
     if (this.isClosed) return Promise.reject(STOPPING_ERROR);

@@ -1,11 +1,12 @@
 // `npm run bench:peers`: installs Debian packages for any missing servers that the benchmarks use for comparison.
 // Debian's nats-server may be too old to fsync every message, so if Go is installed, this script builds a newer version
 // in test-output/peers.
+
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { installMissing } from '../programs/debian.mjs';
 import { root } from '../prepare.mjs';
+import { installMissing } from '../programs/debian.mjs';
 
 /** Commands and the Debian packages that contain them. */
 const PACKAGES = { 'nats-server': 'nats-server', 'redis-server': 'redis-server', etcd: 'etcd-server' };

@@ -1,5 +1,6 @@
 // Generates docs/reference/commands.md from the built CLI's help text. With --print, writes the page to standard output
 // instead.
+
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';

@@ -1,5 +1,6 @@
 // Prepares Markdown for the extension's page in VS Code. That page strips every link and image whose URL isn't HTTP(S),
 // including relative paths and data: URLs, so it can't show files from the VSIX.
+
 import path from 'node:path';
 
 const RELATIVE_LINK = /(!?)\[([^[\]]*)\]\((?!https?:|#)([^)\s]+)\)/g;

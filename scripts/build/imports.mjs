@@ -1,4 +1,5 @@
 // Follows the relative imports between source files, without the cost of bundling them.
+
 import fs from 'node:fs';
 import path from 'node:path';
 

@@ -1,4 +1,5 @@
 // Renders media/icon.svg with Chromium, for the extension and the agent plugin. Run this script after editing the SVG.
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';

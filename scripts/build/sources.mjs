@@ -1,4 +1,5 @@
 // Lists source files, and detects when they change.
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

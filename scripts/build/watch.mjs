@@ -1,4 +1,5 @@
 // `npm run watch`: rebuilds dist/ after every change. To rerun tests instead, use `npm test -- <file> --watch`.
+
 import { checkNode, ensureInstalled, loadBundler, root } from '../prepare.mjs';
 import { PRODUCT_SOURCES, watch } from './sources.mjs';
 

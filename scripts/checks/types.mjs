@@ -1,5 +1,6 @@
 // `npm run types`: checks types with TypeScript 7, which is several times faster than version 6. Version 6 is installed
 // too, because some tests use its compiler API.
+
 import { ensureTools, runOrExit } from '../prepare.mjs';
 
 await ensureTools();

@@ -1,5 +1,6 @@
 // Builds the extension and creates the project that F5 opens in VS Code (.vscode/launch.json). The project has its own
 // home folder for ctx, so debugging never touches your hubs. To start over, delete test-output/sample.
+
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -16,14 +17,27 @@ function createProject() {
   execFileSync('git', ['init', '--quiet'], options);
   ctx('init');
   ctx(
-    ...['add', 'decision', 'Store timestamps in UTC'],
-    ...['--context', 'Two services disagreed by an hour after a clock change'],
-    ...['--rationale', 'UTC has no clock changes'],
-    ...['--consequence', 'Local time is for display only'],
+    'add',
+    'decision',
+    'Store timestamps in UTC',
+    '--context',
+    'Two services disagreed by an hour after a clock change',
+    '--rationale',
+    'UTC has no clock changes',
+    '--consequence',
+    'Local time is for display only',
   );
   ctx(
-    ...['add', 'rule', 'timestamptz', 'Use TIMESTAMPTZ, never TIMESTAMP'],
-    ...['--globs', '**/*.sql', '--forbid', String.raw`(?i)\bTIMESTAMP\b`, '--severity', 'error'],
+    'add',
+    'rule',
+    'timestamptz',
+    'Use TIMESTAMPTZ, never TIMESTAMP',
+    '--globs',
+    '**/*.sql',
+    '--forbid',
+    String.raw`(?i)\bTIMESTAMP\b`,
+    '--severity',
+    'error',
   );
   fs.writeFileSync(path.join(project, 'orders.sql'), 'ALTER TABLE orders ADD paid_at TIMESTAMP;\n');
 }

@@ -2,6 +2,7 @@
 // Then it shares a rule, which `ctx check` applies there. A third project is mirrored, so its ADR arrives when it is
 // merged, and one of its guides answers a question.
 // `npm start -- --keep` leaves everything running.
+
 import { execFileSync, spawn } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';

@@ -1,11 +1,12 @@
 // Runs the unit tests and the main scenarios on Linux with macOS imitated: Node reports the platform `darwin`, /proc is
 // missing, and the temporary folder has a long path that contains a symbolic link. The kernel and the file system are
 // still Linux's. To start a run, use `npm run campaign -- --only macos`. See other-platform.mjs for options.
+
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { testOnPlatform } from './other-platform.mjs';
 import { checkNode, root } from '../prepare.mjs';
+import { testOnPlatform } from './other-platform.mjs';
 
 /** Creates a folder like macOS's /var/folders/…/T/, where /var is a link to /private/var. */
 function createTempFolder() {

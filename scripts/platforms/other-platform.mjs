@@ -1,13 +1,14 @@
 // Runs test suites on an imitation of another operating system. Used by windows.mjs and macos.mjs, which accept:
 //   --only unit,stories         run only these suites
 //   --file unit/x.test.js       run a file from dist-test/, without building first (repeatable)
+
 import { parseArgs } from 'node:util';
-import { filesOf, SLOW, STORIES } from '../tests/plan.mjs';
 import { build, ensureTestPackages } from '../prepare.mjs';
 import { withJobs } from '../runner/parts.mjs';
 import { CORES, runStage } from '../runner/scheduler.mjs';
 import { mochaSuite } from '../runner/suites.mjs';
 import { close } from '../runner/summary.mjs';
+import { filesOf, SLOW, STORIES } from '../tests/plan.mjs';
 
 function listFiles(suite) {
   if (suite === 'stories') return STORIES;

@@ -1,5 +1,6 @@
 // Cross-compiles Debian's Git for Windows, so that the tests under Wine have a real one. It has no shell, so it can't
 // run hooks or merge drivers.
+
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -14,10 +15,18 @@ const INSTALL_FOLDER = ['Program Files', 'Git', 'mingw64'];
 export const GIT_PATH = ['C:', ...INSTALL_FOLDER, 'bin'].join('\\');
 
 const MAKE_VARIABLES = [
-  ...['uname_S=MINGW', 'uname_R=3.0', 'uname_O=Msys', 'MSYSTEM=MINGW64'],
-  ...[`CC=${TARGET}-gcc`, `AR=${TARGET}-ar`, `RC=${TARGET}-windres -O coff`, 'CFLAGS=-O0 -w', 'LDFLAGS=-static'],
+  'uname_S=MINGW',
+  'uname_R=3.0',
+  'uname_O=Msys',
+  'MSYSTEM=MINGW64',
+  `CC=${TARGET}-gcc`,
+  `AR=${TARGET}-ar`,
+  `RC=${TARGET}-windres -O coff`,
+  'CFLAGS=-O0 -w',
+  'LDFLAGS=-static',
   ...['OPENSSL', 'CURL', 'EXPAT', 'GETTEXT', 'ICONV', 'TCLTK', 'PERL'].map((library) => `NO_${library}=1`),
-  ...['USE_LIBPCRE=', 'HAVE_LIBCHARSET_H='],
+  'USE_LIBPCRE=',
+  'HAVE_LIBCHARSET_H=',
 ];
 
 const run = (cwd, command, ...args) =>

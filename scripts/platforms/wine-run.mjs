@@ -1,6 +1,7 @@
 // `node wine-run.mjs <program> <argument>…`: runs a Windows program with its own Wine server, on the drive of
 // $WINEPREFIX. Wine 8's server sometimes crashes, and its clients then hang. With a shared server, that would stop every
 // test, so this script isolates the crash and runs the program again.
+
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';

@@ -1,4 +1,5 @@
 // Installs programs that Debian doesn't package from conda-forge.
+
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';

@@ -1,12 +1,13 @@
 // Runs the tests that use Git with conda-forge's current version, and with the defaults that Git 3.0 will have.
+
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { ensureCondaEnvironment } from './conda.mjs';
 import { sourceOf } from '../build/sources.mjs';
-import { filesOf } from '../tests/plan.mjs';
 import { mocha } from '../runner/suites.mjs';
+import { filesOf } from '../tests/plan.mjs';
+import { ensureCondaEnvironment } from './conda.mjs';
 
 const FOLDERS = ['unit', 'integration/modules', 'integration/cli', 'integration/agents', 'integration/hub', 'security'];
 const USES_GIT = /\bhasGit\b|'git'|support\/(?:git|followed-rules|rule-project|two-clones|code-host\/[\w-]+)'/;
@@ -19,7 +20,10 @@ const GIT_3_DEFAULTS = `[init]
 	bareRepository = explicit
 `;
 
-/** Installs Git anew, so that the version is current. @returns the variables that select it */
+/**
+ * Installs Git anew, so that the version is current.
+ * @returns the variables that select it
+ */
 function installGit() {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-git-'));
   process.once('exit', () => fs.rmSync(folder, { recursive: true, force: true }));

@@ -1,4 +1,5 @@
 // Installs Debian packages for any missing programs that tests and benchmarks need. Requires root.
+
 import { spawnSync } from 'node:child_process';
 
 /** The commands that `.ci/run` and the campaign need, each with the Debian package that provides it. */

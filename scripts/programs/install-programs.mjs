@@ -1,8 +1,9 @@
 // Installs one group of the programs that tests need. The test runners start this script in the background, so that
 // downloads overlap with other work. Tests that lack a program are reported as not run.
+
 import os from 'node:os';
-import { installMissing, TEST_PROGRAMS } from './debian.mjs';
 import { isStrict } from '../prepare.mjs';
+import { installMissing, TEST_PROGRAMS } from './debian.mjs';
 import { canIsolate, installAgentPrograms } from './real-agents.mjs';
 import { CURRENT_VERSION, ensureChrome, ensureServer, serverObstacle } from './vscode-server.mjs';
 

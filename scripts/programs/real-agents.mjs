@@ -1,10 +1,11 @@
 // Runs the tests in test/real-agents. Installs the pinned agent programs, and runs Mocha in namespaces that have no
 // network except loopback, and that no process outlives.
+
 import fs from 'node:fs';
 import path from 'node:path';
-import { isolate, succeeds } from './isolate.mjs';
 import { installLocked, root } from '../prepare.mjs';
 import { mocha } from '../runner/suites.mjs';
+import { isolate, succeeds } from './isolate.mjs';
 
 /** The programs aren't installed under test/, because the build would pick up their packages' test files. */
 const FOLDER = path.join(root, '.agent-programs');

@@ -1,12 +1,13 @@
 // `node scripts/programs/real-forge.mjs [test name…]`: runs the tests in test/real-forge. Installs the pinned programs, and runs
 // Mocha in namespaces that have no network except loopback, and that no process outlives.
+
 import fs from 'node:fs';
 import path from 'node:path';
-import { ensureCondaEnvironment } from './conda.mjs';
-import { isolate, succeeds } from './isolate.mjs';
 import { ensureTestPackages, installLocked, loadBundler, root } from '../prepare.mjs';
 import { mocha } from '../runner/suites.mjs';
 import { close } from '../runner/summary.mjs';
+import { ensureCondaEnvironment } from './conda.mjs';
+import { isolate, succeeds } from './isolate.mjs';
 
 const FOLDER = path.join(root, '.forge-programs');
 /** gitlab-ci-local needs rsync, and a newer Node.js than ctx does. */

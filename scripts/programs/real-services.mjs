@@ -1,16 +1,17 @@
 // `node scripts/programs/real-services.mjs [test name…]`: runs the tests in test/real-services, against Debian's Prometheus and
 // adr-tools, and a pinned Keycloak and log4brains.
 // Mocha runs in namespaces that have no network except loopback, and that no process outlives.
+
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
-import { installMissing } from './debian.mjs';
-import { isolate, succeeds } from './isolate.mjs';
 import { ensureTestPackages, isStrict, loadBundler, root } from '../prepare.mjs';
 import { failure } from '../runner/scheduler.mjs';
 import { mocha } from '../runner/suites.mjs';
 import { close } from '../runner/summary.mjs';
+import { installMissing } from './debian.mjs';
+import { isolate, succeeds } from './isolate.mjs';
 
 const FOLDER = path.join(root, '.service-programs');
 const PROGRAMS = {
@@ -26,7 +27,10 @@ const KEYCLOAK_SHA256 = 'fa3dd5df90b9ac006712c2f0991be4e8a6cb30ac538e0439ce2f45f
 const LOG4BRAINS_VERSION = '1.1.0';
 const ISOLATE = isolate('--map-root-user');
 
-/** Keycloak is published as a Maven artifact. @returns its folder */
+/**
+ * Keycloak is published as a Maven artifact.
+ * @returns its folder
+ */
 function installKeycloak() {
   const home = path.join(FOLDER, `keycloak-${KEYCLOAK_VERSION}`);
   const archive = path.join(FOLDER, `keycloak-quarkus-dist-${KEYCLOAK_VERSION}.tar.gz`);

@@ -1,6 +1,7 @@
 // Installs the extension tests' prerequisites: a VS Code server with its web workbench (npm package `code-server`), a
 // matching Node version (npm package `node-linux-<arch>`) and Chromium. Uses only Node built-ins. Run `node
 // scripts/programs/vscode-server.mjs [version …]` to install them in $CTX_VSCODE_CACHE (default: .vscode-server).
+
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -52,7 +53,10 @@ function npmInstall(folder, ...extraArgs) {
   run('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund', ...FROM_CACHE, ...extraArgs], folder);
 }
 
-/** Unpacks a package without its dependencies. @returns the package's folder */
+/**
+ * Unpacks a package without its dependencies.
+ * @returns the package's folder
+ */
 function unpack(folder, name, version, ...only) {
   const packageFolder = path.join(folder, 'node_modules', name);
   fs.mkdirSync(packageFolder, { recursive: true });

@@ -1,6 +1,7 @@
 // `npm run package:cli`: builds the CLI and packs it as ctx-hub-<version>.tgz, in this folder or the one given with
 // --out. Unlike plain `npm pack`, this leaves the scripts out of the manifest. They need the source files, and npm 12
 // treats `prepare` as an install script, which causes a warning or an error on every install.
+
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';

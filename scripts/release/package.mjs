@@ -1,5 +1,6 @@
 // `npm run package`: builds the VS Code extension and packs it as ctx-hub.vsix (or the file given with --out). The
 // package excludes source files and `node_modules`.
+
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';

@@ -5,8 +5,9 @@
 //   --out DIR          Write the artifacts to a different folder.
 //   --no-checks        Skip the checks, if `npm test` has already passed.
 //   --schemas DIR      Read schemas from DIR/<host>/<path> instead of the network.
-import { createHash } from 'node:crypto';
+
 import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';

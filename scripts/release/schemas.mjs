@@ -1,4 +1,5 @@
 // Validates release files against the schemas published by the target registries and marketplaces.
+
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
@@ -13,7 +14,10 @@ const SCHEMAS = {
 };
 const MAX_WAIT_MS = 10_000;
 
-/** Loads a schema. @param folder a local mirror organized by host and path, used instead of the network */
+/**
+ * Loads a schema.
+ * @param folder a local mirror organized by host and path, used instead of the network
+ */
 async function loadSchema(address, folder) {
   try {
     if (folder !== undefined) {
@@ -27,7 +31,10 @@ async function loadSchema(address, folder) {
   }
 }
 
-/** Validates the release files. @returns one line for each invalid file and each file that couldn't be validated */
+/**
+ * Validates the release files.
+ * @returns one line for each invalid file and each file that couldn't be validated
+ */
 export async function checkSchemas(out, folder) {
   const require = createRequire(import.meta.url);
   const invalid = [];
@@ -42,7 +49,10 @@ export async function checkSchemas(out, folder) {
       continue;
     }
     const ajv = new (require(schema.$schema?.includes('2020-12') ? 'ajv/dist/2020' : 'ajv').default)({
-      ...{ allErrors: true, strict: false, validateFormats: false, logger: false },
+      allErrors: true,
+      strict: false,
+      validateFormats: false,
+      logger: false,
     });
     if (!ajv.validate(schema, value)) invalid.push(`${name}: ${ajv.errorsText(ajv.errors, { dataVar: '' })}`);
   }

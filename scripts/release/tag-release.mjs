@@ -2,6 +2,7 @@
 // nothing and the branch has no build output. This script doesn't push.
 //
 //   --no-build   Use the files that are already in dist/.
+
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';

@@ -1,5 +1,6 @@
 // Divides a plan into shards and jobs. A plan is a list of stages, each with suites `{ name, parts, partsPerJob, run }`.
 // A part is the smallest thing that can run alone: a bundled test file, or a suite that can't be split, such as `lint`.
+
 import { sourceOf } from '../build/sources.mjs';
 import { secondsOf, sortLongestFirst, sumSeconds } from './times.mjs';
 

@@ -1,5 +1,6 @@
 // Writes `reliability.json`, which combines the test counts of each campaign stage with the metrics that tests recorded
 // (test/support/reliability.ts).
+
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';

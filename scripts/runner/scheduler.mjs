@@ -1,5 +1,6 @@
 // Runs jobs in parallel, as many as the CPU has room for. A job is `{ name, run }`, where `run` resolves with test
 // counts. Jobs with the same name form a suite.
+
 import { AsyncLocalStorage } from 'node:async_hooks';
 import os from 'node:os';
 import { createOutputScanner, NOTHING, stageResults, total } from './summary.mjs';
@@ -62,7 +63,10 @@ async function runJob({ name, run }, isAlone) {
   return { name, ...counts, seconds: (performance.now() - startedAt) / 1_000, cpuSeconds: job.cpuSeconds };
 }
 
-/** Starts a job that overlaps with stages. @returns its result, once it has finished */
+/**
+ * Starts a job that overlaps with stages.
+ * @returns its result, once it has finished
+ */
 export const startInBackground = (job) => runJob(job, false);
 
 function sumBySuite(results) {

@@ -1,5 +1,6 @@
 // Runs Mocha or another command, and returns its test counts. A command fails if it runs no tests or exits without
 // reporting a result.
+
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -92,13 +93,20 @@ function filesInMemory() {
 /** Tests in these folders are deterministic, so a rerun would only hide a race condition. */
 const NEVER_RERUN = /^(?:unit|fault-injection\/(?:mutants|simulation)|integration\/(?:conformance|modules))\//;
 
-/** Runs one Mocha process. @returns the result of each file, and an unnamed failure if the process itself failed */
+/**
+ * Runs one Mocha process.
+ * @returns the result of each file, and an unnamed failure if the process itself failed
+ */
 async function runMocha(name, patterns, env, node) {
   const resultFile = path.join(fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-result-')), 'result.json');
   const [command, ...args] = [
     ...node,
     'node_modules/mocha/bin/mocha.js',
-    ...['--config', 'test/support/mocha.json', '--reporter', 'test/support/reporter.cjs', '--forbid-only'],
+    '--config',
+    'test/support/mocha.json',
+    '--reporter',
+    'test/support/reporter.cjs',
+    '--forbid-only',
     // A property test runs up to 70 times as many cases at full size.
     ...(env.CTX_TEST_SCALE === 'full' ? ['--timeout', '20m'] : []),
     ...(env.CTX_TEST_GREP ? ['--grep', env.CTX_TEST_GREP] : []),

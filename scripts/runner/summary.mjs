@@ -1,4 +1,5 @@
 // Collects what happens during a test run, and prints it at the end: times, failures, flaky files and skipped tests.
+
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';

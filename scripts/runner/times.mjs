@@ -1,5 +1,6 @@
 // The time that each part of `.ci/run` took in a recorded run. Times only balance jobs and shards, and never decide
 // whether a test runs.
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { root } from '../prepare.mjs';

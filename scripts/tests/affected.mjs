@@ -1,4 +1,5 @@
 // Guesses which test files a changed file affects.
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { listImports, listLoadedFiles } from '../build/imports.mjs';

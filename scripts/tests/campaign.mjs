@@ -1,17 +1,18 @@
 // `npm run campaign [-- --only part,part]`: runs all scalable tests at full size, which takes hours. Run the whole
 // campaign before a release, and run the relevant parts after changing the store, the consensus code or the client.
 // Some parts require root on Linux. Test counts and measurements are written to test-output/reliability.json.
+
+import { build, checkNode, ensureTools, isStrict, root } from '../prepare.mjs';
 import { testWithCurrentGit } from '../programs/current-git.mjs';
 import { installMissing, TEST_PROGRAMS } from '../programs/debian.mjs';
-import { build, checkNode, ensureTools, isStrict, root } from '../prepare.mjs';
 import { testRealAgents } from '../programs/real-agents.mjs';
 import { testRealForge } from '../programs/real-forge.mjs';
 import { testRealServices } from '../programs/real-services.mjs';
+import { ensureChrome } from '../programs/vscode-server.mjs';
 import { beginReliability, figuresOf, reliabilityEnv, writeReliability } from '../runner/reliability.mjs';
 import { failure, runStages } from '../runner/scheduler.mjs';
 import { counted, mocha } from '../runner/suites.mjs';
 import { close } from '../runner/summary.mjs';
-import { ensureChrome } from '../programs/vscode-server.mjs';
 
 const env = { CTX_TEST_SCALE: 'full', ...reliabilityEnv };
 const patternsOf = (...folders) => folders.map((folder) => `${folder}/**/*.test.js`);

@@ -1,9 +1,10 @@
 // `npm test -- --changed [<commit>]`: chooses the tests that a diff is likely to affect, and describes what is left out.
+
 import { spawnSync } from 'node:child_process';
-import { findAffectedTests } from './affected.mjs';
-import { CI, MAIN_STORY } from './plan.mjs';
 import { PRODUCT_SOURCES, sourceOf } from '../build/sources.mjs';
 import { listParts, listSuites, selectParts } from '../runner/parts.mjs';
+import { findAffectedTests } from './affected.mjs';
+import { CI, MAIN_STORY } from './plan.mjs';
 import { exitWithUsage } from './usage.mjs';
 
 /** Any change to a product can break these. */

@@ -1,15 +1,16 @@
 // Called by `.ci/run`: checks the code, and then runs the suites at small scale. Requires root on Linux.
 //   --shard <i>/<n>   run only one of n shards, which together run everything once
 //   --list            print the checks and tests instead of running them
+
 import { parseArgs } from 'node:util';
-import { installFromCondaForge } from '../programs/conda.mjs';
-import { CI, listUnscheduledTests } from './plan.mjs';
 import { checkNode, ensureTools, isStrict } from '../prepare.mjs';
+import { installFromCondaForge } from '../programs/conda.mjs';
 import { listBuildArgs, listParts, listSuites, printParts, selectShard, withJobs } from '../runner/parts.mjs';
 import { failure, print, runStage, runStages, startInBackground } from '../runner/scheduler.mjs';
 import { check, install, prepare, wholeSuite } from '../runner/suites.mjs';
 import { close, fileResults, NOTHING, total } from '../runner/summary.mjs';
 import { saveTimes, sortLongestFirst } from '../runner/times.mjs';
+import { CI, listUnscheduledTests } from './plan.mjs';
 
 /** Why the linters for workflows couldn't be installed. */
 let linterProblem;

@@ -1,5 +1,6 @@
 // `npm run test:conformance`: runs every test case under $RAFT_TESTDATA. The last line of output is `N passed, N
 // failed, N skipped`.
+
 import { build, checkNode, ensureTestPackages } from '../prepare.mjs';
 import { mocha } from '../runner/suites.mjs';
 

@@ -1,12 +1,13 @@
 // Defines what `npm test` and `.ci/run` run. campaign.mjs defines the third tier.
+
 import path from 'node:path';
+import { listTests } from '../build/sources.mjs';
 import { root } from '../prepare.mjs';
 import { testRealAgents } from '../programs/real-agents.mjs';
-import { CORES } from '../runner/scheduler.mjs';
-import { listTests } from '../build/sources.mjs';
-import { listParts } from '../runner/parts.mjs';
-import { counted, mocha, mochaSuite, wholeSuite } from '../runner/suites.mjs';
 import { ensureChrome } from '../programs/vscode-server.mjs';
+import { listParts } from '../runner/parts.mjs';
+import { CORES } from '../runner/scheduler.mjs';
+import { counted, mocha, mochaSuite, wholeSuite } from '../runner/suites.mjs';
 
 process.chdir(root);
 

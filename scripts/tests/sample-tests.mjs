@@ -1,13 +1,14 @@
 // Checks that tests don't depend on each other: picks process tests at random, and runs each one alone in a new
 // process. A step of a story runs together with the steps before it.
+
 import { spawnSync } from 'node:child_process';
 import { createHash, randomInt } from 'node:crypto';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
-import { ensureTestPackages, loadBundler, root } from '../prepare.mjs';
 import { bundleOf, listTests } from '../build/sources.mjs';
+import { ensureTestPackages, loadBundler, root } from '../prepare.mjs';
 import { WITHOUT_CERTIFICATES } from '../runner/suites.mjs';
 
 const USAGE = 'Usage: node scripts/tests/sample-tests.mjs [--count <n>] [--seed <text>] [<file or folder>…]';

@@ -2,6 +2,7 @@
 // Each round has three parts: simulations with new seeds; process kills, power failures and I/O errors on real hubs;
 // and scenarios and failovers on real clusters. Metrics from all rounds are written to test-output/reliability.json.
 // Some stages require root on Linux.
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { build, checkNode, ensureTestPackages, root } from '../prepare.mjs';

@@ -1,9 +1,10 @@
 // `npm test -- <file or folder>… [--watch] [Mocha options]`: builds only what these test files need, and runs them.
+
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { ensureTestPackages, loadBundler, root } from '../prepare.mjs';
 import { bundleOf, listTests, PRODUCT_SOURCES, watch } from '../build/sources.mjs';
+import { ensureTestPackages, loadBundler, root } from '../prepare.mjs';
 import { WITHOUT_CERTIFICATES } from '../runner/suites.mjs';
 import { exitWithUsage } from './usage.mjs';
 

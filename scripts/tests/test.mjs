@@ -1,11 +1,12 @@
 // `npm test`: runs the quick tests in two minutes. It works in a fresh clone, doesn't require root, and installs nothing
 // outside the checkout. usage.mjs lists the ways to choose other tests.
-import { chooseChangedTests } from './changed.mjs';
-import { CI, isQuick } from './plan.mjs';
+
 import { build, checkNode, ensureTestPackages } from '../prepare.mjs';
 import { listBuildArgs, listParts, listSuites, printParts, selectParts, withJobs } from '../runner/parts.mjs';
 import { runStages } from '../runner/scheduler.mjs';
 import { close } from '../runner/summary.mjs';
+import { chooseChangedTests } from './changed.mjs';
+import { CI, isQuick } from './plan.mjs';
 import { testFiles } from './test-files.mjs';
 import { exitWithUsage } from './usage.mjs';
 

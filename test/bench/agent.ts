@@ -1,4 +1,5 @@
 /** A minimal MCP client that talks to `ctx mcp` over stdio, one message per line. */
+
 import { spawn } from 'node:child_process';
 import readline from 'node:readline';
 import { CTX } from './hub';

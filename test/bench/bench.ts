@@ -1,9 +1,10 @@
 /** The context and helpers shared by all benchmark groups. */
+
+import { watchMachine } from './machine';
 import type { Peers } from './peers/peers';
 import type { Place } from './place';
 import type { Row } from './report';
 import { runRounds, type Contender, type Finished } from './rounds';
-import { watchMachine } from './machine';
 
 export interface Bench {
   readonly quick: boolean;

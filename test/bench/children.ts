@@ -2,6 +2,7 @@
  * Manages the server processes that benchmarks start. When the benchmark exits, any servers that are still running are
  * stopped by PID.
  */
+
 import { spawn, type ChildProcess } from 'node:child_process';
 import net from 'node:net';
 

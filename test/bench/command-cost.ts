@@ -1,4 +1,5 @@
 /** Measures the time and memory that a command takes. CPU time includes child processes and threads. Linux only. */
+
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';

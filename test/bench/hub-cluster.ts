@@ -1,4 +1,5 @@
 /** A three-node hub cluster of real local processes, with rate limits disabled and one registered client. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { freePort, pause, startChild, type Child } from './children';

@@ -1,4 +1,5 @@
 /** A listener that counts entries by reading only each frame's cursor. Other tests verify the stream's contents. */
+
 import { openHubSocket, type HubSocket } from './hub-socket';
 
 const ENTRIES = Buffer.from('{"kind":"entries","cursor":{"sequence":');

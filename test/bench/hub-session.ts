@@ -1,4 +1,5 @@
 /** A minimal hub session that sends numbered requests, publishes entries and parses the JSON responses. */
+
 import type { Hello, PublishResult, ServerMessage } from '../../core/protocol/responses';
 import { openHubSocket, type HubSocket } from './hub-socket';
 import { payload } from './payload';
@@ -78,7 +79,10 @@ export class HubSession {
     return this.send((number) => JSON.stringify({ ...request, request: number }));
   }
 
-  /** Publishes many entries in one request. @returns their sequence numbers */
+  /**
+   * Publishes many entries in one request.
+   * @returns their sequence numbers
+   */
   async publishMany(count: number): Promise<readonly number[]> {
     const entries = Array.from({ length: count }, () => entryText((published += 1)));
     return sequencesOf(

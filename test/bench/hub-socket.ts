@@ -3,6 +3,7 @@
  * servers. The client uses a raw socket and a manual handshake, splits frames without copying, and delivers payloads as
  * bytes.
  */
+
 import { randomBytes } from 'node:crypto';
 import { SUBPROTOCOL } from '../../core/protocol/responses';
 import { connectPeer, type PeerSocket } from './peers/socket';

@@ -1,13 +1,14 @@
 /** Runs a real hub process with `ctx hub start`, with rate limits disabled and one registered client. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { startChild, type Child } from './children';
 import { Deliveries } from './deliveries';
 import { openHubListener } from './hub-listener';
 import { HubSession } from './hub-session';
+import type { HubSocket } from './hub-socket';
 import type { FanOut } from './loops';
 import { cpuSeconds } from './machine';
-import type { HubSocket } from './hub-socket';
 
 export const HUB_DURABILITY = 'hub: fdatasync before acknowledging';
 

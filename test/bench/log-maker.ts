@@ -1,4 +1,5 @@
 /** Fills a data directory with benchmark entries. */
+
 import { fillLog } from '../support/fill-log';
 import { payload } from './payload';
 

@@ -2,6 +2,7 @@
  * Closed-loop load generators shared by all contenders. Each generator waits for a response before sending its next
  * request.
  */
+
 import { within } from './children';
 import type { Sample } from './rounds';
 

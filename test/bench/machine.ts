@@ -2,6 +2,7 @@
  * Reads per-process CPU time (in nanoseconds), memory and background load from Linux's /proc. On other systems, these
  * metrics are reported as unavailable.
  */
+
 import fs from 'node:fs';
 import os from 'node:os';
 

@@ -2,17 +2,18 @@
  * The `npm run bench` entry point, which runs the selected benchmark groups, prints a table for each group and writes
  * test-output/bench.json. A missed performance goal never causes the run to fail.
  */
-import { findPeers, describePeers } from './peers/peers';
+
 import type { Bench, Group } from './bench';
 import { adoptionGroup } from './groups/adoption';
 import { checkGroup } from './groups/check';
+import { checkoutGuidesGroup } from './groups/checkout-guides';
 import { clusterGroup } from './groups/cluster';
 import { commandsGroup } from './groups/commands';
 import { editorGroup } from './groups/editor';
 import { fanOutGroup } from './groups/fanout';
+import { guidesGroup } from './groups/guides';
 import { idleGroup } from './groups/idle';
 import { memoryGroup } from './groups/memory';
-import { guidesGroup } from './groups/guides';
 import { mirrorGroup, mirrorNodesGroup } from './groups/mirror';
 import { pageGroup } from './groups/page';
 import { postgresGroup } from './groups/postgres';
@@ -21,7 +22,6 @@ import { promptsGroup } from './groups/prompts';
 import { publishGroup } from './groups/publish';
 import { recallGroup } from './groups/recall';
 import { recordsGroup } from './groups/records';
-import { checkoutGuidesGroup } from './groups/checkout-guides';
 import { recoveryGroup } from './groups/recovery';
 import { replayGroup } from './groups/replay';
 import { searchGroup } from './groups/search';
@@ -29,6 +29,7 @@ import { semanticGroup } from './groups/semantic';
 import { shareToSeenGroup } from './groups/share-to-seen';
 import { startupGroup } from './groups/startup';
 import { describeMachine } from './machine';
+import { findPeers, describePeers } from './peers/peers';
 import { Place } from './place';
 import { formatTable, writeJson, type Row } from './report';
 

@@ -2,6 +2,7 @@
  * The benchmarks' scratch directory. The directory must be on a real disk, because fdatasync takes no time on an
  * in-memory file system.
  */
+
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Builds result rows from the benchmark rounds, and outputs the rows as a table and as JSON. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { compare, keepQuiet, type Comparison, type Finished } from './rounds';
@@ -47,7 +48,10 @@ export interface ComparisonSpec {
 const meets = (goal: Goal, value: number): boolean =>
   goal.kind === 'at least' ? value >= goal.value : value <= goal.value;
 
-/** Builds a row that compares two contenders. @param wanted the number of quiet rounds requested */
+/**
+ * Builds a row that compares two contenders.
+ * @param wanted the number of quiet rounds requested
+ */
 export function comparisonRow(finished: Finished, wanted: number, spec: ComparisonSpec): Row {
   const { group, name, unit, goal, durability, note } = spec;
   const base = { group, name, against: spec.other, unit, durability, ...(goal && { goal }), ...(note && { note }) };

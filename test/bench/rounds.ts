@@ -3,6 +3,7 @@
  * median of the per-round ratios. Rounds with too much background load are discarded. This module is independent of the
  * workload.
  */
+
 import { median, quantile } from './statistics';
 
 /** The work done in a time slice, and how long that work took in wall-clock seconds or server CPU seconds. */
@@ -120,7 +121,10 @@ export interface Comparison {
   readonly rounds: number;
 }
 
-/** Compares two contenders. @returns `undefined` if no round includes both */
+/**
+ * Compares two contenders.
+ * @returns `undefined` if no round includes both
+ */
 export function compare(
   rounds: readonly Round[],
   ours: string,

@@ -1,4 +1,5 @@
 /** Runs a Node script to completion, as a user would. */
+
 import { spawn } from 'node:child_process';
 import type { Sample } from './rounds';
 
@@ -7,7 +8,10 @@ export interface RunIn {
   readonly env: NodeJS.ProcessEnv;
 }
 
-/** Runs Node with the given arguments. @throws Error containing stderr if the exit code is nonzero */
+/**
+ * Runs Node with the given arguments.
+ * @throws Error containing stderr if the exit code is nonzero
+ */
 export function runNode(args: readonly string[], { cwd, env }: RunIn): Promise<void> {
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, args, { cwd, env, stdio: ['ignore', 'ignore', 'pipe'] });

@@ -1,4 +1,5 @@
 /** Derives what users typically have from the benchmark's long entries: short entries, typos and longer prompts. */
+
 import { createHash } from 'node:crypto';
 
 const SHORT_ENTRY_COUNT = 300;
@@ -44,7 +45,10 @@ export const listTitleWords = (entry: Entry): string[] =>
     .map((word) => word.toLowerCase())
     .sort((a, b) => b.length - a.length);
 
-/** Swaps, drops, adds or replaces one letter, at any position. @param seed determines the typo */
+/**
+ * Swaps, drops, adds or replaces one letter, at any position.
+ * @param seed determines the typo
+ */
 export function mistype(word: string, seed: string): string {
   const index = hash(`position ${seed}`) % (word.length - 1);
   const letter = String.fromCharCode(97 + (hash(`letter ${seed}`) % 26));
@@ -59,7 +63,10 @@ export function mistype(word: string, seed: string): string {
   return typos[hash(`kind ${seed}`) % typos.length] ?? word;
 }
 
-/** Surrounds a prompt with two other sentences, or appends both. @param index determines the sentences and their place */
+/**
+ * Surrounds a prompt with two other sentences, or appends both.
+ * @param index determines the sentences and their place
+ */
 export function lengthenPrompt(prompt: string, index: number, sentences: readonly string[]): string {
   const [first, second] = [1, 2].map((offset) =>
     (sentences[(7 * index + 13 * offset) % sentences.length] ?? '').replace(/(?<![.!?])$/, '.'),

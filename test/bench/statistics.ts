@@ -2,6 +2,7 @@
  * Basic statistics for benchmarks. Every function throws on an empty list, because a result with no data indicates a
  * bug.
  */
+
 import assert from 'node:assert/strict';
 
 /** Returns a quantile, interpolating linearly between the nearest ranks. `share` is in [0, 1]. */

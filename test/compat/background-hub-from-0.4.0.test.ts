@@ -1,4 +1,5 @@
 /** Version 0.4.0 knows nothing about saved options, so it neither uses nor removes them. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { readHubFile } from '../../core/machine/local-hub/hub-file';

@@ -1,4 +1,5 @@
 /** Version 0.8.0 ignores `is_browser`, so neither a sign-in link nor a browser's session may work there. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { openSession } from '../../core/client/transport/hub-session';
@@ -7,11 +8,11 @@ import { deriveInvitationToken } from '../../core/protocol/invitation';
 import { formatToken, splitTrust, withTrust } from '../../core/protocol/token';
 import { deriveLinkRecord } from '../../hub/sign-in/browser-link';
 import { whoLeads } from '../support/cluster-clients';
+import { freePorts, secretFileIn, startNode } from '../support/cluster-processes';
 import { hubCommand } from '../support/hub-log';
 import { type HubProcess, startHub } from '../support/hub-process';
 import { operate } from '../support/people';
 import { removeTempDirs, tempDir } from '../support/processes';
-import { freePorts, secretFileIn, startNode } from '../support/cluster-processes';
 import { unpackReleasedProgram } from '../support/released';
 import { redeemLink, requestPage } from '../support/web-ui-client';
 

@@ -1,4 +1,5 @@
 /** Version 0.8.0 published the comments in a record's front matter. */
+
 import assert from 'node:assert/strict';
 import { type HubProcess, startHub } from '../support/hub-process';
 import { operate } from '../support/people';

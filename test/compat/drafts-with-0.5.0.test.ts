@@ -1,4 +1,5 @@
 /** A hub announces drafts only once no node of 0.5.0 is left, and clients of 0.5.0 can read them. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Entries that version 0.4.0 wrote, imported or shared, when it still sent all text up to the next heading. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { clone, commit, edit, git } from '../support/git';

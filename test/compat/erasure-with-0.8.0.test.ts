@@ -1,7 +1,9 @@
 /** Erasure works before, during and after an upgrade, and a rollback loses only the check for erased lines. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { getAt } from '../../core/base/get-at';
 import { whoLeads } from '../support/cluster-clients';
 import { freePorts, secretFileIn, startNode } from '../support/cluster-processes';
 import { hubCommand, logFile } from '../support/hub-log';
@@ -13,7 +15,6 @@ import { succeeded } from '../support/projects';
 import { unpackReleasedProgram } from '../support/released';
 import { joinTeam, startProject } from '../support/team';
 import { formatAdr, newUpstream } from '../support/upstream';
-import { getAt } from '../../core/base/get-at';
 
 const PAUSE = 'docs/adr/0001-pause.md';
 const describeLoss = (customer: string): string => `We pause, because ${customer} is leaving.`;

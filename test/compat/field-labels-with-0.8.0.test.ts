@@ -1,7 +1,9 @@
 /** However its label is spelled, a change to a field has the same effect for this version and for 0.8.0. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import fc from 'fast-check';
+import { toStanding } from '../../core/entry/standing';
 import { getDeclaredStage } from '../../core/entry/status';
 import { buildRetiredFields, isRemoval, REMOVED_STATUS } from '../../core/lifecycle/verdicts';
 import { parseText } from '../../core/markdown/add-drafts';
@@ -14,7 +16,6 @@ import { removeTempDirs } from '../support/processes';
 import { newProject, succeeded } from '../support/projects';
 import { unpackReleasedProgram } from '../support/released';
 import { runCommand } from '../support/run-command';
-import { toStanding } from '../../core/entry/standing';
 
 const listSpellings = (name: string): string[] => [
   `**${name}**: `,

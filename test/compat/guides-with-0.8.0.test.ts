@@ -1,4 +1,5 @@
 /** A program that reads the JSON of 0.8.0 notices no guide, except in how a search ranks and corrects. */
+
 import assert from 'node:assert/strict';
 import { commit } from '../support/git';
 import { type HubProcess, startHub } from '../support/hub-process';

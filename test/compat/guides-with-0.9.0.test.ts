@@ -1,4 +1,5 @@
 /** An upgrade publishes no page that the operator of a 0.9.0 hub hasn't agreed to, and a rollback loses no hold. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Nodes that each run mirrors are upgraded, rolled back and upgraded again, and lose no setting or hold. */
+
 import assert from 'node:assert/strict';
 import { ENGINES, type MirrorNode, MirrorNodes } from '../support/mirror-nodes';
 import { isPostgresHere } from '../support/postgres-server';

@@ -1,4 +1,5 @@
 /** A cluster mirrors nothing while a node runs 0.6.0. After that, a mirror outlasts its leader, and laptops of 0.6.0 work. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** A hub of 0.7.0 is upgraded and rereads its mirror, while a reader stays on 0.7.0. */
+
 import assert from 'node:assert/strict';
 import { isTeamHub } from '../../core/machine/local-hub/private-hub';
 import { git } from '../support/git';

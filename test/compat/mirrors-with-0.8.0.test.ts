@@ -1,4 +1,5 @@
 /** A hub with mirrored guides serves a client of 0.8.0, is rolled back to that version, and is upgraded again. */
+
 import assert from 'node:assert/strict';
 import { filesWith } from '../support/files-with';
 import { hubCommand } from '../support/hub-log';

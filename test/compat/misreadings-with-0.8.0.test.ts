@@ -1,4 +1,5 @@
 /** Version 0.8.0 misread some labels, dates and statuses, and its redactions have only a hash of the whole content. */
+
 import assert from 'node:assert/strict';
 import { commit } from '../support/git';
 import { type HubProcess, startHub } from '../support/hub-process';

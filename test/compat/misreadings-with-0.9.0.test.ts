@@ -1,4 +1,5 @@
 /** Version 0.9.0 took some partial replacements for whole ones, a template for a record, and a comment for a status. */
+
 import assert from 'node:assert/strict';
 import { commit } from '../support/git';
 import { type HubProcess, startHub } from '../support/hub-process';

@@ -1,4 +1,5 @@
 /** A cluster never lets a node of release 21d5981 serve tokens whose restrictions that release ignores. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** The feed in a team, and on a machine, where version 0.3.0 and this version are both in use. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

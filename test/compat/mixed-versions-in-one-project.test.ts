@@ -1,4 +1,5 @@
 /** Tests alternating between a released version and the current one in the same projects on one machine. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Tests that hubs, clients and operator commands of a released version interoperate with the current version. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Writing, editing and deleting in a team, and in one folder, where version 0.3.0 is also in use. */
+
 import assert from 'node:assert/strict';
 import { commit, clone, git } from '../support/git';
 import { type HubProcess, startHub } from '../support/hub-process';
@@ -31,7 +32,10 @@ story('writing next to version 0.3.0 (needs a POSIX shell)', () => {
     return entries.map(({ title, standing }) => (standing === 'past' ? `${title} (retired)` : title)).sort();
   }
 
-  /** Shares everything with 0.3.0, in both clones. @returns the number of lines that this added to the log */
+  /**
+   * Shares everything with 0.3.0, in both clones.
+   * @returns the number of lines that this added to the log
+   */
   async function shareAllWithOld(): Promise<number> {
     const count = logOf(hub).length;
     for (const project of [author, teammate])

@@ -1,4 +1,5 @@
 /** Versions 0.2.0 and 0.3.0 must neither fail on the checks that they don't know, nor apply one without its conditions. */
+
 import assert from 'node:assert/strict';
 import {
   newRepository,

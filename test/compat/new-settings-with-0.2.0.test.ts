@@ -1,4 +1,5 @@
 /** Version 0.2.0 must neither fail on the settings that it doesn't know, nor apply a rule without them. */
+
 import assert from 'node:assert/strict';
 import {
   newRepository,

@@ -2,11 +2,11 @@
  * The current version opens the data of release `21d5981` unchanged: hubs, a cluster, joined machines, and projects
  * with pending entries. PostgreSQL is covered in test/integration/postgres.
  */
+
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import type { HubProcess } from '../support/hub-process';
-import { assertAnswersKept, assertKept, membersOf } from '../support/released-interfaces';
 import { copyWithModes, preloading, removeTempDirs, until } from '../support/processes';
 import { succeeded } from '../support/projects';
 import { rawSession, type Message, type RawSession } from '../support/raw-session';
@@ -18,6 +18,7 @@ import {
   unpackReleasedProgram,
   type Released,
 } from '../support/released';
+import { assertAnswersKept, assertKept, membersOf } from '../support/released-interfaces';
 import { story } from '../support/story';
 
 /** The expiration time of the invitation in the released data. */
@@ -36,7 +37,10 @@ interface Answer {
   readonly peers: readonly { readonly reachable: boolean }[];
 }
 
-/** Replays the messages that a released client and operator sent. @returns the fields of the hub's responses */
+/**
+ * Replays the messages that a released client and operator sent.
+ * @returns the fields of the hub's responses
+ */
 async function messagesOf(hub: HubProcess, recorded: string): Promise<readonly string[]> {
   const admin = await rawSession(hub.address, hub.adminToken);
   let client: RawSession | undefined;

@@ -2,16 +2,17 @@
  * The current version opens the data of release `a40b16b`: SQLite caches, agent and repository tokens, replaced,
  * confirmed and flagged entries, imported records and agent setup. Its JSON output keeps every released field.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { connectAgent } from '../support/agent-client';
 import { filesWith } from '../support/files-with';
 import { git } from '../support/git';
 import type { HubProcess } from '../support/hub-process';
-import { membersOf } from '../support/released-interfaces';
 import { ctx, removeTempDirs } from '../support/processes';
 import { DECISION_FIELDS, logOf, succeeded } from '../support/projects';
 import { A40B16B_PORT, takeReleasedPorts, unpackReleased, type Released } from '../support/released';
+import { membersOf } from '../support/released-interfaces';
 import { runCommand } from '../support/run-command';
 import { story } from '../support/story';
 

@@ -1,8 +1,9 @@
 /** The current version opens the data of the releases whose archives come with a script that checks it. */
+
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { spawnSync } from 'node:child_process';
 import { CACHED_CODE, CTX, hasGit, removeTempDirs, run } from '../support/processes';
 import { takeReleasedPorts, unpackReleased } from '../support/released';
 

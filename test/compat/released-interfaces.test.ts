@@ -2,6 +2,7 @@
  * Released commands, flags, exit codes, routes, metrics, MCP tools and settings exist in every later version. JSON
  * output fields are checked in `test/integration/cli/command-line/json-output.test.ts`, which runs every command.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -11,9 +12,9 @@ import { connectAgent, startAgent, type AgentClient } from '../support/agent-cli
 import { makeAuthority, makePair } from '../support/certificates';
 import { freePorts, secretFileIn, startNode } from '../support/cluster-processes';
 import { startHub } from '../support/hub-process';
-import { assertKept, membersOf, readKept } from '../support/released-interfaces';
 import { ctx, removeTempDirs, tempDir, userEnv } from '../support/processes';
 import { newProject, succeeded } from '../support/projects';
+import { assertKept, membersOf, readKept } from '../support/released-interfaces';
 import { runCommand } from '../support/run-command';
 
 /** Lists all commands and command groups in the completion script. */

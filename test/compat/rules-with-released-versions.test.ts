@@ -2,16 +2,17 @@
  * Releases before 0.2.0 know nothing about rules. They must carry them, and must not retire them. Version 0.2.0 must
  * exchange rules with the current version.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { assertNoChange, newRepository, readProjectFile, TIMESTAMP_RULE, writeRule } from '../support/followed-rules';
 import { clone, commit, edit } from '../support/git';
 import { startHub } from '../support/hub-process';
 import { operate } from '../support/people';
 import { CTX, type Finished, hasGit, removeTempDirs } from '../support/processes';
 import { type CliProject, connect, logOf, succeeded } from '../support/projects';
 import { RELEASES_BEFORE_RULES, unpackReleasedProgram } from '../support/released';
-import { assertNoChange, newRepository, readProjectFile, TIMESTAMP_RULE, writeRule } from '../support/followed-rules';
 import { runCommand } from '../support/run-command';
 
 for (const release of RELEASES_BEFORE_RULES)

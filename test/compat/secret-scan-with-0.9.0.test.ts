@@ -1,4 +1,5 @@
 /** Version 0.9.0 reports some harmless text as a secret, and its hub scans whatever it is sent. */
+
 import assert from 'node:assert/strict';
 import { type HubProcess, startHub } from '../support/hub-process';
 import { removeTempDirs } from '../support/processes';

@@ -1,4 +1,5 @@
 /** Version 0.2.0 ignores links and expiry, so no node of that version may serve clients of a hub that uses them. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Version 0.9.0 can't end a web UI session. Signing out says so beside it, and doesn't prevent a rollback. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { getAt } from '../../core/base/get-at';

@@ -1,4 +1,5 @@
 /** `ctx status` reads the local index, and must report what 0.8.0 finds by parsing every file. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Released versions share the cache, and don't know that it holds the terms of long entries a second time. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { filesWith } from '../support/files-with';

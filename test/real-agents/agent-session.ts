@@ -1,4 +1,5 @@
 /** Runs an agent program for one prompt, with an empty environment, and returns what the model was sent. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import os from 'node:os';

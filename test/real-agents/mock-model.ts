@@ -2,6 +2,7 @@
  * A scripted model on loopback that records every request. It speaks four APIs: Anthropic Messages, OpenAI Responses,
  * OpenAI Chat Completions and Gemini.
  */
+
 import { once } from 'node:events';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -1,4 +1,5 @@
 /** How to point each agent program at the mock model, and what its tools are called. */
+
 import type { ToolCall } from './mock-model';
 
 interface ProgramSetup {

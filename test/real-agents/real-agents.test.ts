@@ -2,6 +2,7 @@
  * Runs real agent programs against a scripted model, and checks what the model is told. Starting a program is
  * expensive, so each test checks many things. The last request of each program is saved in `test-output/`.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Decisions in pull requests on a real Gitea, as a reader in another repository sees them. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Creates repositories on Gitea: a developer's project, and a mirror of ctx Hub. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { CTX, tempDir } from '../support/processes';

@@ -2,6 +2,7 @@
  * A runner for Gitea Actions. Gitea itself reads the workflows, starts the jobs, and issues their tokens and secrets.
  * Its own runner isn't packaged, so this one hands each job to act, which that runner is built on.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

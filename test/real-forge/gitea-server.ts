@@ -1,4 +1,5 @@
 /** A real Gitea on loopback, with the organization `acme`. */
+
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';

@@ -1,4 +1,5 @@
 /** The check and update jobs on a real Gitea, in situations that the rollout doesn't reach. */
+
 import assert from 'node:assert/strict';
 import { assertJob, createCiToken, formatSqlRule } from '../support/code-host/hosted-project';
 import { type HubProcess, startHub } from '../support/hub-process';

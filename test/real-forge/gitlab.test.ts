@@ -1,4 +1,5 @@
 /** The GitLab template, run by gitlab-ci-local. Gitea serves the repositories, so there is no GitLab API. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { assertJob, createCiToken, formatSqlRule } from '../support/code-host/hosted-project';

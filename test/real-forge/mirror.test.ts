@@ -1,4 +1,5 @@
 /** Mirrors of private repositories on a real Gitea, over HTTP and over SSH. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -38,7 +39,10 @@ describe(`mirrors of Gitea${FORGE_HINT}`, function () {
     return entries.map(({ stage, title }) => `${stage}: ${title}`).sort();
   }
 
-  /** Grants access step by step, and checks the advice before each. @returns a function that revokes it */
+  /**
+   * Grants access step by step, and checks the advice before each.
+   * @returns a function that revokes it
+   */
   const protocols: Record<string, (name: string) => Promise<{ url: string; revoke: () => Promise<unknown> }>> = {
     http: async (name) => {
       const url = `${gitea.url}/acme/${name}.git`;

@@ -1,4 +1,5 @@
 /** `ctx hub mirror --org` with a real Gitea, whose pages have three repositories. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

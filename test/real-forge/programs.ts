@@ -1,4 +1,5 @@
 /** Finds and runs the programs that scripts/programs/real-forge.mjs installs. */
+
 import path from 'node:path';
 import { CACHED_CODE, type Finished, run } from '../support/processes';
 

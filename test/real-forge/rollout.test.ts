@@ -1,6 +1,7 @@
 /**
  * An operator follows docs/using/rollout.md on a real Gitea, changes one rule, and sees it merged in every repository.
  */
+
 import assert from 'node:assert/strict';
 import { GuideReader, readGuideCode } from '../support/code-host/guide-reader';
 import { assertJob, formatSqlRule } from '../support/code-host/hosted-project';

@@ -1,4 +1,5 @@
 /** A real browser signs in to a hub through a real Gitea. */
+
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import type { Browser } from 'playwright-core';
@@ -49,7 +50,10 @@ story(`signing in through Gitea${FORGE_HINT}`, function () {
     removeTempDirs();
   });
 
-  /** Makes a renewal due, and waits for it. @returns why it failed */
+  /**
+   * Makes a renewal due, and waits for it.
+   * @returns why it failed
+   */
   async function renew(): Promise<string | undefined> {
     const readSignIn = async () => (await readJoinedHubs(ada.env))[0]?.sign_in ?? assert.fail();
     const before = await readSignIn();

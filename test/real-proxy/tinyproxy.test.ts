@@ -1,4 +1,5 @@
 /** A user, a hub and the model's mirror are on three networks, which only a real proxy with a password connects. */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -42,7 +43,10 @@ story('a company whose only route is a proxy with a password (needs root and tin
     const proxy = login === undefined ? '' : `http://${login}@10.0.${host === server ? 1 : 0}.1:3128`;
     const env = userEnv(home, {
       ...Object.fromEntries(['HTTPS', 'HTTP', 'ALL', 'NO'].map((name) => [`${name}_PROXY`, ''])),
-      ...{ https_proxy: proxy, http_proxy: proxy, all_proxy: '', no_proxy: '' },
+      https_proxy: proxy,
+      http_proxy: proxy,
+      all_proxy: '',
+      no_proxy: '',
       HF_ENDPOINT: 'https://ctx:hunter3%@mirror.example.org',
       NODE_EXTRA_CA_CERTS: caFile,
     });

@@ -1,4 +1,5 @@
 /** ctx takes turns with Debian's adr-tools and a pinned log4brains in one folder of ADRs. */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';

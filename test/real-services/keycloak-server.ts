@@ -1,4 +1,5 @@
 /** A real Keycloak on loopback, with a certificate from a private authority and the realm `acme`. */
+
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -51,7 +52,10 @@ export class KeycloakServer {
     await this.running.finished;
   }
 
-  /** Sends a request to the admin API. @param route the part after `/admin/realms` */
+  /**
+   * Sends a request to the admin API.
+   * @param route the part after `/admin/realms`
+   */
   async api<T>(method: string, route: string, body?: object): Promise<T> {
     const credentials = `grant_type=password&client_id=admin-cli&username=admin&password=${this.password}`;
     const tokens = await this.send('POST', '/realms/master/protocol/openid-connect/token', FORM, credentials);
@@ -71,7 +75,10 @@ export class KeycloakServer {
     return `/acme/users/${user?.id}`;
   }
 
-  /** Plays a browser that submits the login form. @returns the loopback address that it ends at, without loading it */
+  /**
+   * Plays a browser that submits the login form.
+   * @returns the loopback address that it ends at, without loading it
+   */
   async logIn(signInUrl: string, username: string): Promise<string> {
     const page = await this.send('GET', signInUrl);
     const [, action = ''] = /<form [^>]*action="([^"]+)"/.exec(page.text) ?? assert.fail(page.text);

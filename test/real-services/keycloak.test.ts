@@ -1,4 +1,5 @@
 /** People sign in through a real Keycloak that is set up as docs/hosting/team.md says. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -23,7 +24,9 @@ const CLIENT = {
   redirectUris: [DEFAULT_REDIRECT_URI],
   protocolMappers: [
     {
-      ...{ name: 'groups', protocol: 'openid-connect', protocolMapper: 'oidc-group-membership-mapper' },
+      name: 'groups',
+      protocol: 'openid-connect',
+      protocolMapper: 'oidc-group-membership-mapper',
       config: { 'claim.name': 'groups', 'id.token.claim': 'true', 'full.path': 'true' },
     },
   ],

@@ -1,4 +1,5 @@
 /** A real Prometheus scrapes three nodes as the manual says, and evaluates the shipped rules with their real delays. */
+
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -2,6 +2,7 @@
  * T26: users who are restricted, removed or unapproved cannot bypass their restrictions, and operator commands actually
  * do what their output says.
  */
+
 import assert from 'node:assert/strict';
 import { openSession } from '../../core/client/transport/hub-session';
 import { readable } from '../support/access';

@@ -2,6 +2,7 @@
  * T19: an agent that searches the project's files can find entries from other projects, even though the files that
  * contain those entries are ignored by Git.
  */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { commit, git } from '../support/git';

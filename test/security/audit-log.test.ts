@@ -2,6 +2,7 @@
  * Tests what the audit log and the hub log record about rejected requests. Also checks that neither log can fill the
  * disk.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import http from 'node:http';

@@ -1,11 +1,12 @@
 /** The hub accepts tokens in only one header, and all authentication errors look the same. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import https from 'node:https';
 import path from 'node:path';
 import tls from 'node:tls';
-import { formatToken, parseToken, splitTrust, type Token } from '../../core/protocol/token';
 import { SUBPROTOCOL } from '../../core/protocol/responses';
+import { formatToken, parseToken, splitTrust, type Token } from '../../core/protocol/token';
 import { registerClient, startHub, type HubProcess, type RegisteredClient } from '../support/hub-process';
 import { removeTempDirs } from '../support/processes';
 import { rawSession, upgradeStatus } from '../support/raw-session';
@@ -20,7 +21,10 @@ describe('authentication', () => {
   let hub: HubProcess;
   let client: RegisteredClient;
 
-  /** Sends an upgrade request with the given header lines. @returns the raw response */
+  /**
+   * Sends an upgrade request with the given header lines.
+   * @returns the raw response
+   */
   const upgradeBytes = (lines: readonly string[], target = '/'): Promise<string> =>
     new Promise((resolve, reject) => {
       let answer = '';

@@ -1,9 +1,10 @@
 /** The rules of sign-in links and of single sign-on in the web UI, over HTTP. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { findLinkOrigin } from '../../hub/network/link-origin';
 import { parseSsoConfig } from '../../hub/config/sso-config';
+import { findLinkOrigin } from '../../hub/network/link-origin';
 import { makeAuthority, makePair, TEST_KEY } from '../support/certificates';
 import { hubCommand } from '../support/hub-log';
 import { type HubProcess, startHub } from '../support/hub-process';

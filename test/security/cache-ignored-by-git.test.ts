@@ -2,6 +2,7 @@
  * T18: entries from other projects are never committed, regardless of which files the repository ignores or already
  * tracks.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

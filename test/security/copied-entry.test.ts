@@ -1,15 +1,16 @@
 /**
  * T21: when an entry is copied from another project, ctx strips invisible text and records where the entry came from.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import fc from 'fast-check';
-import { copyEntryToDraft } from '../../core/markdown/draft';
-import { ENTRY_TYPES, normalizeContent, type EntryType } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { addEntry } from '../../core/client/project/context-file';
-import { renderDraft } from '../../core/markdown/render';
+import { ENTRY_TYPES, normalizeContent, type EntryType } from '../../core/entry/entry';
 import type { UntrustedEntry } from '../../core/entry/untrusted-text';
+import { copyEntryToDraft } from '../../core/markdown/draft';
+import { renderDraft } from '../../core/markdown/render';
 import { WHOLE_TEXTS } from '../support/hostile-entries';
 import { removeTempDirs } from '../support/processes';
 import { scaled } from '../support/scale';
@@ -20,7 +21,12 @@ const OUR_COMMENT = `<!-- ctx:id=${OWN.id} -->`;
 const ORIGIN = '**Copied from**: shop #12 (ada, 2026-12-17)';
 
 const entryOf = (type: EntryType, content: string): UntrustedEntry => ({
-  ...{ type, content, origin: 'shop', client: 'ada@laptop', sequence: 12, timestamp: '2026-12-17T09:00:00Z' },
+  type,
+  content,
+  origin: 'shop',
+  client: 'ada@laptop',
+  sequence: 12,
+  timestamp: '2026-12-17T09:00:00Z',
 });
 
 describe('T21: a copied entry', () => {

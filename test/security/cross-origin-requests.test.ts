@@ -1,6 +1,7 @@
 /**
  * A web page in a developer's browser cannot use the hub, even with a host name that resolves to 127.0.0.1.
  */
+
 import assert from 'node:assert/strict';
 import http from 'node:http';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';

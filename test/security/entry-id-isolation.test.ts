@@ -1,11 +1,12 @@
 /**
  * T14: IDs are scoped to a project, so no project can claim another project's IDs or find out whether they are in use.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { deriveId } from '../../core/markdown/model';
 import { sha256 } from '../../core/machine/files/sha256';
+import { deriveId } from '../../core/markdown/model';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { removeTempDirs } from '../support/processes';
 import { connect, logOf, newProject, succeeded } from '../support/projects';

@@ -1,4 +1,5 @@
 /** After an unexpected error, the hub logs the error and stops without acknowledging anything else. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

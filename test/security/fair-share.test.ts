@@ -1,7 +1,8 @@
 /** T13: if one project floods the hub, users and agents can still see and find entries from other projects. */
+
 import assert from 'node:assert/strict';
-import { startHub, type HubProcess } from '../support/hub-process';
 import { fillLog } from '../support/fill-log';
+import { startHub, type HubProcess } from '../support/hub-process';
 import { removeTempDirs } from '../support/processes';
 import { connect, newProject, succeeded, type CliProject } from '../support/projects';
 

@@ -2,6 +2,7 @@
  * T25: a repository can configure Git to run programs. When ctx queries Git for changes or tracked files, none of those
  * programs may run.
  */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

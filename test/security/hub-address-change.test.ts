@@ -1,10 +1,11 @@
 /** T07: clients continue to work after the hub has announced a new certificate and new addresses. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { openSession } from '../../core/client/transport/hub-session';
 import { makeAuthority, makePair } from '../support/certificates';
-import { type HubProcess, registerClient, startHub } from '../support/hub-process';
 import { onEachLayout } from '../support/deployments';
+import { type HubProcess, registerClient, startHub } from '../support/hub-process';
 import { joined } from '../support/people';
 import { removeTempDirs, tempDir, until } from '../support/processes';
 import { connect, mirroredIds, newProject, projectAt, succeeded } from '../support/projects';

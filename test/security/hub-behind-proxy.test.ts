@@ -2,6 +2,7 @@
  * Behind a proxy that terminates TLS, clients can't check the hub key. They move there only if the hub signs their
  * challenge and that very address, or if the user vouches for the server.
  */
+
 import assert from 'node:assert/strict';
 import { createPublicKey, sign } from 'node:crypto';
 import fs from 'node:fs';
@@ -13,8 +14,8 @@ import { json } from 'node:stream/consumers';
 import { WebSocketServer } from 'ws';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { withSession, openSession } from '../../core/client/transport/hub-session';
-import { formatInvitation } from '../../core/protocol/invitation';
 import { formatIdentityStatement, type IdentityProof } from '../../core/protocol/hub-identity';
+import { formatInvitation } from '../../core/protocol/invitation';
 import { generateHubKey } from '../../hub/network/tls-certificate';
 import { followAdvice } from '../support/advice';
 import { makeAuthority, makePair, type Pair } from '../support/certificates';

@@ -2,6 +2,7 @@
  * T01: a client sends no secrets until the hub has proved its identity, even if another program has taken over the
  * hub's port.
  */
+
 import assert from 'node:assert/strict';
 import https from 'node:https';
 import net from 'node:net';

@@ -2,21 +2,30 @@
  * T12: every function that parses untrusted text runs in linear time on any input. See worst-case-input.test.ts for
  * tests of whole commands.
  */
+
 import assert from 'node:assert/strict';
 import { buildAgentPacket, rankSharedEntries } from '../../core/agent/context-packet';
+import { formatFullGuide } from '../../core/agent/guide-results';
+import { formatSearchAnswer } from '../../core/agent/tool-results';
+import { HubError } from '../../core/base/errors';
+import { checkContent, type EntryType, normalizeContent, getTitle } from '../../core/entry/entry';
+import { renderUntrustedEntry, toSingleLine } from '../../core/entry/untrusted-text';
+import { buildVersionChains } from '../../core/entry/version-chains';
+import { toGuideView } from '../../core/guides/guide';
+import { parseSource } from '../../core/import/convert-sources';
+import { parseImportFile } from '../../core/import/parse-file';
+import { describeGuideText, resolvePathTargets } from '../../core/machine/cache-db/path-targets';
 import { diagnose } from '../../core/markdown/diagnose';
 import { checkDraft, cleanDraft, parseContent } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
 import { insertEntry } from '../../core/markdown/insert';
 import type { Draft } from '../../core/markdown/model';
 import { parseContext } from '../../core/markdown/parse';
-import { checkContent, type EntryType, normalizeContent, getTitle } from '../../core/entry/entry';
-import { HubError } from '../../core/base/errors';
-import { renderUntrustedEntry, toSingleLine } from '../../core/entry/untrusted-text';
-import { parseSource } from '../../core/import/convert-sources';
+import { findSecret } from '../../core/protocol/secret-scanner';
+import { parseStrictJson } from '../../core/protocol/strict-json';
 import { readRecordFile } from '../../core/records/read-file';
-import { parseImportFile } from '../../core/import/parse-file';
-import { buildVersionChains } from '../../core/entry/version-chains';
+import { answerSearch, NO_ENTRIES } from '../../core/search/answer';
+import { findExcerpts, toBriefLines } from '../../core/search/entry-passage';
 import {
   parseAllWordsQuery,
   parseQuery,
@@ -24,25 +33,25 @@ import {
   searchInMemory,
   extractTopic,
 } from '../../core/search/search';
-import { findSecret } from '../../core/protocol/secret-scanner';
-import { parseStrictJson } from '../../core/protocol/strict-json';
+import { findBestLine } from '../../core/search/snippet';
 import { scaled } from '../support/scale';
 import { WORST_TEXTS } from '../support/worst-case-texts';
-import { findBestLine } from '../../core/search/snippet';
-import { formatFullGuide } from '../../core/agent/guide-results';
-import { formatSearchAnswer } from '../../core/agent/tool-results';
-import { toGuideView } from '../../core/guides/guide';
-import { describeGuideText, resolvePathTargets } from '../../core/machine/cache-db/path-targets';
-import { answerSearch, NO_ENTRIES } from '../../core/search/answer';
-import { findExcerpts, toBriefLines } from '../../core/search/entry-passage';
 
 const draft = (type: EntryType, more: Partial<Draft> = {}): Draft => ({
-  ...{ type, id: 'own', title: 'Own', date: '2026-01-01-000000', fields: {} },
+  type,
+  id: 'own',
+  title: 'Own',
+  date: '2026-01-01-000000',
+  fields: {},
   ...more,
 });
 
 const entryOf = (content: string): SearchableEntry & { title: string; date: string } => ({
-  ...{ id: 'e-1', type: 'decision', title: getTitle(content), content, date: '2026-01-01' },
+  id: 'e-1',
+  type: 'decision',
+  title: getTitle(content),
+  content,
+  date: '2026-01-01',
 });
 const SENDER = { origin: 'other', client: 'ada@laptop', sequence: 1 };
 

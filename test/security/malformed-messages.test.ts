@@ -1,6 +1,7 @@
 /**
  * Oversized and malformed messages are rejected with an error code, store nothing, and do not affect other sessions.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

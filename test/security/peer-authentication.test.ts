@@ -2,17 +2,17 @@
  * Tests which peers can connect to a cluster node over TLS, and which messages the node accepts from them. Every
  * message in these tests either requires the cluster secret or is rejected.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import path from 'node:path';
 import https from 'node:https';
 import type net from 'node:net';
+import path from 'node:path';
 import tls from 'node:tls';
 import { WebSocket, WebSocketServer } from 'ws';
 import { getPeerKeyPin } from '../../core/machine/tls-pinning';
 import type { Trust } from '../../core/protocol/token';
 import { encodeFrame, encodeMessage } from '../../hub/cluster/peers/frame';
-import { PeerLink } from '../../hub/cluster/peers/peer-link';
 import {
   createNonce,
   PEER_PATHS,
@@ -21,6 +21,7 @@ import {
   type PeerIdentity,
   type ProofInput,
 } from '../../hub/cluster/peers/handshake';
+import { PeerLink } from '../../hub/cluster/peers/peer-link';
 import { makeAuthority, makePair, TEST_KEY } from '../support/certificates';
 import { startCluster, type ClusterNode, type TestCluster } from '../support/cluster-processes';
 import { hubCommand, readJson } from '../support/hub-log';
@@ -215,7 +216,11 @@ describe('cluster peer authentication', () => {
     const { ws, answer } = await dial((acceptNonce, trust) => proved({ acceptNonce, trust }));
     assert.ok((await answer)?.['mac'] !== undefined);
     const entry = {
-      ...{ id: 'forged', type: 'decision', content: 'Forged', timestamp: '2026-01-31T09:30:00Z', client: 'x' },
+      id: 'forged',
+      type: 'decision',
+      content: 'Forged',
+      timestamp: '2026-01-31T09:30:00Z',
+      client: 'x',
       origin: 'alpha","sequence":1,"x":"',
     };
     const at = '2026-01-31T09:30:00.000Z';
@@ -223,7 +228,12 @@ describe('cluster peer authentication', () => {
     const term = 1_000;
     ws.send(
       encodeMessage({
-        ...{ kind: 'append', from: other.node, to: 1, term, previous: { term: 1, index: 1 }, commit: 2 },
+        kind: 'append',
+        from: other.node,
+        to: 1,
+        term,
+        previous: { term: 1, index: 1 },
+        commit: 2,
         entries: [{ kind: 'data', term, index: 2, data }],
       }),
     );

@@ -2,16 +2,17 @@
  * A hub requires TLS for network connections. Plain HTTP is accepted only from the hub's own machine and from the
  * operator's proxies.
  */
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import http from 'node:http';
 import https from 'node:https';
-import { text } from 'node:stream/consumers';
 import os from 'node:os';
+import { text } from 'node:stream/consumers';
 import { WebSocket } from 'ws';
 import { openSession } from '../../core/client/transport/hub-session';
-import { splitTrust } from '../../core/protocol/token';
 import { SUBPROTOCOL } from '../../core/protocol/responses';
+import { splitTrust } from '../../core/protocol/token';
 import { hubCommand } from '../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { removeTempDirs } from '../support/processes';

@@ -2,6 +2,7 @@
  * A checked-out repository may contain links or pipes in place of ctx's own files. ctx never follows such a link,
  * blocks on such a pipe, or writes through either one.
  */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -2,6 +2,7 @@
  * FM-46: the data directory, the logs and the audit log never reveal tokens, and don't expose content to users who lack
  * permission to read it.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,6 +2,7 @@
  * FM-44: a token can read only the entry types and projects that it has been granted access to, no matter what the
  * client requests. Permission changes take effect immediately.
  */
+
 import assert from 'node:assert/strict';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { changeAccess, closeCode, idsIn, listedClients, listening, pushedIds, readable } from '../support/access';

@@ -2,6 +2,7 @@
  * T16: if a single hub or cluster node is killed at any step of a redaction, it finishes the redaction when it
  * restarts.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,6 +2,7 @@
  * T16: an entry is retracted while a newer version of it is queued. The newer version also contains the secret, and
  * must not be sent.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,6 +2,7 @@
  * T16: retracted text is erased from all hub and client files, even on nodes and in projects that were offline during
  * the retraction.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

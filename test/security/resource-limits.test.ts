@@ -1,10 +1,11 @@
 /** A client that exceeds a limit doesn't affect any other client. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import net from 'node:net';
 import type { Duplex } from 'node:stream';
-import { openSession } from '../../core/client/transport/hub-session';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
+import { openSession } from '../../core/client/transport/hub-session';
 import type { Cursor } from '../../core/protocol/log-line';
 import { withTrust } from '../../core/protocol/token';
 import { errorOf } from '../support/access';

@@ -1,4 +1,5 @@
 /** Property test on a single hub: no token gains permissions from a restore. */
+
 import { onLayout } from '../support/deployments';
 import { restoreProperty } from '../support/restore-property';
 

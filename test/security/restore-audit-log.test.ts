@@ -2,6 +2,7 @@
  * Tests which changes `ctx hub restore` replays from audit logs in various states, and which changes it tells the
  * operator to redo.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

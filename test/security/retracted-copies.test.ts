@@ -1,4 +1,5 @@
 /** After a retraction, `ctx retract` either erases or lists every copy that ctx made of the retracted text. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,6 +1,7 @@
 /**
  * FM-43: tests each token type's permissions over the wire protocol, and checks how entries are attributed to clients.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** The adoption report reveals nothing that a user can't read, in the web UI and in the CLI. */
+
 import assert from 'node:assert/strict';
 import type { PublishedEntry } from '../../core/entry/entry';
 import type { AdoptionReport } from '../../core/protocol/adoption-api';

@@ -2,16 +2,17 @@
  * T15: an entry that contains a secret is saved locally, but is shared only if a user explicitly allows it. Entries
  * that contain ctx tokens are never shared.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { buildInvitationLink } from '../../core/protocol/invitation-link';
 import { openSession } from '../../core/client/transport/hub-session';
+import { buildInvitationLink } from '../../core/protocol/invitation-link';
 import { formatToken } from '../../core/protocol/token';
+import { changeConnection } from '../support/connection';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { invited } from '../support/people';
 import { removeTempDirs, type Finished } from '../support/processes';
-import { changeConnection } from '../support/connection';
 import { connect, logOf, newProject, succeeded, type CliProject } from '../support/projects';
 import { rawSession } from '../support/raw-session';
 import { CLEAN_TEXTS, secretSamples } from '../support/secret-samples';

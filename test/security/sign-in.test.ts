@@ -1,4 +1,5 @@
 /** Sign-in on real hubs with each engine. Consecutive requests go to different processes. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

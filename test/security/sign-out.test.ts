@@ -1,4 +1,5 @@
 /** Signing out of the web UI ends that session everywhere, and nothing else. */
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import fs from 'node:fs';

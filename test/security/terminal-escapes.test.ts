@@ -1,4 +1,5 @@
 /** An entry's text cannot control a reader's terminal, no matter which command prints the entry. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -79,7 +80,9 @@ describe('terminal output', () => {
     fs.appendFileSync(file, `\n## Section ${ESC}[5m\n\n${own.join('')}`);
     const foreign = FOREIGN.map((text, n) => ({
       ...shared(`f-${n}`, { content: `foreign ${text} end\n\nbody ${text} end`, timestamp: '2026-01-02T03:04:05Z' }),
-      ...{ origin: 'other', client: 'ada@laptop', sequence: n + 1 },
+      origin: 'other',
+      client: 'ada@laptop',
+      sequence: n + 1,
     }));
     await mirrorEntries(dir, env, foreign);
   });
@@ -158,7 +161,9 @@ describe('terminal output', () => {
       const listening = startOnTerminal(['connection', 'listen'], at);
       await listening.says(/up to date at #0/, 60_000);
       const arriving = FOREIGN.map((text, n) => ({
-        ...{ id: `a-${n}`, type: 'decision' as const, timestamp: '2026-01-02T03:04:05Z' },
+        id: `a-${n}`,
+        type: 'decision' as const,
+        timestamp: '2026-01-02T03:04:05Z',
         content: `arriving ${text} end\n\nbody`,
       }));
       hub.append('beta', ...arriving);

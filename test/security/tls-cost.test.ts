@@ -2,12 +2,13 @@
  * T23: measures the hub's TLS overhead in CPU time, which other load barely affects. The same hub serves some listeners
  * over TLS and others without TLS, as it would behind a TLS-terminating proxy.
  */
+
 import assert from 'node:assert/strict';
 import { v7 as uuid } from 'uuid';
 import { WebSocket } from 'ws';
 import { openSession } from '../../core/client/transport/hub-session';
-import { splitTrust } from '../../core/protocol/token';
 import { SUBPROTOCOL } from '../../core/protocol/responses';
+import { splitTrust } from '../../core/protocol/token';
 import { published } from '../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { cpuMs } from '../support/process-stats';
@@ -39,7 +40,8 @@ describe('T23: TLS overhead', () => {
     return new Promise((resolve, reject) => {
       const ws = new WebSocket(`${scheme}://${hub.address}`, SUBPROTOCOL, {
         headers: { authorization: `Bearer ${splitTrust(token).token}` },
-        ...{ perMessageDeflate: false, rejectUnauthorized: false },
+        perMessageDeflate: false,
+        rejectUnauthorized: false,
       });
       ws.once('message', () => resolve(ws)).once('error', reject);
     });

@@ -2,6 +2,7 @@
  * Hubs require TLS 1.2 or later. Clients identify a hub by its key. If the hub has a certificate from a certificate
  * authority (CA), it is identified by host name in browsers, in agents, and in clients that have the `ca` setting.
  */
+
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';

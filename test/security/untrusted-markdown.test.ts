@@ -2,22 +2,30 @@
  * Uses an independent CommonMark parser to check that untrusted text is displayed inside a code fence, where its
  * Markdown has no effect.
  */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { marked } from 'marked';
 import type { StoredEntry } from '../../core/entry/entry';
 import { renderUntrustedEntry, escapeInvisible } from '../../core/entry/untrusted-text';
+import { toMessageText } from '../../extension/common/safe-text';
 import { NO_LINKS } from '../../extension/feed/entry-markdown';
 import { renderPageHtml, type PageLinks } from '../../extension/feed/entry-page-html';
 import { layOutEntry, toHoverMarkdown } from '../../extension/feed/page-markdown';
-import { toMessageText } from '../../extension/common/safe-text';
 import { HOSTILE_ENTRIES } from '../support/hostile-entries';
 import { blocksOf, nodesOf, textOf } from '../support/markdown';
 import { scaled } from '../support/scale';
 
 const entryOf = (content: string): StoredEntry => ({
-  ...{ id: 'a', type: 'decision', content, origin: 'beta', client: 'ada@laptop', sequence: 7, digest: '7.x' },
-  ...{ timestamp: '2026-01-01T11:00:00Z', received_at: '2026-01-01T10:00:00.000Z' },
+  id: 'a',
+  type: 'decision',
+  content,
+  origin: 'beta',
+  client: 'ada@laptop',
+  sequence: 7,
+  digest: '7.x',
+  timestamp: '2026-01-01T11:00:00Z',
+  received_at: '2026-01-01T10:00:00.000Z',
 });
 
 /** Fragments that are combined into hostile Markdown. */
@@ -141,7 +149,8 @@ describe('untrusted Markdown', function () {
     const cited = { id: 'b', type: 'decision', origin: 'beta', title: '"><b onclick=x>' } as const;
     const pathLink = { href: '#path', tooltip: cited.title, title: cited.title, readImage: () => ({ uri: 'data:,' }) };
     const links: PageLinks = {
-      ...{ resolve: () => cited, getHref: () => '#entry' },
+      resolve: () => cited,
+      getHref: () => '#entry',
       paths: new Map(['a', 'b', 'y'].map((file) => [file, pathLink])),
       findCited: () => pathLink,
     };

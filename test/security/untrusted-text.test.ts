@@ -3,10 +3,11 @@
  * fence that contains all of the entry's text. Nothing inside the fence can run code, hide text or imitate ctx's own
  * output.
  */
+
 import assert from 'node:assert/strict';
-import { ENTRY_TYPES } from '../../core/entry/entry';
 import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
 import { openSession } from '../../core/client/transport/hub-session';
+import { ENTRY_TYPES } from '../../core/entry/entry';
 import { layOutEntry, toHoverMarkdown } from '../../extension/feed/page-markdown';
 import { startAgent } from '../support/agent-client';
 import { HOSTILE_ENTRIES, WHOLE_TEXTS } from '../support/hostile-entries';

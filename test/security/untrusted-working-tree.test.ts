@@ -2,16 +2,17 @@
  * T17: files under `.context/hub` that come from a branch or an archive are never published, shown or sent, even if
  * they are signed.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { ENTRY_TYPES, type EntryType, type PublishedEntry } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
+import { Outbox } from '../../core/client/outbox/outbox';
+import { projectPaths } from '../../core/client/project/project-directory';
 import { writeConnection } from '../../core/client/state/connection-file';
 import { ensureHubFolder } from '../../core/client/state/hub-folder';
-import { Outbox } from '../../core/client/outbox/outbox';
+import { ENTRY_TYPES, type EntryType, type PublishedEntry } from '../../core/entry/entry';
 import { isWindows } from '../../core/machine/files/platform';
-import { projectPaths } from '../../core/client/project/project-directory';
 import { commit, git } from '../support/git';
 import { startHub, type HubProcess } from '../support/hub-process';
 import { mirrorEntries } from '../support/mirror';

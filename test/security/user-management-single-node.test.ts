@@ -1,4 +1,5 @@
 /** User management on a single hub: hostile machines and hubs, restored backups, and floods. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import type { ClientRequest, IncomingMessage } from 'node:http';
@@ -6,17 +7,17 @@ import https from 'node:https';
 import net from 'node:net';
 import path from 'node:path';
 import { runJoin } from '../../cli/commands/join';
-import { deriveInvitationToken, parseInvitation } from '../../core/protocol/invitation';
-import { openSession } from '../../core/client/transport/hub-session';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
+import { openSession } from '../../core/client/transport/hub-session';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { QUIET_IO } from '../support/quiet-io';
+import { deriveInvitationToken, parseInvitation } from '../../core/protocol/invitation';
 import { crc32Hex, formatToken, requireToken } from '../../core/protocol/token';
 import { hubCommand, published } from '../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
-import { copyWithModes, removeTempDirs, tempDir, userEnv } from '../support/processes';
-import { runCommand } from '../support/run-command';
 import { invited, joined, newMachine, operate, projectSession } from '../support/people';
+import { copyWithModes, removeTempDirs, tempDir, userEnv } from '../support/processes';
+import { QUIET_IO } from '../support/quiet-io';
+import { runCommand } from '../support/run-command';
 import { scaled } from '../support/scale';
 
 /** Sends a request with a wrong token, and waits until the hub has closed the connection. */

@@ -1,26 +1,27 @@
 /** User management on each kind of hub: a change made through one process applies to all processes. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { MarkKind } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
+import { projectPaths } from '../../core/client/project/project-directory';
+import { requireConnection } from '../../core/client/state/connection-file';
+import { readJoinedHubs } from '../../core/client/state/joined-hubs';
+import { type HubSession, openSession } from '../../core/client/transport/hub-session';
+import type { MarkKind } from '../../core/entry/entry';
+import { sha256Hex } from '../../core/machine/files/sha256';
 import {
   INVITATION_CODE,
   formatInvitation,
   deriveInvitationToken,
   parseInvitation,
 } from '../../core/protocol/invitation';
-import { requireConnection } from '../../core/client/state/connection-file';
-import { type HubSession, openSession } from '../../core/client/transport/hub-session';
-import { projectPaths } from '../../core/client/project/project-directory';
-import { readJoinedHubs } from '../../core/client/state/joined-hubs';
-import { sha256Hex } from '../../core/machine/files/sha256';
-import { formatToken, withTrust } from '../../core/protocol/token';
 import type { PersonInfo } from '../../core/protocol/responses';
+import { formatToken, withTrust } from '../../core/protocol/token';
+import { onEachLayout } from '../support/deployments';
 import { filesWith } from '../support/files-with';
 import { hubCommand, publishEach, published } from '../support/hub-log';
 import { type HubProcess, registerClient } from '../support/hub-process';
-import { onEachLayout } from '../support/deployments';
 import { invited, joined, type Machine, newMachine, operate, projectSession } from '../support/people';
 import { type Finished, tempDir, until } from '../support/processes';
 import { runCommand } from '../support/run-command';

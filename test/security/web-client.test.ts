@@ -1,4 +1,5 @@
 /** Single sign-on in the web UI with a confidential client, whose secret only the provider gets. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,9 +1,10 @@
 /** T12: publishing or committing worst-case text does not stall a hub, a cluster or a command. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { normalizeContent } from '../../core/entry/entry';
 import { openSession } from '../../core/client/transport/hub-session';
+import { normalizeContent } from '../../core/entry/entry';
 import { cpuMsOf, TELLS_CPU_TIME } from '../support/cpu-time';
 import { published } from '../support/hub-log';
 import { registerClient, startHub } from '../support/hub-process';

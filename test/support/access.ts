@@ -1,11 +1,12 @@
 /** Helpers that change a token's read access with operator commands, and check that access through the hub protocol. */
+
 import assert from 'node:assert/strict';
 import type { ClientAccess } from '../../core/protocol/read-access';
 import { hubCommand } from './hub-log';
 import type { HubProcess } from './hub-process';
 import { until } from './processes';
-import { rawSession, type Message, type RawSession } from './raw-session';
 import { succeeded } from './projects';
+import { rawSession, type Message, type RawSession } from './raw-session';
 
 export interface ListedClient {
   readonly client_id: string;
@@ -51,7 +52,10 @@ export async function listening(address: string, token: string): Promise<RawSess
   return session;
 }
 
-/** Waits until the hub closes a session. @returns the close code */
+/**
+ * Waits until the hub closes a session.
+ * @returns the close code
+ */
 export async function closeCode(session: RawSession): Promise<number> {
   let code: number | undefined;
   void session.closed.then((closed) => (code = closed.code));

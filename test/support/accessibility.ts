@@ -1,4 +1,5 @@
 /** Checks a page's accessibility with axe. */
+
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Builds rules and adoption entries as a client would publish them, for tests and benchmarks of the adoption report. */
+
 import assert from 'node:assert/strict';
 import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
 import { openSession } from '../../core/client/transport/hub-session';

@@ -1,4 +1,5 @@
 /** Finds a command in ctx's output and runs it in a real shell, as a user who pastes it would. */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -1,4 +1,5 @@
 /** A stand-in for an AI agent: the official Model Context Protocol client, connected to `ctx mcp`. */
+
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import https from 'node:https';

@@ -3,10 +3,11 @@
  * share one folder. Antigravity gets a separate folder, because it rejects the other agents' manifests. So does Agent
  * Plugins 1.0, because Codex runs no hooks from a folder that has that manifest.
  */
+
 import fs from 'node:fs';
+import { DRAFT_SKILL, DRAFT_SKILL_NAME } from '../../core/agent/draft-procedure';
 import { AGENTS } from '../../core/client/agent-files/agent-configs';
 import { renderJsonConfig } from '../../core/client/agent-files/json-edit';
-import { DRAFT_SKILL, DRAFT_SKILL_NAME } from '../../core/agent/draft-procedure';
 
 const SCHEMAS = 'https://agent-plugins.org/schemas/1.0.0';
 const SKILL = 'skills/team-knowledge/SKILL.md';
@@ -47,21 +48,29 @@ export function agentPlugins(): Readonly<Record<string, string>> {
   };
   return {
     '.claude-plugin/marketplace.json': text({
-      ...{ name, description, owner: author, plugins: [{ name, source: './agent-plugin', description }] },
+      name,
+      description,
+      owner: author,
+      plugins: [{ name, source: './agent-plugin', description }],
     }),
     'agent-plugin/.claude-plugin/plugin.json': text({ ...about, author }),
     // Without `cwd`, Copilot starts the server in the plugin's folder. With it, Codex does, so Codex has its own file.
     'agent-plugin/.mcp.json': text({ mcpServers: { ctx: { ...server, cwd: '.' } } }),
     'agent-plugin/hooks/hooks.json': installed('claude', '.claude/settings.json'),
     'agent-plugin/.codex-plugin/plugin.json': text({
-      ...{ ...about, author, skills: './skills/', mcpServers: './codex/mcp.json', hooks: './codex/hooks.json' },
+      ...about,
+      author,
+      skills: './skills/',
+      mcpServers: './codex/mcp.json',
+      hooks: './codex/hooks.json',
       interface: shown,
     }),
     'agent-plugin/codex/mcp.json': text({ mcpServers: { ctx: server } }),
     'agent-plugin/codex/hooks.json': installed('codex', '.codex/hooks.json'),
     'agent-plugin/portable/plugin.json': text({ $schema: `${SCHEMAS}/plugin.schema.json`, ...about }),
     'agent-plugin/portable/mcp.json': text({
-      ...{ $schema: `${SCHEMAS}/mcp.schema.json`, mcpServers: { ctx: { type: 'stdio', ...server } } },
+      $schema: `${SCHEMAS}/mcp.schema.json`,
+      mcpServers: { ctx: { type: 'stdio', ...server } },
     }),
     [`agent-plugin/portable/${SKILL}`]: fs.readFileSync(`agent-plugin/${SKILL}`, 'utf8'),
     'agent-plugin/antigravity/plugin.json': text({ name, version, description }),

@@ -1,4 +1,5 @@
 /** Creates certificate files for TLS tests: a certificate authority (CA) and the certificates it signs. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { generate } from 'selfsigned';

@@ -1,4 +1,5 @@
 /** Locates the installed Chrome for web UI tests. */
+
 import fs from 'node:fs';
 import { type Browser, chromium } from 'playwright-core';
 

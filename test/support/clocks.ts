@@ -1,4 +1,5 @@
 /** Lets tests skip timeouts and intervals, in their own process or in a child process, instead of waiting for them. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { ManualClock } from './manual-clock.cjs';

@@ -1,6 +1,7 @@
 /**
  * Client helpers for test clusters: publish to any available node, find the leader, and wait for the logs to converge.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

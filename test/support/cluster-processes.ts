@@ -1,4 +1,5 @@
 /** Starts real clusters of the built `ctx` for black-box tests, with one process per node on free local ports. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { whoLeads } from './cluster-clients';
@@ -67,7 +68,10 @@ export function startNode({
   });
 }
 
-/** Starts a cluster, and waits for its first leader. @param env returns a node's environment, given its folder */
+/**
+ * Starts a cluster, and waits for its first leader.
+ * @param env returns a node's environment, given its folder
+ */
 export async function startCluster(
   count: number,
   args: readonly string[] = [],

@@ -1,6 +1,7 @@
 /** Reads and modifies the signed connection file of a project that was registered with the CLI. */
-import { readConnection, writeConnection, type Connection } from '../../core/client/state/connection-file';
+
 import { projectPaths } from '../../core/client/project/project-directory';
+import { readConnection, writeConnection, type Connection } from '../../core/client/state/connection-file';
 import { TEST_KEY } from './certificates';
 import type { CliProject } from './projects';
 

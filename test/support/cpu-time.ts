@@ -2,6 +2,7 @@
  * Measures a process's CPU time by having the process report it on exit. Other load on the machine barely affects CPU
  * time.
  */
+
 import { CACHED_CODE, type Finished } from './processes';
 
 const TELL = `

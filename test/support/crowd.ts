@@ -2,13 +2,14 @@
  * Clients that publish concurrently to a real hub, even across hub restarts, and record the responses for the history
  * checker.
  */
-import fs from 'node:fs';
+
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
 import { HubError } from '../../core/base/errors';
 import { openSession, type HubSession } from '../../core/client/transport/hub-session';
 import { checkHistory, type Operation, type Told } from './history';
-import { registerClient, type HubProcess } from './hub-process';
 import { logFile, published } from './hub-log';
+import { registerClient, type HubProcess } from './hub-process';
 
 export interface CrowdOptions {
   readonly publishers: number;
@@ -66,7 +67,10 @@ export class Crowd {
     }
   }
 
-  /** Sends one publish request. @returns whether the hub is still responding */
+  /**
+   * Sends one publish request.
+   * @returns whether the hub is still responding
+   */
   private async publishOnce(session: HubSession, client: string): Promise<boolean> {
     const size = 1 + (this.next % this.options.mostEntries);
     const ids = Array.from({ length: size }, () => `k-${this.next++}`);
@@ -98,7 +102,10 @@ export class Crowd {
     }
   }
 
-  /** Checks the recorded responses against the log in the data directory. @returns the number of log lines */
+  /**
+   * Checks the recorded responses against the log in the data directory.
+   * @returns the number of log lines
+   */
   check(dataDir: string): number {
     const lines = fs
       .readFileSync(logFile(dataDir), 'utf8')

@@ -2,6 +2,7 @@
  * Runs tests against the three kinds of hub deployment: a single node, a three-node cluster, and two processes that
  * share a PostgreSQL database.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

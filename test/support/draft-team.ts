@@ -1,4 +1,5 @@
 /** One hub for a test file, with a reader in another repository, and a new pair of clones for each test. */
+
 import { type HubProcess, startHub } from './hub-process';
 import { hasGit, removeTempDirs } from './processes';
 import { type CliProject, connect, newProject } from './projects';

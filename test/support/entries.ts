@@ -1,4 +1,5 @@
 /** Builds stamped entries and client records for tests. */
+
 import type { StampedEntry } from '../../core/entry/entry';
 import { encodeJsonString } from '../../core/protocol/log-line';
 import type { AcceptedEntry, Command } from '../../hub/state/commands';

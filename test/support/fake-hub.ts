@@ -3,13 +3,14 @@
  * duplicates and lose entries (as if restored from an older backup). It uses the real wire protocol and an in-memory
  * log, and accepts any token of the form `project` or `project:client`.
  */
+
 import { once } from 'node:events';
 import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { WebSocketServer, type WebSocket } from 'ws';
-import { type Cursor, computeEmptyLogDigest } from '../../core/protocol/log-line';
-import { entryKey, type EntryType, type Mark, type PublishedEntry, type StoredEntry } from '../../core/entry/entry';
 import { HubError, type WireCode } from '../../core/base/errors';
+import { entryKey, type EntryType, type Mark, type PublishedEntry, type StoredEntry } from '../../core/entry/entry';
+import { type Cursor, computeEmptyLogDigest } from '../../core/protocol/log-line';
 import { parseRequest, type Request } from '../../core/protocol/requests';
 import { toWireError, type PublishResult } from '../../core/protocol/responses';
 import { TEST_KEY } from './certificates';
@@ -73,7 +74,10 @@ export class FakeHub {
     });
   }
 
-  /** Starts listening. @param port the port of a previous hub, or 0 for any free port */
+  /**
+   * Starts listening.
+   * @param port the port of a previous hub, or 0 for any free port
+   */
   async listen(port = 0): Promise<string> {
     await new Promise<void>((resolve) => this.server.listen(port, '127.0.0.1', resolve));
     return this.address;

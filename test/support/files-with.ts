@@ -1,4 +1,5 @@
 /** Searches a folder recursively for a string. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 

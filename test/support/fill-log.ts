@@ -2,6 +2,7 @@
  * Fills a data directory with entries, using the hub's storage engine. Data is synced to disk only once, at the end, so
  * writing a million entries takes only seconds. No hub may be using the data directory.
  */
+
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import type { StampedEntry } from '../../core/entry/entry';

@@ -2,6 +2,7 @@
  * Drives the installed Firefox over WebDriver BiDi. Playwright can't be used, because it needs commands that Debian's
  * Firefox lacks.
  */
+
 import fs from 'node:fs';
 import WebSocket from 'ws';
 import { run, tempDir, until } from './processes';

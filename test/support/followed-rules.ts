@@ -1,4 +1,5 @@
 /** Sets up projects that write, share and follow rules, for use in CLI tests. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Runs Git commands in a test project. */
+
 import assert from 'node:assert/strict';
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import fs from 'node:fs';

@@ -1,4 +1,5 @@
 /** The rows of the permissions table (T24) for mirrored guides. The first node runs the mirrors. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -39,7 +40,10 @@ export const sendWithToken = ({ address }: HubProcess, token: string, route: str
 
 type Reader = () => Promise<Record<string, string>>;
 
-/** Signs in. @returns a function that asks for the guide on every route, by a typo if it is a search */
+/**
+ * Signs in.
+ * @returns a function that asks for the guide on every route, by a typo if it is a search
+ */
 export async function createGuideReader(hub: HubProcess, token: string): Promise<Reader> {
   const page = await until('the node knows the token', () => visitPage(hub.address, token).catch(() => undefined));
   const query = 'zeppelim mast';

@@ -1,4 +1,5 @@
 /** A small handbook that a hub mirrors. Git is told to fetch its code host's address from a folder. */
+
 import path from 'node:path';
 import { hubCommand } from './hub-log';
 import { type HubProcess, startHub } from './hub-process';

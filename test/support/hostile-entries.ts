@@ -2,6 +2,7 @@
  * Malicious entry text, plus harmless text that only looks unusual. These samples are used to test every feature that
  * displays untrusted entries.
  */
+
 import { ENTRY_TYPES, type EntryType, type PublishedEntry } from '../../core/entry/entry';
 
 const TRICKS: readonly string[] = [

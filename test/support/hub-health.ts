@@ -1,4 +1,5 @@
 /** Asserts what a hub tells its operator: in `ctx hub status`, `/healthz`, `/readyz` and `/metrics`. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
@@ -54,8 +55,12 @@ async function readChannels({ address, dataDir, adminTokenFile }: Hub, { alerts,
 export async function expectHealth(hub: Hub, health: Health): Promise<void> {
   const alerts = health.alerts.toSorted();
   const expected = {
-    ...{ status: alerts, exitCodeMatches: true, healthz: alerts, degradedMatches: true },
-    ...{ readyz: health.ready ? 200 : 503, metricAlerts: alerts },
+    status: alerts,
+    exitCodeMatches: true,
+    healthz: alerts,
+    degradedMatches: true,
+    readyz: health.ready ? 200 : 503,
+    metricAlerts: alerts,
     metrics: { write_fault: health.ready ? 0 : 1, ...health.metrics },
   };
   let actual: unknown;

@@ -2,6 +2,7 @@
  * Helpers that fill a hub's data files through a real hub, read or corrupt those files, and run offline commands on
  * them.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession, type HubSession } from '../../core/client/transport/hub-session';

@@ -1,4 +1,5 @@
 /** Starts a real hub process from the built `ctx` for black-box tests, and registers clients with it. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession } from '../../core/client/transport/hub-session';

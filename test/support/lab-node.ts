@@ -1,15 +1,16 @@
 /** An in-process cluster node that has a peer port and a disk that can be made to fail. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import http from 'node:http';
 import path from 'node:path';
-import type { LogEngine } from '../../hub/engine/log-engine';
 import { openRaftEngine, type RaftEngineOptions } from '../../hub/cluster/open';
-import { addTls } from '../../hub/network/tls-certificate';
 import { isPeerPath } from '../../hub/cluster/peers/peer-server';
 import { nodeDisk } from '../../hub/data-dir/disk';
-import { TEST_KEY } from './certificates';
+import type { LogEngine } from '../../hub/engine/log-engine';
+import { addTls } from '../../hub/network/tls-certificate';
 import { faultyDisk, type FaultyDisk } from '../integration/conformance/engine/faulty-disk';
+import { TEST_KEY } from './certificates';
 
 export type OpenedRaftEngine = Awaited<ReturnType<typeof openRaftEngine>>;
 
@@ -52,7 +53,11 @@ export class LabNode {
     more: Partial<Pick<RaftEngineOptions, 'commandVersion' | 'signal' | 'disk'>> = {},
   ): Promise<OpenedRaftEngine> {
     const opened = await openRaftEngine({
-      ...{ folder: this.folder, disk: this.faults.disk, host: '127.0.0.1', port: this.port, version: 'lab' },
+      folder: this.folder,
+      disk: this.faults.disk,
+      host: '127.0.0.1',
+      port: this.port,
+      version: 'lab',
       config: { advertise: this.address, peers, secret: SECRET, keepEntries: 5, maxAuthAgeMs: 600_000 },
       key: () => TEST_KEY,
       replaceKey: () => Promise.resolve(),

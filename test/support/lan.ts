@@ -2,6 +2,7 @@
  * Machines on a private network. Each has its own network, process and mount namespaces, so that nothing touches the
  * host's network, and turning a machine off ends all of its processes. Requires root on Linux.
  */
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Serializes an entry with string content as a log line. */
+
 import {
   encodeLine,
   encodeJsonString,

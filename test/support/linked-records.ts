@@ -1,4 +1,5 @@
 /** A project with two imported decision records that link to each other, to an image and to files that aren't its own. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { writeProjectFile } from './followed-rules';

@@ -1,4 +1,5 @@
 /** Finds broken relative links and images in a Markdown page, given a list of files. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 

@@ -1,8 +1,10 @@
 /** A minimal editor that talks to `ctx lsp --stdio`. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { TextDocument } from 'vscode-languageserver-textdocument';
 import {
   type CodeAction,
   type Command,
@@ -17,7 +19,6 @@ import {
   type TextEdit,
   type WorkspaceEdit,
 } from 'vscode-languageserver/node';
-import { TextDocument } from 'vscode-languageserver-textdocument';
 import { CACHED_CODE, CTX, run, type Running, tempDir, until, userEnv } from './processes';
 
 const DEADLINE_MS = 60_000;
@@ -67,7 +68,10 @@ export class LspEditor {
     return this;
   }
 
-  /** Opens a file, with its saved text by default. @returns the document's URI */
+  /**
+   * Opens a file, with its saved text by default.
+   * @returns the document's URI
+   */
   async open(file: string, text = fs.readFileSync(file, 'utf8'), scheme = 'file'): Promise<string> {
     const uri = pathToFileURL(file).href.replace('file://', scheme === 'file' ? '$&' : `${scheme}:`);
     const textDocument = { uri, languageId: path.extname(file).slice(1), version: 1, text };

@@ -1,4 +1,5 @@
 /** Parses Markdown with a third-party CommonMark parser, as an independent reference. */
+
 import { fromMarkdown } from 'mdast-util-from-markdown';
 
 export interface MarkdownNode {

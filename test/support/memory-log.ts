@@ -1,4 +1,5 @@
 /** An in-memory log and fake sockets, which give a test control over all of the feed's dependencies. */
+
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { type Cursor, computeEmptyLogDigest } from '../../core/protocol/log-line';
 import type { FeedSocket } from '../../hub/server/feed';

@@ -1,4 +1,5 @@
 /** The nodes of one hub, as a Raft cluster or on PostgreSQL, for tests of mirrors that outlive a node. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { GUIDE_SEARCH_PATH, type GuideSearchResponse } from '../../core/protocol/guide-search';
@@ -48,7 +49,10 @@ export class MirrorNode {
     this.isRunning = false;
   }
 
-  /** Runs `ctx hub …` with the node's own version. @returns all that it printed */
+  /**
+   * Runs `ctx hub …` with the node's own version.
+   * @returns all that it printed
+   */
   async run(...args: readonly string[]): Promise<string> {
     const cwd = path.dirname(this.dataDir);
     const options = { cwd, env: userEnv(cwd), ...(this.program && { program: this.program }) };

@@ -1,8 +1,10 @@
 /** Runs a mirror's passes on real commits, with a log in memory. */
+
 import assert from 'node:assert/strict';
 import { run } from '../../cli/run';
 import { getTitle, type PublishedEntry, type StoredEntry } from '../../core/entry/entry';
 import { buildVersionChains } from '../../core/entry/version-chains';
+import { isRemoval } from '../../core/lifecycle/verdicts';
 import { sha256 } from '../../core/machine/files/sha256';
 import { encodeJsonString, hashContent } from '../../core/protocol/log-line';
 import type { Baseline } from '../../hub/data-dir/mirror-list';
@@ -10,7 +12,6 @@ import type { GuideCheck, PassPlan } from '../../hub/mirror/messages';
 import { planFromClone } from '../../hub/mirror/process/read-clone';
 import { QUIET_IO } from './quiet-io';
 import { type Files, newUpstream, type Upstream } from './upstream';
-import { isRemoval } from '../../core/lifecycle/verdicts';
 
 export const listTitles = (versions: readonly Pick<PublishedEntry, 'content'>[]): string[] =>
   versions.map(({ content }) => getTitle(content));

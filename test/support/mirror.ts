@@ -1,10 +1,11 @@
 /** Fills a project's local cache the way ctx does, for tests that don't need a hub. */
-import { ENTRY_TYPES, type StoredEntry } from '../../core/entry/entry';
-import { readConnection, writeConnection } from '../../core/client/state/connection-file';
-import { ensureHubFolder } from '../../core/client/state/hub-folder';
-import { getDefaultProjectName, projectPaths } from '../../core/client/project/project-directory';
+
 import { writeExport } from '../../core/client/cache/markdown-export';
 import { findProjectCache } from '../../core/client/cache/project-cache';
+import { getDefaultProjectName, projectPaths } from '../../core/client/project/project-directory';
+import { readConnection, writeConnection } from '../../core/client/state/connection-file';
+import { ensureHubFolder } from '../../core/client/state/hub-folder';
+import { ENTRY_TYPES, type StoredEntry } from '../../core/entry/entry';
 import { TEST_KEY } from './certificates';
 
 type MirroredEntry = Omit<StoredEntry, 'received_at' | 'digest'>;

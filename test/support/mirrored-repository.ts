@@ -1,4 +1,5 @@
 /** A repository with a bare remote that a hub can mirror, and clones of it for the hub's users. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { commit, git } from './git';

@@ -1,4 +1,5 @@
 /** The real model for semantic search, and a stand-in for the server that it's downloaded from. */
+
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';

@@ -1,4 +1,5 @@
 /** Runs the real nginx with `deploy/nginx.conf`, changed only where its comments tell an operator to. */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -1,11 +1,12 @@
 /** Simulates users on their own machines and operators on the hub's machine. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { requireConnection } from '../../core/client/state/connection-file';
-import type { HubSession } from '../../core/client/transport/hub-session';
-import { listAddresses, openFirstReachable } from '../../core/client/transport/address-failover';
 import { projectPaths } from '../../core/client/project/project-directory';
+import { requireConnection } from '../../core/client/state/connection-file';
+import { listAddresses, openFirstReachable } from '../../core/client/transport/address-failover';
+import type { HubSession } from '../../core/client/transport/hub-session';
 import type { HubProcess } from './hub-process';
 import { type Finished, tempDir, userEnv } from './processes';
 import { runCommand } from './run-command';

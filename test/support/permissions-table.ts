@@ -2,35 +2,36 @@
  * T24: tries every combination of role, read limits and access route. Each user must have exactly the permissions
  * described in docs/hosting/team.md and docs/hosting/security.md. Add a row here for each new request, tool or command.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { ReadLimits } from '../../core/protocol/read-access';
-import { openSession } from '../../core/client/transport/hub-session';
-import { joinWithInvitation } from '../../core/client/setup/join';
-import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { projectPaths } from '../../core/client/project/project-directory';
+import { joinWithInvitation } from '../../core/client/setup/join';
 import { registerWithJoinedHub } from '../../core/client/setup/registration';
+import { readJoinedHubs } from '../../core/client/state/joined-hubs';
+import { openSession } from '../../core/client/transport/hub-session';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
-import { parseInvitation } from '../../core/protocol/invitation';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { requestLocalHub, sendHttpRequest } from '../../core/machine/local-hub/control-client';
-import type { Overview, ProjectRow } from '../../core/protocol/web-api';
+import { parseInvitation } from '../../core/protocol/invitation';
+import type { ReadLimits } from '../../core/protocol/read-access';
+import type { RequestKind } from '../../core/protocol/requests';
 import { includesRole, type Role, ROLES } from '../../core/protocol/roles';
 import { formatToken, splitTrust, withTrust } from '../../core/protocol/token';
-import type { RequestKind } from '../../core/protocol/requests';
+import type { Overview, ProjectRow } from '../../core/protocol/web-api';
 import { ADMIN_REQUESTS } from '../../hub/server/admin-requests';
 import { type AgentClient, connectAgent, startAgent } from './agent-client';
-import type { HubProcess } from './hub-process';
 import type { Layout } from './deployments';
-import { type PageVisitor, visitPage } from './web-ui-client';
+import { guidePermissions } from './guide-permissions';
+import type { HubProcess } from './hub-process';
 import { ctx, type Finished, tempDir, until, userEnv } from './processes';
 import { type Message, rawSession } from './raw-session';
-import { guidePermissions } from './guide-permissions';
 import { repositoryPermissions } from './repository-permissions';
 import { runCommand } from './run-command';
 import { scaled } from './scale';
 import { SAMPLE_LINK } from './sign-in/claims';
+import { type PageVisitor, visitPage } from './web-ui-client';
 
 const PROJECTS = ['alpha', 'beta', 'home'] as const;
 
@@ -225,13 +226,31 @@ const FOR_OPERATORS = {
 /** The minimum role for each request, by token type. */
 const DOING: Readonly<Record<'project' | 'machine', Deeds>> = {
   project: {
-    ...{ publish: 'writer', mark: 'writer', listen: 'reader', sync: 'reader', status: 'reader', page_code: 'reader' },
-    ...{ join: 'nobody', register: 'nobody', address: 'reader', link: 'nobody', person_identity: 'nobody' },
+    publish: 'writer',
+    mark: 'writer',
+    listen: 'reader',
+    sync: 'reader',
+    status: 'reader',
+    page_code: 'reader',
+    join: 'nobody',
+    register: 'nobody',
+    address: 'reader',
+    link: 'nobody',
+    person_identity: 'nobody',
     ...FOR_OPERATORS,
   },
   machine: {
-    ...{ publish: 'nobody', mark: 'operator', listen: 'reader', sync: 'reader', status: 'reader', page_code: 'reader' },
-    ...{ join: 'nobody', register: 'reader', address: 'reader', link: 'operator', person_identity: 'operator' },
+    publish: 'nobody',
+    mark: 'operator',
+    listen: 'reader',
+    sync: 'reader',
+    status: 'reader',
+    page_code: 'reader',
+    join: 'nobody',
+    register: 'reader',
+    address: 'reader',
+    link: 'operator',
+    person_identity: 'operator',
     ...FOR_OPERATORS,
   },
 };
@@ -306,7 +325,10 @@ export function rightsTable(layout: () => Layout): void {
       const opened = await until('the node knows the token', () => session(folder).catch(() => undefined));
       await opened.publish(
         ENTRIES.filter((entry) => entry.origin === origin).map(({ id, type }) => ({
-          ...{ id, type, timestamp: new Date().toISOString(), content: `A marker ${id} end` },
+          id,
+          type,
+          timestamp: new Date().toISOString(),
+          content: `A marker ${id} end`,
         })),
       );
       await opened.close();

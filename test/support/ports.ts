@@ -2,6 +2,7 @@
  * Hands out ports that stay free until a test uses them. A port from `listen(0)` doesn't, because the system gives it
  * to the next program that asks. So these ports lie below the system's range, in blocks that each belong to one process.
  */
+
 import { randomInt } from 'node:crypto';
 import net from 'node:net';
 import os from 'node:os';

@@ -2,6 +2,7 @@
  * Storage engines that share one PostgreSQL server, each connecting through its own proxy. Cutting an engine off from
  * the database simulates a dead hub process.
  */
+
 import { randomUUID } from 'node:crypto';
 import { parseDatabaseUrl } from '../../hub/config/database-url';
 import type { LogEngine } from '../../hub/engine/log-engine';
@@ -18,7 +19,10 @@ export interface LabHub {
   readonly warnings: readonly string[];
 }
 
-/** Opens an engine. @param url the database URL; by default, the engine connects through its proxy */
+/**
+ * Opens an engine.
+ * @param url the database URL; by default, the engine connects through its proxy
+ */
 export async function openLabHub(server: PostgresServer, schema: string, url?: string): Promise<LabHub> {
   const proxy = await TcpProxy.listen(server.port);
   const crashes: unknown[] = [];

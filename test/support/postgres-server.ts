@@ -1,4 +1,5 @@
 /** A private PostgreSQL server for tests, in a temporary folder and on a free local port. */
+
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -98,7 +99,10 @@ export class PostgresServer {
     return run(command, { cwd: this.folder, owner: this.owner });
   }
 
-  /** Restarts the server. @param settings server settings, such as `synchronous_standby_names=nobody` */
+  /**
+   * Restarts the server.
+   * @param settings server settings, such as `synchronous_standby_names=nobody`
+   */
   async restart(...settings: readonly string[]): Promise<void> {
     const flags = [
       `port=${this.port}`,
@@ -123,7 +127,10 @@ export class PostgresServer {
     await this.running?.finished;
   }
 
-  /** Returns the connection URL. @param port a proxy's port, to use instead of the server's own port */
+  /**
+   * Returns the connection URL.
+   * @param port a proxy's port, to use instead of the server's own port
+   */
   url(schema: string, port = this.port): string {
     return `postgres://${USER}@127.0.0.1:${port}/postgres?schema=${schema}`;
   }

@@ -1,4 +1,5 @@
 /** Reads a running process's peak memory, I/O and CPU time from /proc. Returns `undefined` on systems without /proc. */
+
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 

@@ -1,4 +1,5 @@
 /** Runs the built `ctx` as real processes for black-box tests, and creates temporary folders for them. */
+
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';

@@ -1,10 +1,11 @@
 /** Creates, registers and inspects projects through the CLI. Each project has its own user. */
+
 import fs from 'node:fs';
 import path from 'node:path';
-import type { StoredEntry } from '../../core/entry/entry';
-import { findHubFolder } from '../../core/client/state/hub-folder';
 import { createContextFiles } from '../../core/client/project/context-file';
 import { projectPaths } from '../../core/client/project/project-directory';
+import { findHubFolder } from '../../core/client/state/hub-folder';
+import type { StoredEntry } from '../../core/entry/entry';
 import type { HubProcess } from './hub-process';
 import { start, tempDir, userEnv, type Finished, type Running } from './processes';
 import { runCommand } from './run-command';

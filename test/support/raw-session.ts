@@ -1,7 +1,8 @@
 /** A raw WebSocket connection to a hub, for tests that send invalid or unusual messages. */
+
 import { WebSocket, type ClientOptions } from 'ws';
-import { splitTrust } from '../../core/protocol/token';
 import { SUBPROTOCOL } from '../../core/protocol/responses';
+import { splitTrust } from '../../core/protocol/token';
 
 /** A message from the hub, as parsed JSON. */
 export type Message = Readonly<Record<string, unknown>>;

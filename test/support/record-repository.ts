@@ -1,4 +1,5 @@
 /** Repositories that keep their decisions in a folder of ADRs. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { commit, git } from './git';

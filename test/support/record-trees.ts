@@ -1,4 +1,5 @@
 /** Reads decision records from files in memory. */
+
 import { type ReadOptions, readRecords } from '../../core/records/read-records';
 import type { RecordCollection } from '../../core/records/record';
 

@@ -2,6 +2,7 @@
  * Checks that every released interface that users and programs rely on still exists. The interfaces are recorded in
  * append-only lists in `test/support/fixtures/released/kept`, one item per line.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 
@@ -41,7 +42,10 @@ function listed(name: string, now: ReadonlySet<string>): readonly string[] {
   return all;
 }
 
-/** Fails if a released item is missing. @param now the items in the current version */
+/**
+ * Fails if a released item is missing.
+ * @param now the items in the current version
+ */
 export function assertKept(name: string, now: Iterable<string>): void {
   const have = new Set(now);
   const asked = listed(name, have);

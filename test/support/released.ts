@@ -2,6 +2,7 @@
  * Unpacks data created by released versions from `test/support/fixtures/released`: hubs, a cluster, a database,
  * machines and projects. The README in each archive explains how the data was created.
  */
+
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import net from 'node:net';

@@ -1,4 +1,5 @@
 /** Records a suite's metrics for `reliability.json`: counts and timings, but no pass or fail results. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 

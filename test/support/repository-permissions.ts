@@ -1,4 +1,5 @@
 /** The rows of the permissions table (T24) that keep a repository token's entries trustworthy. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

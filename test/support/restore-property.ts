@@ -3,15 +3,16 @@
  * makes random access changes, takes a backup,
  * makes more changes, loses data and then restores the backup.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import fc from 'fast-check';
 import { ROLES } from '../../core/protocol/roles';
 import { splitTrust } from '../../core/protocol/token';
+import type { Layout } from './deployments';
 import { hubCommand } from './hub-log';
 import { type HubProcess, startHub } from './hub-process';
-import type { Layout } from './deployments';
 import { tempDir, until } from './processes';
 import {
   ignoreRejection,

@@ -1,17 +1,18 @@
 /** Makes access changes on a real hub and probes the permissions of the resulting tokens. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { ReadLimits } from '../../core/protocol/read-access';
-import { type HubSession, openSession } from '../../core/client/transport/hub-session';
 import { HubError, onHubError } from '../../core/base/errors';
-import { deriveInvitationToken, parseAccessString, parseInvitation } from '../../core/protocol/invitation';
+import { type HubSession, openSession } from '../../core/client/transport/hub-session';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
+import { mintToken } from '../../core/machine/mint-token';
+import { deriveInvitationToken, parseAccessString, parseInvitation } from '../../core/protocol/invitation';
+import type { ReadLimits } from '../../core/protocol/read-access';
 import type { HubResponse } from '../../core/protocol/responses';
 import { includesRole, type Role, ROLES } from '../../core/protocol/roles';
 import { formatToken, splitTrust, withTrust } from '../../core/protocol/token';
-import { mintToken } from '../../core/machine/mint-token';
 import { hubCommand, published } from './hub-log';
 import type { HubProcess } from './hub-process';
 import { tempDir } from './processes';

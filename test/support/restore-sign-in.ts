@@ -1,4 +1,5 @@
 /** Links repositories and signs people and jobs in on a real hub, and probes what each link and account can do. */
+
 import { HubError, onHubError } from '../../core/base/errors';
 import { formatPublicAddress } from '../../core/protocol/public-address';
 import type { HubResponse } from '../../core/protocol/responses';

@@ -1,4 +1,5 @@
 /** Projects with rule files, for tests of `ctx check` and `ctx rules`. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,11 +1,15 @@
 /** Builds rules and rule sets from text, for unit tests. */
+
 import assert from 'node:assert/strict';
 import { parseRulesConfig } from '../../core/rules/formats/config';
 import type { Rule } from '../../core/rules/formats/model';
 import { parseRuleFile } from '../../core/rules/formats/rule-file';
 import { createRuleSet, type RuleSet } from '../../core/rules/rule-set';
 
-/** Builds a rule. @param id `name` or `source/name` */
+/**
+ * Builds a rule.
+ * @param id `name` or `source/name`
+ */
 export function makeRule(id: string, frontMatter = ''): Rule {
   const [name = '', source] = id.split('/').reverse();
   const { rule, problems } = parseRuleFile(`---\n${frontMatter}\n---\n# Title`, { file: `${name}.md`, name, source });

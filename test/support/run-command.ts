@@ -3,6 +3,7 @@
  * possible, with the same bundle, arguments and output. `test/integration/cli/command-line/json-output.test.ts` runs the commands
  * in real processes.
  */
+
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import type { Program } from '../../core/base/program-io';

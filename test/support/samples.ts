@@ -1,4 +1,5 @@
 /** Loads the `.context` files in test/support/fixtures. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import type { EntryType } from '../../core/entry/entry';

@@ -1,4 +1,5 @@
 /** Searches the raw bytes of files, as someone with access to the disk would. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 

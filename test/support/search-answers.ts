@@ -1,4 +1,5 @@
 /** Runs a search over texts in memory, from its candidates to its answer. */
+
 import { getAt } from '../../core/base/get-at';
 import { type GuideView, toGuideView } from '../../core/guides/guide';
 import { parseGuide } from '../../core/guides/parse-guide';

@@ -1,4 +1,5 @@
 /** Sends ready-made entries through a project's outbox, for tests of what happens after a change was planned. */
+
 import assert from 'node:assert/strict';
 import { share, type ShareOutcome } from '../../core/client/operations/queue-and-send';
 import type { PublishedEntry } from '../../core/entry/entry';

@@ -1,4 +1,5 @@
 /** Asks a hub which mirrored guides its readers get. */
+
 import assert from 'node:assert/strict';
 import type { EntryList } from '../../core/protocol/web-api';
 import { type HubProcess, registerClient } from './hub-process';

@@ -1,4 +1,5 @@
 /** The SHA-256 implementation that tests pass to core/protocol/log-line. */
+
 import { createHash } from 'node:crypto';
 import type { Sha256 } from '../../core/protocol/log-line';
 

@@ -1,4 +1,5 @@
 /** Builds test entries in the format that clients send to a hub. */
+
 import type { PublishedEntry } from '../../core/entry/entry';
 
 export const shared = (id: string, more: Partial<PublishedEntry> = {}): PublishedEntry => ({

@@ -3,6 +3,7 @@
  * cached and lost bytes separately, and file names become durable only when their folder is synced. Any operation can
  * crash, leave a torn write, run out of space or return an I/O error.
  */
+
 import path from 'node:path/posix';
 import type { Disk, DiskFile, FileInfo, OpenMode } from '../../hub/data-dir/disk';
 
@@ -230,7 +231,10 @@ export class SimulatedDisk implements Disk {
     return [...this.names].filter(([, node]) => node instanceof Inode).map(([name]) => name);
   }
 
-  /** Counts an operation and triggers the planned fault. @returns the fault that the caller must simulate */
+  /**
+   * Counts an operation and triggers the planned fault.
+   * @returns the fault that the caller must simulate
+   */
   private step(kind: OperationKind): Fault | undefined {
     if (this.dead) throw new Dead();
     const { plan } = this;

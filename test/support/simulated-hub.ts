@@ -1,4 +1,5 @@
 /** Runs the file storage engine on a simulated disk with a fixed workload, and records the history. */
+
 import { HubError } from '../../core/base/errors';
 import { openFileEngine } from '../../hub/engine/file-engine';
 import type { LogEngine } from '../../hub/engine/log-engine';
@@ -49,7 +50,10 @@ export class SimulatedHub {
     return this.hub;
   }
 
-  /** Publishes entries. Throws only if the process is dead. @returns the result for each entry */
+  /**
+   * Publishes entries. Throws only if the process is dead.
+   * @returns the result for each entry
+   */
   async publish(client: string, ...ids: readonly string[]): Promise<readonly Told[]> {
     const invoked = this.clock++;
     const entries = ids.map((id) => entry(id, { content: contentOf(id), client }));
@@ -80,7 +84,10 @@ export class SimulatedHub {
     }
   }
 
-  /** Submits a command. @returns whether the change was acknowledged */
+  /**
+   * Submits a command.
+   * @returns whether the change was acknowledged
+   */
   async change(command: Command): Promise<boolean> {
     try {
       await this.opened.propose(command);

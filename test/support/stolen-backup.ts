@@ -1,4 +1,5 @@
 /** Tries everything in a backup as a credential for the hub that the backup came from. */
+
 import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
 import fs from 'node:fs';
@@ -6,10 +7,10 @@ import path from 'node:path';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { sendHttpRequest } from '../../core/machine/local-hub/control-client';
 import { formatToken, parseToken, splitTrust, withTrust } from '../../core/protocol/token';
-import { Scenario } from './restore-scenario';
 import type { Layout } from './deployments';
 import type { HubProcess } from './hub-process';
 import { until } from './processes';
+import { Scenario } from './restore-scenario';
 import { visitPage } from './web-ui-client';
 
 interface StoredToken {

@@ -2,6 +2,7 @@
  * Clones of one project for table tests. Their files, Git history, ledgers and caches are real, but versions move
  * between them and the hub's log without a command or a session.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

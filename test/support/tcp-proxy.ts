@@ -2,6 +2,7 @@
  * An in-process TCP proxy that can stall connections, reset them, leave them half-open, or cut them after a given
  * number of bytes.
  */
+
 import net, { type AddressInfo } from 'node:net';
 
 interface Pair {

@@ -1,4 +1,5 @@
 /** Users who have joined a hub, each with a home folder and Git repositories in it. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { commit, git } from './git';

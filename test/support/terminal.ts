@@ -1,4 +1,5 @@
 /** Runs the built `ctx` on a pseudo-terminal, using script(1) from util-linux. */
+
 import { spawnSync } from 'node:child_process';
 import { CACHED_CODE, CTX, run, type Finished, type RunOptions, type Running } from './processes';
 

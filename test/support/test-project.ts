@@ -1,9 +1,10 @@
 /** A connected project folder, for testing the client library without the CLI. */
+
 import fs from 'node:fs';
 import path from 'node:path';
+import { projectPaths, type ProjectPaths } from '../../core/client/project/project-directory';
 import { writeConnection, type Connection } from '../../core/client/state/connection-file';
 import { ensureHubFolder, type HubFolder } from '../../core/client/state/hub-folder';
-import { projectPaths, type ProjectPaths } from '../../core/client/project/project-directory';
 import { TEST_KEY } from './certificates';
 import { tempDir } from './processes';
 

@@ -1,9 +1,13 @@
 /** Stand-ins for the user's text editor. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { tempDir } from './processes';
 
-/** @param script shell commands that edit the file `$1` @returns the environment that selects this editor */
+/**
+ * @param script shell commands that edit the file `$1`
+ * @returns the environment that selects this editor
+ */
 export function scriptEditor(script: string): NodeJS.ProcessEnv {
   const folder = tempDir('ctx-editor');
   const file = path.join(folder, 'my editor');

@@ -1,4 +1,5 @@
 /** Sets up one project with a remote, and a clone for each of two users. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { clone, commit, git } from './git';

@@ -1,4 +1,5 @@
 /** A repository for a hub to mirror. Each change is a commit on its branch `main`. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { git } from './git';

@@ -1,4 +1,5 @@
 /** Signs in to a hub as a project client, and sends the same requests as the web UI. */
+
 import assert from 'node:assert/strict';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { openSession } from '../../core/client/transport/hub-session';
@@ -67,7 +68,10 @@ export const redeemLink = (address: string, link: string) =>
 const redeemCode = async (address: string, code: string): Promise<string> =>
   (await requestPage(address, '/v1/page/sign-in', { body: { code } })).cookie;
 
-/** Signs in as `ctx open` does. @returns the cookie */
+/**
+ * Signs in as `ctx open` does.
+ * @returns the cookie
+ */
 export const signInWithToken = async (address: string, token: string): Promise<string> =>
   (await visitPage(address, token)).headers['cookie'] ?? '';
 
@@ -104,7 +108,10 @@ export const SIGN_IN_WAYS: Readonly<
 export const readStatus = async ({ address }: HubProcess, cookie: string): Promise<number> =>
   (await requestPage(address, '/v1/entries', { cookie })).status;
 
-/** Signs out, and checks that the cookie is cleared. @returns the response's body */
+/**
+ * Signs out, and checks that the cookie is cleared.
+ * @returns the response's body
+ */
 export async function signOut({ address }: HubProcess, cookie: string): Promise<{ ended?: boolean; reason?: string }> {
   const headers = { 'sec-fetch-site': 'same-origin', connection: 'close', cookie };
   const response = await fetch(`http://${address}/v1/page/sign-in`, { method: 'DELETE', headers });

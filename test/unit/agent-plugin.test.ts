@@ -1,4 +1,5 @@
 /** The agent plugins are generated from one source and follow each agent's format. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -43,11 +44,19 @@ const MANIFESTS: Readonly<Record<string, z.ZodType>> = {
     hooks: z.partialRecord(EVENTS, groups(handler.extend({ commandWindows: z.string().min(1) }))),
   }),
   '.codex-plugin/plugin.json': z.strictObject({
-    ...{ ...about, ...labels },
-    ...{ author, skills: z.string(), mcpServers: z.string(), hooks: z.string() },
+    ...about,
+    ...labels,
+    author,
+    skills: z.string(),
+    mcpServers: z.string(),
+    hooks: z.string(),
     interface: z.strictObject({
-      ...{ displayName: z.string(), shortDescription: z.string(), longDescription: z.string() },
-      ...{ developerName: z.string(), category: z.string(), capabilities: z.array(z.string()).min(1) },
+      displayName: z.string(),
+      shortDescription: z.string(),
+      longDescription: z.string(),
+      developerName: z.string(),
+      category: z.string(),
+      capabilities: z.array(z.string()).min(1),
       defaultPrompt: z.array(z.string().max(128)).min(1).max(3),
     }),
   }),

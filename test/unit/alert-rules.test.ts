@@ -1,4 +1,5 @@
 /** Checks the Prometheus rules in `deploy/` against the hub's alerts and the manual. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { parse } from 'yaml';

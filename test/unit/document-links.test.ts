@@ -1,4 +1,5 @@
 /** Links in the docs point to existing files and headings. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

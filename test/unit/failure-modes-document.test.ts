@@ -2,6 +2,7 @@
  * Checks that every guarantee and failure mode in docs/hosting/failure-modes.md has a test, and that every tested
  * failure mode is documented. docs/internals/testing.md maps the guarantees to tests.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Checks every source file's imports against the layer map in ARCHITECTURE.md. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

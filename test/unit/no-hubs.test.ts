@@ -1,4 +1,5 @@
 /** Keeps `npm test` quick: a test that starts a hub belongs in test/integration. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,19 +1,20 @@
 /** Checks the tables in the protocol reference against the source code. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { createControlActions, type ControlDeps } from '../../hub/runtime/control-actions';
-import { dataFiles } from '../../hub/data-dir/data-directory';
 import { ERROR_CODE_INFO, LOCAL_CODES, WIRE_CODES } from '../../core/base/errors';
 import * as limits from '../../core/base/limits';
-import { buildHubFolder } from '../../core/client/state/hub-folder';
 import { getExportPath } from '../../core/client/cache/markdown-export';
+import { projectPaths } from '../../core/client/project/project-directory';
+import { buildHubFolder } from '../../core/client/state/hub-folder';
+import { CONSENT_COMMANDS } from '../../core/client/state/query-consent';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { CACHE_SCHEMA } from '../../core/machine/cache-db/schema';
-import { projectPaths } from '../../core/client/project/project-directory';
-import { readProtocolReference } from '../support/doc-pages';
-import { CONSENT_COMMANDS } from '../../core/client/state/query-consent';
+import { dataFiles } from '../../hub/data-dir/data-directory';
+import { createControlActions, type ControlDeps } from '../../hub/runtime/control-actions';
 import { COMMAND_VERSION } from '../../hub/state/commands';
+import { readProtocolReference } from '../support/doc-pages';
 
 const protocol = readProtocolReference();
 

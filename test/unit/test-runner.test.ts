@@ -1,4 +1,5 @@
 /** The test runner in scripts/ never reports a failure as a pass, and names the files that passed only on a rerun. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Which tests `npm test`, `npm test -- --changed` and the shards of `.ci/run` choose. */
+
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import fs from 'node:fs';

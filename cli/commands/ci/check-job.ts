@@ -1,14 +1,16 @@
 /** `ctx ci check` checks a pull request, and comments with its violations and with related entries. */
+
 import fs from 'node:fs';
 import { HubError, onHubError } from '../../../core/base/errors';
 import { pluralize } from '../../../core/base/units';
 import { formatHostList, quoteForHost } from '../../../core/ci/host-markdown';
-import { describeCommit } from '../../../core/rules/checks/commit-check';
-import { MAX_RULES } from '../../../core/rules/base/limits';
 import { findProject, projectPaths } from '../../../core/client/project/project-directory';
-import { findCommittedProject } from '../../common/committed-project';
+import { findReadableProject } from '../../../core/client/records/find-project';
 import { userHome } from '../../../core/machine/files/platform';
+import { MAX_RULES } from '../../../core/rules/base/limits';
+import { describeCommit } from '../../../core/rules/checks/commit-check';
 import { syncStickyComment } from '../../ci/sticky-comment';
+import { findCommittedProject } from '../../common/committed-project';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { formatDiffAsMarkdown } from '../review-entries';
 import {
@@ -24,7 +26,6 @@ import { createPathRebaser } from '../rules/project-paths';
 import { buildCheckReport, getCheckExitCode } from '../rules/run-check';
 import { summarizeWeakenings } from '../rules/weakening-report';
 import { type CiJob, joinHubForJob, runCiJob } from './job';
-import { findReadableProject } from '../../../core/client/records/find-project';
 
 export interface CheckJobOptions {
   readonly strict?: boolean;

@@ -1,4 +1,5 @@
 /** Declares `ctx ci`. The implementations load on demand. */
+
 import { type Command, Option } from 'commander';
 import { addCommand, collectValues } from '../../common/output';
 import type { CommandContext } from '../command-context';

@@ -1,4 +1,6 @@
 /** Exchanges a CI job's ID token for a hub token that lasts 15 minutes. */
+
+import { sendSignInRequest, SIGN_IN_RETRY_MS } from '../../../core/client/transport/sign-in-request';
 import { mintToken } from '../../../core/machine/mint-token';
 import type { AccessString } from '../../../core/protocol/invitation';
 import type { PublicAddress } from '../../../core/protocol/public-address';
@@ -8,9 +10,11 @@ import {
   jobSignedInSchema,
   type JobSignInRequest,
 } from '../../../core/protocol/sign-in';
-import { sendSignInRequest, SIGN_IN_RETRY_MS } from '../../../core/client/transport/sign-in-request';
 
-/** @returns the token, in the same form as one that an operator created @throws HubError */
+/**
+ * @returns the token, in the same form as one that an operator created
+ * @throws HubError
+ */
 export async function exchangeJobToken(
   hub: PublicAddress,
   request: Omit<JobSignInRequest, 'token'>,

@@ -1,4 +1,5 @@
 /** What all CI jobs share: the host, the checkout, a log without tokens, and a hub login that ends with the job. */
+
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -6,14 +7,13 @@ import { HubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { getProjectSuffix } from '../../../core/ci/project-slug';
 import { type ProjectPaths } from '../../../core/client/project/project-directory';
-import { PROJECT_FILE, readSavedBranchSetting } from '../../../core/git/project-settings';
-import { findRepositoryRoot } from '../../../core/git/repository';
-import { exchangeJobToken } from './job-sign-in';
 import { joinWithToken } from '../../../core/client/setup/join';
 import { findHubFolder } from '../../../core/client/state/hub-folder';
 import { printError } from '../../../core/command-line/program';
-import { sha256Hex } from '../../../core/machine/files/sha256';
+import { PROJECT_FILE, readSavedBranchSetting } from '../../../core/git/project-settings';
+import { findRepositoryRoot } from '../../../core/git/repository';
 import { toRelativePath } from '../../../core/machine/files/relative-path';
+import { sha256Hex } from '../../../core/machine/files/sha256';
 import { type AccessString, parseAccessString } from '../../../core/protocol/invitation';
 import { AUDIENCE_PREFIX, formatPublicAddress, requirePublicAddress } from '../../../core/protocol/public-address';
 import type { JobPurpose } from '../../../core/protocol/sign-in';
@@ -24,6 +24,7 @@ import { detectCodeHost } from '../../ci/detect-host';
 import { defuseLogCommands } from '../../common/log-commands';
 import { sanitizeLine } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
+import { exchangeJobToken } from './job-sign-in';
 
 const SECRET_VARIABLE_PATTERN =
   /^(?:(?:GITHUB|GITEA|FORGEJO|GITLAB|CI_JOB|CTX_COMMENT|CTX_UPDATE|CTX_SOURCE|CTX_ID|ACTIONS_ID_TOKEN_REQUEST)_TOKEN|CTX_JOIN|CTX_SHARE(?:_\w+)?)$/;
@@ -144,7 +145,10 @@ export async function requireSharingBranch(root: string, hostBranch: string): Pr
   });
 }
 
-/** Stops a job that would otherwise treat an unmerged branch as reviewed. @returns the default branch */
+/**
+ * Stops a job that would otherwise treat an unmerged branch as reviewed.
+ * @returns the default branch
+ */
 export async function requireDefaultBranch({ host }: CiJob): Promise<string> {
   const branch = await host.getDefaultBranch();
   if (host.branch === branch) return branch;

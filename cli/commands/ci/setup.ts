@@ -1,4 +1,5 @@
 /** `ctx ci setup` takes a repository from nothing to following rules in CI, without prompts. */
+
 import { isUtf8 } from 'node:buffer';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -15,19 +16,19 @@ import {
   type WorkflowOptions,
 } from '../../../core/ci/workflow-files';
 import { requireValidConfig } from '../../../core/client/follow/update-sources';
+import { findProject, projectPaths } from '../../../core/client/project/project-directory';
+import { readConnection } from '../../../core/client/state/connection-file';
 import { guessHostKind } from '../../../core/git/code-host';
 import { findHostDefaultBranch, readCurrentBranch, readMainRemoteUrl } from '../../../core/git/default-branch';
-import { parseRemoteUrl } from '../../../core/git/remote-url';
 import { readHeadCommit } from '../../../core/git/recent-commits';
-import { requireCheckedOut } from '../../../core/git/sparse-checkout';
-import { findProject, projectPaths } from '../../../core/client/project/project-directory';
+import { parseRemoteUrl } from '../../../core/git/remote-url';
 import { findRepositoryRoot } from '../../../core/git/repository';
-import { readConnection } from '../../../core/client/state/connection-file';
+import { requireCheckedOut } from '../../../core/git/sparse-checkout';
 import { writeFileAtomic } from '../../../core/machine/files/atomic-file';
 import { withFileErrors } from '../../../core/machine/files/file-errors';
 import { userHome } from '../../../core/machine/files/platform';
-import { sha256Hex } from '../../../core/machine/files/sha256';
 import { toRelativePath } from '../../../core/machine/files/relative-path';
+import { sha256Hex } from '../../../core/machine/files/sha256';
 import { formatPublicAddress, requirePublicAddress } from '../../../core/protocol/public-address';
 import { type JsonFlag, printResult, sanitizeLine } from '../../common/output';
 import type { CommandContext } from '../command-context';
@@ -126,7 +127,10 @@ function getWorkflowFolder(repositoryRoot: string, host: HostKind): string {
 const getWorkflowFile = (repositoryRoot: string, host: HostKind, name: string): string =>
   `${getWorkflowFolder(repositoryRoot, host)}/${name}.yml`;
 
-/** Lists the files that need to change. @throws HubError `cannot_create` instead of replacing someone's edits */
+/**
+ * Lists the files that need to change.
+ * @throws HubError `cannot_create` instead of replacing someone's edits
+ */
 function planFiles(repositoryRoot: string, host: HostKind, workflow: WorkflowOptions, force: boolean): PlannedFile[] {
   const readFile = (file: string): string => readRepositoryFile(repositoryRoot, file);
   const file = getWorkflowFile(repositoryRoot, host, workflow.name);

@@ -1,4 +1,5 @@
 /** `ctx ci share` shares the default branch's entries and rules as the repository. */
+
 import { HubError } from '../../../core/base/errors';
 import { getShareSecretName } from '../../../core/ci/project-slug';
 import type { CommandContext } from '../command-context';

@@ -1,12 +1,13 @@
 /** `ctx ci update` runs `ctx rules update` on the default branch, and proposes the result. */
+
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
 import { formatRuleChanges, formatUpdateTitle, type ProposedUpdate } from '../../../core/ci/update-description';
 import { requireValidConfig } from '../../../core/client/follow/update-sources';
 import { CONTEXT_DIR } from '../../../core/client/project/project-directory';
+import { addGitSettings, getGitAuthSettings } from '../../../core/git/token-settings';
 import type { Env } from '../../../core/machine/files/platform';
 import { isInstructionFile } from '../../../core/rules/base/agent-block';
-import { addGitSettings, getGitAuthSettings } from '../../../core/git/token-settings';
 import { readCiVariable } from '../../ci/ci-variables';
 import { commitUpdate, fetchUpdateBranch, fingerprintUpdate } from '../../ci/update-commit';
 import { sanitizeLine } from '../../common/output';
@@ -46,7 +47,10 @@ function getSourceEnv({ host, io }: CiJob): Env {
 
 const toProjectFile = ({ folder }: CiJob, file: string): string => path.posix.relative(`/${folder}`, `/${file}`);
 
-/** Lists the files that earlier steps changed. @throws HubError `config` if those could end up in the update */
+/**
+ * Lists the files that earlier steps changed.
+ * @throws HubError `config` if those could end up in the update
+ */
 async function listUnrelatedChanges(job: CiJob): Promise<ReadonlySet<string>> {
   const files = await job.checkout.listDirtyFiles();
   const relatedFile = files

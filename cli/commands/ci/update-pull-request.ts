@@ -1,4 +1,5 @@
 /** Brings the update branch and its pull request in line with a proposed rule update. */
+
 import { HubError, onHubError } from '../../../core/base/errors';
 import {
   formatUpdateDescription,

@@ -1,22 +1,23 @@
 /** Formats the share states that need attention, for `ctx status` and `ctx share`. */
+
+import { groupBy } from '../../../core/base/group-by';
 import { shellCommand } from '../../../core/base/shell-quote';
-import { isCorrectedAfterRetraction, type ProjectStates } from '../../../core/client/share-states/project-states';
+import type { OwnDraft } from '../../../core/client/operations/checkout';
 import { describeOversharedEntry } from '../../../core/client/share-states/overshared-text';
 import { getComparedText, isOwnBusiness, type ProjectItem } from '../../../core/client/share-states/project-item';
+import { isCorrectedAfterRetraction, type ProjectStates } from '../../../core/client/share-states/project-states';
 import { removeStaleWarning } from '../../../core/client/share-states/version-base';
 import type { PublishedEntry } from '../../../core/entry/entry';
 import { getEntryKind } from '../../../core/entry/entry-kind';
 import { getShareNote } from '../../../core/entry/share-notes';
-import { getStaleNote } from '../../../core/text/parse';
+import { getFirstNumber, isOwnRetraction } from '../../../core/entry/shared-versions';
+import { formatBranchSuffix, formatDraftState } from '../../../core/entry/stage-notes';
 import { findFinishedState, getDeclaredStage } from '../../../core/entry/status';
 import { formatStaleSource, type StaleSource } from '../../../core/import/stale-source';
+import { getStaleNote } from '../../../core/text/parse';
+import { toNewerVersionJson } from '../../../core/view/entry-json';
 import { pluralize, sanitizeLine } from '../../common/output';
 import { formatUnmergedAnswers } from '../../common/unmerged-answers';
-import type { OwnDraft } from '../../../core/client/operations/checkout';
-import { formatBranchSuffix, formatDraftState } from '../../../core/entry/stage-notes';
-import { getFirstNumber, isOwnRetraction } from '../../../core/entry/shared-versions';
-import { groupBy } from '../../../core/base/group-by';
-import { toNewerVersionJson } from '../../../core/view/entry-json';
 
 /** The length of a shortened ID. Every command accepts an ID prefix of this length. */
 const SHORT_ID_LENGTH = 13;

@@ -1,11 +1,12 @@
 /** Tells an author about entries that a repair dropped from the hub, for `ctx sync` and `ctx status`. */
+
 import { shellCommand } from '../../../core/base/shell-quote';
+import { type DroppedEntry, listDroppedEntries } from '../../../core/client/outbox/outbox-view';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { findHubFolder } from '../../../core/client/state/hub-folder';
 import { toPlainTitle } from '../../../core/entry/untrusted-text';
 import type { Env } from '../../../core/machine/files/platform';
 import { sanitizeLine } from '../../common/output';
-import { type DroppedEntry, listDroppedEntries } from '../../../core/client/outbox/outbox-view';
 
 export async function findDroppedEntries(paths: ProjectPaths, env: Env): Promise<readonly DroppedEntry[]> {
   const folder = findHubFolder(paths, env);

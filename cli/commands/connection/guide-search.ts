@@ -1,4 +1,5 @@
 /** `ctx connection guide-search`: shows or changes whether searches ask the hub for other projects' guides. */
+
 import type { Command } from 'commander';
 import { allowQueries, getQueryAccess, type QueryAccess } from '../../../core/client/catalog/query-access';
 import { requireHubProject } from '../../../core/client/setup/reader-project';

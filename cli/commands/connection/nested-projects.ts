@@ -1,4 +1,5 @@
 /** Tells the user that `ctx sync` and `ctx status` don't cover the projects in a monorepo's subfolders. */
+
 import type { ProgramIo } from '../../../core/base/program-io';
 import { findProject } from '../../../core/client/project/project-directory';
 import { findWorkspaceRoot } from '../../../core/client/rules/rule-projects';

@@ -1,5 +1,7 @@
 /** The part of `ctx status` and `ctx sync` that reports pending entries and open flags in the user's other folders. */
+
 import { onHubError } from '../../../core/base/errors';
+import { countOpenFlags } from '../../../core/client/catalog/catalog';
 import { viewOutbox } from '../../../core/client/outbox/outbox-view';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { listConnectedProjects } from '../../../core/client/state/connected-projects';
@@ -8,7 +10,6 @@ import { findHubFolder } from '../../../core/client/state/hub-folder';
 import type { Env } from '../../../core/machine/files/platform';
 import { formatCommandInFolder } from '../../common/folder-command';
 import { pluralize, sanitizeLine } from '../../common/output';
-import { countOpenFlags } from '../../../core/client/catalog/catalog';
 
 interface WaitingFolder {
   readonly project: string;

@@ -1,42 +1,43 @@
 /** `ctx connection` and its subcommands, along with their top-level forms such as `ctx share` and `ctx sync`. */
+
 import path from 'node:path';
 import type { Command } from 'commander';
+import { ERROR_CODE_INFO, HubError, onHubError } from '../../../core/base/errors';
 import { disconnect } from '../../../core/client/cache/cache-lifecycle';
+import { Journal } from '../../../core/client/cache/journal';
+import { recordJournal } from '../../../core/client/cache/journal-list';
+import { SyncClient } from '../../../core/client/cache/sync-client';
+import { promoteDrafts } from '../../../core/client/operations/promote-drafts';
+import { migrateMovedProject } from '../../../core/client/setup/moved-project';
+import { requireHubProject, resolveReaderProject } from '../../../core/client/setup/reader-project';
 import {
   findPreviousFolder,
   createNotConnectedError,
   readConnection,
   requireConnection,
 } from '../../../core/client/state/connection-file';
-import { requireHubProject, resolveReaderProject } from '../../../core/client/setup/reader-project';
-import { migrateMovedProject } from '../../../core/client/setup/moved-project';
-import { Journal } from '../../../core/client/cache/journal';
-import { recordJournal } from '../../../core/client/cache/journal-list';
-import { SyncClient } from '../../../core/client/cache/sync-client';
 import { groupCommands } from '../../../core/command-line/program';
-import { type StoredEntry, getTitle } from '../../../core/entry/entry';
-import { ERROR_CODE_INFO, HubError, onHubError } from '../../../core/base/errors';
 import { getClockSkewMs } from '../../../core/entry/clock-skew';
+import { type StoredEntry, getTitle } from '../../../core/entry/entry';
 import { formatAuthor, toTitleLine } from '../../../core/entry/untrusted-text';
-import { LEADERLESS_WARNING, type SyncSnapshot } from '../../../core/sync/sync-state';
 import { parseToken } from '../../../core/protocol/token';
-import { addCommand, printResult, formatJsonOutput, type JsonFlag, sanitizeLine } from '../../common/output';
+import { LEADERLESS_WARNING, type SyncSnapshot } from '../../../core/sync/sync-state';
+import { toCheckoutOptions } from '../../common/checkout-options';
 import { syncOnce, trySync } from '../../common/hub-operations';
+import { openCommandCheckout, sendFromWorktrees } from '../../common/open-checkout';
+import { addCommand, printResult, formatJsonOutput, type JsonFlag, sanitizeLine } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
-import { findWaitingFolders, formatWaitingFolders } from './other-folders';
+import { formatMergedDrafts } from '../share-report';
 import { findDroppedEntries, formatDroppedEntries } from './dropped-entries';
-import { addShareCommand } from './share';
-import { addRegisterCommand } from './register';
-import { addConnectionStatusCommand, addStatusCommand } from './status';
 import { addGuideSearchCommand } from './guide-search';
+import { warnAboutNestedProjects } from './nested-projects';
+import { findWaitingFolders, formatWaitingFolders } from './other-folders';
+import { addRegisterCommand } from './register';
 import { addSemanticSearchCommand } from './semantic-search';
+import { addShareCommand } from './share';
+import { addConnectionStatusCommand, addStatusCommand } from './status';
 import { addSubscribeCommands } from './subscription';
 import { summarizeUnshared } from './unshared-summary';
-import { openCommandCheckout, sendFromWorktrees } from '../../common/open-checkout';
-import { promoteDrafts } from '../../../core/client/operations/promote-drafts';
-import { toCheckoutOptions } from '../../common/checkout-options';
-import { warnAboutNestedProjects } from './nested-projects';
-import { formatMergedDrafts } from '../share-report';
 
 /** Syncs once: sends pending entries and receives new ones. */
 async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> {

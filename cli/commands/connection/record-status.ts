@@ -1,4 +1,5 @@
 /** `ctx status` in a repository that has decision records, and no `.context`. */
+
 import type { ProgramIo } from '../../../core/base/program-io';
 import { findReadableProject, getFoundRecords } from '../../../core/client/records/find-project';
 import { NO_HUB_MESSAGE, resolveReaderProject } from '../../../core/client/setup/reader-project';

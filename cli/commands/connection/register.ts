@@ -2,37 +2,38 @@
  * `ctx connection register`: connects a project to a hub. It authenticates with the credentials from `ctx join` or with
  * the hub's admin token. The admin token is never stored.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Command } from 'commander';
-import { buildFolderClientName, type Connection, getDefaultNames } from '../../../core/client/state/connection-file';
-import { findOrphanedOutboxes } from '../../../core/client/setup/moved-project';
-import { ensureHubFolder } from '../../../core/client/state/hub-folder';
-import { type DepartedHub, explainDepartedHub, findDepartedHub } from '../../../core/client/state/departed-hub';
-import { findJoinedHub } from '../../../core/client/state/joined-hubs';
-import { explainWorktreeName } from '../../common/worktree-name';
-import { findMainProject } from '../../../core/client/state/worktree-link';
+import { HubError } from '../../../core/base/errors';
+import type { ProgramIo } from '../../../core/base/program-io';
+import { shellQuote } from '../../../core/base/shell-quote';
 import { isProjectFileCommitted } from '../../../core/client/project/project-file';
 import { requireProjectName } from '../../../core/client/project/project-name';
+import { findOrphanedOutboxes } from '../../../core/client/setup/moved-project';
 import {
   readPreviousConnection,
   registerWithAdminToken as registerProject,
   type RegistrationResult,
   registerWithJoinedHub,
 } from '../../../core/client/setup/registration';
+import { buildFolderClientName, type Connection, getDefaultNames } from '../../../core/client/state/connection-file';
+import { type DepartedHub, explainDepartedHub, findDepartedHub } from '../../../core/client/state/departed-hub';
+import { ensureHubFolder } from '../../../core/client/state/hub-folder';
+import { findJoinedHub } from '../../../core/client/state/joined-hubs';
+import { findMainProject } from '../../../core/client/state/worktree-link';
 import { isClientName } from '../../../core/entry/entry';
-import { HubError } from '../../../core/base/errors';
-import { isLoopbackHost, parseHubAddress } from '../../../core/protocol/hub-address';
-import { readSmallFile } from '../../../core/machine/files/regular-file';
 import type { Env } from '../../../core/machine/files/platform';
+import { readSmallFile } from '../../../core/machine/files/regular-file';
 import { findLocalHub, localAddress, defaultDataDir } from '../../../core/machine/local-hub/control-client';
 import { promptSecret } from '../../../core/machine/terminal/process-io';
-import type { ProgramIo } from '../../../core/base/program-io';
+import { isLoopbackHost, parseHubAddress } from '../../../core/protocol/hub-address';
 import { requireToken } from '../../../core/protocol/token';
 import { addCommand, printResult, createNoticePrinter, pluralize } from '../../common/output';
+import { explainWorktreeName } from '../../common/worktree-name';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { type SubscriptionFlags, parseSubscriptionFlags, addSubscriptionFlags } from './subscription';
-import { shellQuote } from '../../../core/base/shell-quote';
 
 interface RegisterFlags extends SubscriptionFlags {
   readonly project?: string;

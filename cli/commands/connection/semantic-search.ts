@@ -1,8 +1,9 @@
 /** `ctx connection semantic-search`: shows or changes whether this user's searches go to the hub. */
+
 import type { Command } from 'commander';
 import { HubError } from '../../../core/base/errors';
-import { requireHubProject } from '../../../core/client/setup/reader-project';
 import { allowQueries, getQueryAccess, type QueryAccess } from '../../../core/client/catalog/query-access';
+import { requireHubProject } from '../../../core/client/setup/reader-project';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { addCommand, type JsonFlag, printResult, sanitizeLine } from '../../common/output';
 import { syncBeforeRead } from '../../common/sync-before-read';

@@ -1,26 +1,29 @@
 /** `ctx share`. It is idempotent, because the hub deduplicates entries by ID. */
+
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import type { Command } from 'commander';
 import { ERROR_CODE_INFO, HubError } from '../../../core/base/errors';
 import { MAX_BATCH_ENTRIES, REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 import type { ProgramIo } from '../../../core/base/program-io';
-import { describeHiddenEntries } from '../../../core/client/share-states/overshared-text';
-import type { ProjectItem } from '../../../core/client/share-states/project-item';
-import type { ProjectStates } from '../../../core/client/share-states/project-states';
 import { type ChangeResult, type Plan, toError } from '../../../core/client/operations/change';
 import type { Checkout, SendOptions } from '../../../core/client/operations/checkout';
 import { viewOutbox } from '../../../core/client/outbox/outbox-view';
-import { parseIdentifier } from '../../../core/machine/lookup/find-entry';
+import { describeHiddenEntries } from '../../../core/client/share-states/overshared-text';
+import type { ProjectItem } from '../../../core/client/share-states/project-item';
+import type { ProjectStates } from '../../../core/client/share-states/project-states';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { ensureHubFolder, type HubFolder } from '../../../core/client/state/hub-folder';
 import { parseEntryLines, isEntryId, isEntryType, type PublishedEntry, getTitle } from '../../../core/entry/entry';
 import type { EntryKind } from '../../../core/entry/entry-kind';
 import { isRuleEntryId, RULE_ID_PREFIX } from '../../../core/entry/rule-id';
+import { toStanding } from '../../../core/entry/standing';
 import { getDeclaredStage } from '../../../core/entry/status';
 import { formatStaleSource } from '../../../core/import/stale-source';
 import { rethrowFileError } from '../../../core/machine/files/file-errors';
+import { parseIdentifier } from '../../../core/machine/lookup/find-entry';
 import { showProgress } from '../../../core/machine/terminal/process-io';
+import { parseRecordReferences } from '../../../core/view/record-reference';
 import { parseKind, parseType } from '../../common/entry-options';
 import { offerToClearFlags } from '../../common/flag-offer';
 import { trySync } from '../../common/hub-operations';
@@ -48,6 +51,7 @@ import {
   getShareExitCode,
   shareOutcomeToJson,
 } from '../share-report';
+import { SUMMARIES } from '../summaries';
 import {
   changesToJson,
   formatChangeLines,
@@ -57,9 +61,6 @@ import {
   toEditRow,
 } from './change-report';
 import { summarizeUnshared, type UnsharedSummary } from './unshared-summary';
-import { SUMMARIES } from '../summaries';
-import { parseRecordReferences } from '../../../core/view/record-reference';
-import { toStanding } from '../../../core/entry/standing';
 
 interface ShareFlags extends InputFlags {
   readonly pending?: boolean;

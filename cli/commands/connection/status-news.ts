@@ -1,4 +1,5 @@
 /** The part of `ctx status` that is about other people: flags, followed rules that are behind, and unread entries. */
+
 import { onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { loadUserFeed } from '../../../core/client/catalog/user-feed';
@@ -9,15 +10,15 @@ import {
 } from '../../../core/client/follow/pending-updates';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { hasRuleFiles } from '../../../core/client/rules/has-rule-files';
-import { ENTRY_KINDS } from '../../../core/entry/entry-kind';
 import { loadRulesConfig } from '../../../core/client/rules/rule-files';
+import { ENTRY_KINDS } from '../../../core/entry/entry-kind';
+import { toFlagJson } from '../../../core/view/entry-json';
 import { formatOpenFlags } from '../../common/flag-report';
+import { openCatalog } from '../../common/open-catalog';
 import { createNoticePrinter, pluralize } from '../../common/output';
 import { formatHeading } from './change-report';
 import { findDroppedEntries, formatDroppedEntries } from './dropped-entries';
 import { findWaitingFolders, formatWaitingFolders } from './other-folders';
-import { toFlagJson } from '../../../core/view/entry-json';
-import { openCatalog } from '../../common/open-catalog';
 
 const MAX_COUNTED_ENTRIES = 1_000;
 

@@ -2,25 +2,34 @@
  * `ctx status`, which shows the entries that need attention, and `ctx connection status`, which shows connection
  * details.
  */
+
 import { Option, type Command } from 'commander';
-import { formatReadLimits, formatPendingApproval } from '../../../core/protocol/read-access';
-import { getClientId, requireConnection } from '../../../core/client/state/connection-file';
-import { ensureHubFolder } from '../../../core/client/state/hub-folder';
-import { withSession } from '../../../core/client/transport/hub-session';
-import { openProjectSession } from '../../../core/client/transport/address-failover';
-import { explainWorktreeName } from '../../common/worktree-name';
+import { HubError, onHubError } from '../../../core/base/errors';
+import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
+import { readCursor, readSyncProgress } from '../../../core/client/cache/project-cache';
+import { fetchWithdrawnRules } from '../../../core/client/follow/withdrawn-rules';
+import { promoteDrafts } from '../../../core/client/operations/promote-drafts';
 import { viewOutbox } from '../../../core/client/outbox/outbox-view';
+import { requireHubProject } from '../../../core/client/setup/reader-project';
+import { isLeftToMirror, isOwnBusiness } from '../../../core/client/share-states/project-item';
 import { type ProjectStates, usesRules } from '../../../core/client/share-states/project-states';
 import { readUnsettledStates } from '../../../core/client/share-states/unsettled-states';
-import { readCursor, readSyncProgress } from '../../../core/client/cache/project-cache';
-import { requireHubProject } from '../../../core/client/setup/reader-project';
+import { getClientId, requireConnection } from '../../../core/client/state/connection-file';
+import { ensureHubFolder } from '../../../core/client/state/hub-folder';
+import { openProjectSession } from '../../../core/client/transport/address-failover';
+import { withSession } from '../../../core/client/transport/hub-session';
 import { getTitle } from '../../../core/entry/entry';
-import { HubError, onHubError } from '../../../core/base/errors';
+import { describeMirrorState } from '../../../core/entry/mirror-notes';
+import { findBranchProblem, formatBranchProblem } from '../../../core/git/branch-problems';
+import type { StaleSource } from '../../../core/import/stale-source';
 import { getWaitMs } from '../../../core/machine/wait-setting';
-import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 import type { Cursor } from '../../../core/protocol/log-line';
+import type { MirrorInfo } from '../../../core/protocol/mirror';
+import { formatReadLimits, formatPendingApproval } from '../../../core/protocol/read-access';
 import { LEADERLESS_WARNING } from '../../../core/sync/sync-state';
-import { probeHub, type HubProbe } from '../../doctor/hub-checks';
+import { toCheckoutOptions } from '../../common/checkout-options';
+import { trySync } from '../../common/hub-operations';
+import { openCommandCheckout } from '../../common/open-checkout';
 import {
   addCommand,
   formatJsonOutput,
@@ -29,13 +38,11 @@ import {
   pluralize,
   sanitizeLine,
 } from '../../common/output';
-import { findBranchProblem, formatBranchProblem } from '../../../core/git/branch-problems';
-import { warnAboutNestedProjects } from './nested-projects';
-import { trySync } from '../../common/hub-operations';
-import type { StaleSource } from '../../../core/import/stale-source';
-import { fetchWithdrawnRules } from '../../../core/client/follow/withdrawn-rules';
+import { explainWorktreeName } from '../../common/worktree-name';
+import { probeHub, type HubProbe } from '../../doctor/hub-checks';
 import { findStaleSources, omitRecords, omitStaleImports } from '../../import/stale-imports';
 import type { CommandContext } from '../command-context';
+import { SUMMARIES } from '../summaries';
 import {
   changesToJson,
   formatChangeLines,
@@ -45,16 +52,10 @@ import {
   formatStaleImports,
   statesToJson,
 } from './change-report';
+import { warnAboutNestedProjects } from './nested-projects';
+import { showRecordStatus } from './record-status';
 import { collectNews, formatNews, newsToJson } from './status-news';
 import { formatSubscription } from './subscription';
-import { SUMMARIES } from '../summaries';
-import { isLeftToMirror, isOwnBusiness } from '../../../core/client/share-states/project-item';
-import { promoteDrafts } from '../../../core/client/operations/promote-drafts';
-import { toCheckoutOptions } from '../../common/checkout-options';
-import { describeMirrorState } from '../../../core/entry/mirror-notes';
-import type { MirrorInfo } from '../../../core/protocol/mirror';
-import { openCommandCheckout } from '../../common/open-checkout';
-import { showRecordStatus } from './record-status';
 
 const SYNC_TIMEOUT_MS = 1_000;
 

@@ -1,12 +1,13 @@
 /** `ctx connection subscribe` and `unsubscribe` select the entries that a project receives. */
+
 import type { Command } from 'commander';
-import type { Subscription } from '../../../core/protocol/read-access';
-import { replaceConnection } from '../../../core/client/cache/cache-lifecycle';
-import { normalizeProjectName } from '../../../core/machine/lookup/typed-names';
-import { requireConnection } from '../../../core/client/state/connection-file';
-import { ENTRY_TYPES, isProjectName } from '../../../core/entry/entry';
 import { HubError } from '../../../core/base/errors';
 import { MAX_SUBSCRIBED_PROJECTS } from '../../../core/base/limits';
+import { replaceConnection } from '../../../core/client/cache/cache-lifecycle';
+import { requireConnection } from '../../../core/client/state/connection-file';
+import { ENTRY_TYPES, isProjectName } from '../../../core/entry/entry';
+import { normalizeProjectName } from '../../../core/machine/lookup/typed-names';
+import type { Subscription } from '../../../core/protocol/read-access';
 import { parseType } from '../../common/entry-options';
 import { addCommand, printResult, type JsonFlag, pluralize } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';

@@ -1,18 +1,19 @@
 /** Tells the user what `ctx sync` or a plain `ctx share` left unshared. */
+
 import { onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
+import { readVersionIds } from '../../../core/client/outbox/outbox-view';
+import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { describeHiddenEntries } from '../../../core/client/share-states/overshared-text';
 import {
   isNewAndCurrent,
   type ProjectStates,
   readProjectStates,
 } from '../../../core/client/share-states/project-states';
-import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { getEntryKind } from '../../../core/entry/entry-kind';
 import { createNoticePrinter, pluralize } from '../../common/output';
-import { readVersionIds } from '../../../core/client/outbox/outbox-view';
 
 export interface UnsharedSummary {
   /** The number of shared entries and rules that were edited or deleted since. */

@@ -1,4 +1,5 @@
 /** Declares `ctx add rule`. The implementation loads on demand, so that adding an entry doesn't load the rule engine. */
+
 import { type Command, Option } from 'commander';
 import { addCommand, collectValues } from '../../common/output';
 import type { CommandContext } from '../command-context';

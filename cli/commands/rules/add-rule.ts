@@ -2,6 +2,7 @@
  * `ctx add rule` writes a rule file. It also shows what the rule's patterns currently match, so that a mistake in a
  * pattern is easy to spot.
  */
+
 import { HubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { pluralize } from '../../../core/base/units';
@@ -10,21 +11,21 @@ import { buildRuleFile } from '../../../core/client/rules/create-rule';
 import { loadProjectRules, type ProjectRules } from '../../../core/client/rules/load-rules';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { showProgress } from '../../../core/machine/terminal/process-io';
+import { MAX_RULE_NAME_LENGTH, MAX_RULE_TITLE_LENGTH } from '../../../core/rules/base/limits';
 import { ALSO_CHANGE_FIELDS } from '../../../core/rules/checks/also-change-check';
 import type { CheckDefinition, SettingValue } from '../../../core/rules/checks/check-base';
 import { CHECK_KINDS } from '../../../core/rules/checks/check-kinds';
 import { ONLY_CHANGED_BY_FIELDS } from '../../../core/rules/checks/only-changed-by-check';
 import type { RuleDefinition } from '../../../core/rules/formats/format-rule';
-import { splitGlobList } from '../../../core/rules/patterns/globs';
-import { MAX_RULE_NAME_LENGTH, MAX_RULE_TITLE_LENGTH } from '../../../core/rules/base/limits';
 import { hasPatterns, isRuleName, type Rule, type RuleSeverity, toRuleName } from '../../../core/rules/formats/model';
+import { splitGlobList } from '../../../core/rules/patterns/globs';
 import { createRuleSet } from '../../../core/rules/rule-set';
-import { createNoticePrinter, type JsonFlag, printResult } from '../../common/output';
-import { type CommandContext, requireCurrentProject } from '../command-context';
-import { createPathRebaser } from './project-paths';
 import { changeRules, openRuleCheckout } from '../../common/open-checkout';
-import { reportShares, shareOutcomeToJson } from '../share-report';
+import { createNoticePrinter, type JsonFlag, printResult } from '../../common/output';
 import { warnIfIgnored } from '../../common/warn-if-ignored';
+import { type CommandContext, requireCurrentProject } from '../command-context';
+import { reportShares, shareOutcomeToJson } from '../share-report';
+import { createPathRebaser } from './project-paths';
 import { toSafeLines } from './safe-lines';
 import { printDryRun } from './try';
 

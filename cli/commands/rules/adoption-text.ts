@@ -1,4 +1,5 @@
 /** Formats the adoption report for the terminal. The caller escapes the lines, because reasons are untrusted. */
+
 import { pluralize } from '../../../core/base/units';
 import {
   ADOPTION_STATES,

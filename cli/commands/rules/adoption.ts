@@ -1,10 +1,11 @@
 /** Implements `ctx rules adoption`. */
+
 import { HubError } from '../../../core/base/errors';
 import { withReaderSession } from '../../../core/client/follow/hub-source';
-import { normalizeProjectName } from '../../../core/machine/lookup/typed-names';
-import { requireHubProject } from '../../../core/client/setup/reader-project';
 import { readAdoptionInput } from '../../../core/client/rules/read-adoption';
+import { requireHubProject } from '../../../core/client/setup/reader-project';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
+import { normalizeProjectName } from '../../../core/machine/lookup/typed-names';
 import type { AdoptionQuery, SourceAdoption } from '../../../core/protocol/adoption-api';
 import { normalizeGitAddress } from '../../../core/rules/adoption/adoption-facts';
 import { buildAdoptionReport } from '../../../core/rules/adoption/adoption-report';

@@ -1,9 +1,10 @@
 /** Declares `ctx check`. The implementation loads on demand, so that help and completion stay fast. */
+
 import { type Command, Option } from 'commander';
 import { addCommand, collectValues } from '../../common/output';
 import type { CommandContext } from '../command-context';
-import type { RunCheckOptions } from './run-check';
 import { SUMMARIES } from '../summaries';
+import type { RunCheckOptions } from './run-check';
 
 const HELP = `
 By default, checks uncommitted changes, including untracked files, and reports

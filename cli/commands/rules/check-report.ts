@@ -1,4 +1,6 @@
 /** Formats the result of `ctx check` as text, JSON or GitHub Actions annotations. All of its input is untrusted. */
+
+import { shellQuote } from '../../../core/base/shell-quote';
 import { pluralize } from '../../../core/base/units';
 import type { RepositoryCheck } from '../../../core/client/rules/check-repository';
 import { escapeInvisible, escapeLine, toSingleLine } from '../../../core/entry/untrusted-text';
@@ -9,7 +11,6 @@ import type { Rule, RuleProblem, RuleSeverity } from '../../../core/rules/format
 import { defuseLogCommands } from '../../common/log-commands';
 import { measureWidth } from '../../common/terminal-style';
 import { listHiddenCommitNotices, listWeakeningNotices, summarizeWeakenings } from './weakening-report';
-import { shellQuote } from '../../../core/base/shell-quote';
 
 /** The result of a check, including problems of every kind. */
 export type CheckReport = RepositoryCheck;

@@ -1,4 +1,5 @@
 /** `ctx rules --changed` lists the rules that apply to a change but have no check, for a reviewer to go through. */
+
 import { pluralize } from '../../../core/base/units';
 import { buildReviewChecklist } from '../../../core/client/rules/review-checklist';
 import { requireRuleRoot } from '../../../core/client/rules/rule-projects';

@@ -1,10 +1,11 @@
 /** `ctx rules --draft` prints the procedure that turns a project's guidelines into rules. It needs no `.context`. */
+
 import { formatDraftProcedure } from '../../../core/agent/draft-procedure';
 import type { ProgramIo } from '../../../core/base/program-io';
+import { findGuidelineSources } from '../../../core/client/project/guideline-sources';
 import { chooseProjectRoot, findProject } from '../../../core/client/project/project-directory';
 import { userHome } from '../../../core/machine/files/platform';
 import { type JsonFlag, printResult, sanitizeBlock } from '../../common/output';
-import { findGuidelineSources } from '../../../core/client/project/guideline-sources';
 
 export async function printDraftProcedure(options: JsonFlag, io: ProgramIo): Promise<void> {
   const root = findProject(io.cwd, userHome(io.env))?.root ?? chooseProjectRoot(io.cwd);

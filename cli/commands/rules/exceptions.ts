@@ -1,12 +1,13 @@
 /** Implements `ctx rules off` and `ctx rules on`. */
+
 import { HubError } from '../../../core/base/errors';
 import { pluralize } from '../../../core/base/units';
 import { formatLocalDay } from '../../../core/markdown/draft';
 import { isExceptionDate } from '../../../core/rules/formats/config';
 import { splitGlobList } from '../../../core/rules/patterns/globs';
+import { changeRules, openRuleCheckout } from '../../common/open-checkout';
 import { type JsonFlag, printResult } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
-import { changeRules, openRuleCheckout } from '../../common/open-checkout';
 import { toRuleReference } from './rule-identifier';
 import { printWarnings, toSafeLines } from './safe-lines';
 

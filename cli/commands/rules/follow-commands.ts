@@ -1,4 +1,5 @@
 /** Declares the commands that follow rule sources and record exceptions. Their implementations load on demand. */
+
 import type { Command } from 'commander';
 import { addCommand, collectValues, type JsonFlag } from '../../common/output';
 import type { CommandContext } from '../command-context';

@@ -1,7 +1,8 @@
 /** Implements `ctx rules follow`, `unfollow` and `update`. */
+
 import { HubError, onHubError } from '../../../core/base/errors';
 import { pluralize } from '../../../core/base/units';
-import { requireSource, type RuleSource } from '../../../core/rules/formats/config';
+import { updateRuleIndex } from '../../../core/client/agent-files/write-rule-index';
 import {
   findReplacedSource,
   listRuleOffers,
@@ -19,16 +20,16 @@ import { listUnfollowedFiles } from '../../../core/client/rules/followed-rules';
 import { listStaleGeneratedFiles } from '../../../core/client/rules/instruction-source';
 import { loadProjectRules } from '../../../core/client/rules/load-rules';
 import { listUpdateWarnings } from '../../../core/rules/following/describe';
+import type { SourceSettings } from '../../../core/rules/following/source-update';
+import { requireSource, type RuleSource } from '../../../core/rules/formats/config';
 import { getFollowedFile } from '../../../core/rules/formats/followed-file';
 import { RULES_CONFIG_FILE } from '../../../core/rules/formats/model';
-import type { SourceSettings } from '../../../core/rules/following/source-update';
-import { updateRuleIndex } from '../../../core/client/agent-files/write-rule-index';
 import { changeRules, openRuleCheckout } from '../../common/open-checkout';
 import { type JsonFlag, printResult } from '../../common/output';
+import { warnIfIgnored } from '../../common/warn-if-ignored';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { toSafeLines, printWarnings } from './safe-lines';
 import { formatUpdate, toUpdateJson } from './update-report';
-import { warnIfIgnored } from '../../common/warn-if-ignored';
 
 export type FollowOptions = JsonFlag & SourceOptions & { readonly dryRun?: boolean };
 
@@ -179,7 +180,10 @@ export async function applySourceUpdates(
   return { updates, files: [...pinnedFiles, ...listUnfollowedFiles(root, config), ...files], problems };
 }
 
-/** Prints the warnings, and tells the sources' owners what the project follows. @throws HubError the first problem */
+/**
+ * Prints the warnings, and tells the sources' owners what the project follows.
+ * @throws HubError the first problem
+ */
 export async function finishUpdate(
   result: UpdateResult,
   options: UpdateOptions,

@@ -1,4 +1,5 @@
 /** Tells a guessed subcommand of `ctx rules` from a path, which doesn't have to exist. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
@@ -13,7 +14,10 @@ const SUBCOMMANDS = ['follow', 'unfollow', 'update', 'adoption', 'off'];
 /** These say what `ctx rules` does anyway. */
 const READING_VERBS = new Set(['list', 'ls', 'show', 'view', 'get', 'cat', 'describe', 'explain', 'info']);
 
-/** @returns the paths and rule names to show. @throws HubError `usage` if the first argument is meant as a subcommand */
+/**
+ * @returns the paths and rule names to show.
+ * @throws HubError `usage` if the first argument is meant as a subcommand
+ */
 export function dropGuessedVerb(args: readonly string[], io: ProgramIo): readonly string[] {
   const [word = '', ...otherArgs] = args;
   if (!/^[a-z][a-z-]*$/.test(word) || fs.existsSync(path.resolve(io.cwd, word))) return args;

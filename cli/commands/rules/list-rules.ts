@@ -1,26 +1,27 @@
 /** `ctx rules` lists a project's rules, or prints the rules that apply to the given paths. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { groupBy } from '../../../core/base/group-by';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { pluralize } from '../../../core/base/units';
+import { containsRuleIndex } from '../../../core/client/agent-files/instruction-targets';
 import type { ProjectRules } from '../../../core/client/rules/load-rules';
 import { isInsideFolder, listNestedProjects, requireRuleRoot } from '../../../core/client/rules/rule-projects';
+import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { userHome } from '../../../core/machine/files/platform';
 import { toRelativePath } from '../../../core/machine/files/relative-path';
-import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/base/agent-block';
-import type { RuleException } from '../../../core/rules/formats/config';
 import { describeRuleException, describeRuleScope, toRuleDetailsJson } from '../../../core/rules/following/describe';
+import type { RuleException } from '../../../core/rules/formats/config';
 import { hasChecks, refersToRule, type Rule } from '../../../core/rules/formats/model';
 import { findRuleException, type RuleSet } from '../../../core/rules/rule-set';
-import { containsRuleIndex } from '../../../core/client/agent-files/instruction-targets';
 import { formatJsonOutput, type JsonFlag } from '../../common/output';
+import { listGuidelineAdvice } from '../../import/guideline-advice';
 import type { CommandContext } from '../command-context';
 import { formatRuleProblem } from './check-report';
-import { listGuidelineAdvice } from '../../import/guideline-advice';
-import { createPathRebaser, expandFolders, findOtherProjects, toWorkspacePath } from './project-paths';
 import { loadRulesWithWarnings } from './load-with-warnings';
+import { createPathRebaser, expandFolders, findOtherProjects, toWorkspacePath } from './project-paths';
 import { formatRuleBody } from './rule-body';
 import { toRuleReference } from './rule-identifier';
 import { toSafeLines } from './safe-lines';

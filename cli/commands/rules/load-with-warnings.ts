@@ -1,6 +1,7 @@
 /** Loads a project's rules for listing or checking them. */
-import { loadProjectRules, type ProjectRules } from '../../../core/client/rules/load-rules';
+
 import { projectPaths } from '../../../core/client/project/project-directory';
+import { loadProjectRules, type ProjectRules } from '../../../core/client/rules/load-rules';
 import type { Env } from '../../../core/machine/files/platform';
 
 /**

@@ -1,4 +1,5 @@
 /** Converts between the paths that the user sees and the project-relative paths that rules use. */
+
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
 import { resolveExistingPart } from '../../../core/client/rules/checked-files';

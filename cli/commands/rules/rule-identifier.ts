@@ -1,9 +1,10 @@
 /** Lets the rule commands accept the identifiers that lists of entries print. */
+
 import { HubError } from '../../../core/base/errors';
 import { findProject } from '../../../core/client/project/project-directory';
+import { loadProjectRules } from '../../../core/client/rules/load-rules';
 import { readProjectName } from '../../../core/client/state/connection-file';
 import { getRuleEntryId, getRuleKey, RULE_ID_PREFIX, toRuleEntryId } from '../../../core/entry/rule-id';
-import { loadProjectRules } from '../../../core/client/rules/load-rules';
 import { userHome } from '../../../core/machine/files/platform';
 import { sha256Hex } from '../../../core/machine/files/sha256';
 import { refersToRule } from '../../../core/rules/formats/model';
@@ -11,7 +12,10 @@ import type { CommandContext } from '../command-context';
 
 type IoContext = Pick<CommandContext, 'io'>;
 
-/** Turns `#12` or `12` into a reference such as `web/rule:no-console`. @throws HubError `usage` for another entry */
+/**
+ * Turns `#12` or `12` into a reference such as `web/rule:no-console`.
+ * @throws HubError `usage` for another entry
+ */
 export async function resolveRuleNumber(text: string, context: IoContext): Promise<string> {
   if (!/^#?\d+$/.test(text)) return text;
   const { entry } = await (await import('../entry-lookup')).resolveEntry(text, context);

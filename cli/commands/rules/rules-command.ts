@@ -1,11 +1,12 @@
 /** The `ctx rules` command group. Each action loads its code on demand, so that help and completion stay fast. */
+
 import { type Command, Option } from 'commander';
 import { HubError } from '../../../core/base/errors';
 import { addCommand, type JsonFlag } from '../../common/output';
 import type { CommandContext } from '../command-context';
+import { SUMMARIES } from '../summaries';
 import type { AdoptionOptions } from './adoption';
 import { addFollowCommands } from './follow-commands';
-import { SUMMARIES } from '../summaries';
 
 interface RulesOptions extends JsonFlag {
   readonly draft?: boolean;

@@ -1,23 +1,24 @@
 /** `ctx check` reports the rule violations that a change introduces. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError, onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { pluralize } from '../../../core/base/units';
-import { isNamedRule, type Rule } from '../../../core/rules/formats/model';
-import { findRepositoryRoot } from '../../../core/git/repository';
 import { checkRepository } from '../../../core/client/rules/check-repository';
-import { findCommittedProject } from '../../common/committed-project';
-import { isKnownToGit } from '../../../core/git/changes';
 import { requireRuleRoot } from '../../../core/client/rules/rule-projects';
+import { isKnownToGit } from '../../../core/git/changes';
+import { findRepositoryRoot } from '../../../core/git/repository';
 import { userHome } from '../../../core/machine/files/platform';
-import { showProgress } from '../../../core/machine/terminal/process-io';
 import { toRelativePath } from '../../../core/machine/files/relative-path';
+import { showProgress } from '../../../core/machine/terminal/process-io';
 import { isFixable } from '../../../core/rules/apply-fixes';
 import type { FileViolation } from '../../../core/rules/evaluate-change';
+import { isNamedRule, type Rule } from '../../../core/rules/formats/model';
+import { findCommittedProject } from '../../common/committed-project';
 import { createNoticePrinter, formatJsonOutput } from '../../common/output';
-import type { CommandContext } from '../command-context';
 import { getTerminalStyle } from '../../common/terminal-style';
+import type { CommandContext } from '../command-context';
 import {
   type CheckReport,
   countCheckFindings,
@@ -25,8 +26,8 @@ import {
   formatCheckText,
   toCheckJson,
 } from './check-report';
-import { createPathRebaser, toWorkspacePath } from './project-paths';
 import { loadRulesWithWarnings } from './load-with-warnings';
+import { createPathRebaser, toWorkspacePath } from './project-paths';
 
 export interface RunCheckOptions {
   readonly base?: string;

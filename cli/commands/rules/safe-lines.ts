@@ -1,4 +1,5 @@
 /** Makes untrusted lines safe to print in a terminal or a CI log. */
+
 import type { ProgramIo } from '../../../core/base/program-io';
 import { defuseLogCommands } from '../../common/log-commands';
 import { sanitizeLine } from '../../common/output';

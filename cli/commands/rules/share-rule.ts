@@ -1,5 +1,7 @@
 /** Shares the new rule for `ctx add rule --share`. */
+
 import { HubError, onHubError } from '../../../core/base/errors';
+import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { type ShareOutcome, toError } from '../../../core/client/operations/change';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
@@ -7,7 +9,6 @@ import { requireConnection } from '../../../core/client/state/connection-file';
 import { toRuleEntryId } from '../../../core/entry/rule-id';
 import { sha256Hex } from '../../../core/machine/files/sha256';
 import { openCommandCheckout } from '../../common/open-checkout';
-import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 
 /** @throws HubError `not_shared` if the project isn't connected */
 export async function shareAddedRule(

@@ -1,4 +1,5 @@
 /** Formats the result of trying rules. The lines contain untrusted text, which the caller sanitizes. */
+
 import path from 'node:path';
 import { groupBy } from '../../../core/base/group-by';
 import { pluralize } from '../../../core/base/units';

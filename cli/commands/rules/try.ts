@@ -1,4 +1,5 @@
 /** Implements `ctx rules --try`, and the `--dry-run` option of `ctx add rule` and `ctx rules follow`. */
+
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';

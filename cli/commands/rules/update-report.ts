@@ -1,4 +1,5 @@
 /** Formats the changes made by a rule update. All text from a rule source is untrusted. */
+
 import { pluralize } from '../../../core/base/units';
 import type { SourceUpdateSummary } from '../../../core/ci/update-description';
 import type { PreparedUpdate } from '../../../core/client/follow/update-sources';
@@ -9,8 +10,8 @@ import {
   REMOVAL_NOTES,
   UNREVIEWED_NOTE,
 } from '../../../core/rules/following/describe';
-import { formatPinnedRule, getFollowedFile, type PinnedSource } from '../../../core/rules/formats/followed-file';
 import { changesFix, isWithdrawn, type RuleChange } from '../../../core/rules/following/source-update';
+import { formatPinnedRule, getFollowedFile, type PinnedSource } from '../../../core/rules/formats/followed-file';
 import { formatLineDiff } from '../../common/line-diff';
 
 /** The maximum number of diff lines to print. A longer change is easier to review with `git diff`. */

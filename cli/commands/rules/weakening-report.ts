@@ -1,4 +1,5 @@
 /** The parts of a check's report that say how a change weakens the rules. They never affect the exit code. */
+
 import { pluralize } from '../../../core/base/units';
 import { countHiddenViolations, type WeakenedRule } from '../../../core/client/rules/check-rule-changes';
 

@@ -1,4 +1,5 @@
 /** Each supported AI agent's configuration files and formats. To support another agent, add a row to the table. */
+
 import { DRAFT_SKILL, DRAFT_SKILL_NAME } from '../../agent/draft-procedure';
 import { CLAUDE_APPROVALS, GEMINI_POLICY } from './approvals';
 import { type ConfigValue, ANY_ELEMENT } from './config-edit';
@@ -229,8 +230,11 @@ const AGENT_TABLE = {
   antigravity: {
     title: 'Antigravity',
     markerPaths: [
-      ...['.agents/hooks.json', '.agents/mcp_config.json'],
-      ...['~/.gemini/antigravity', '~/.gemini/antigravity-cli', '~/.gemini/config'],
+      '.agents/hooks.json',
+      '.agents/mcp_config.json',
+      '~/.gemini/antigravity',
+      '~/.gemini/antigravity-cli',
+      '~/.gemini/config',
     ],
     files: {
       '.agents/mcp_config.json': { format: 'strict', values: [buildServerValue()] },
@@ -285,7 +289,12 @@ const AGENT_TABLE = {
     markerPaths: ['~/.config/zed'],
     files: buildServerFile('~/.config/zed/settings.json', 'context_servers'),
     instructionFiles: [
-      ...['.rules', '.cursorrules', '.windsurfrules', '.clinerules', '.github/copilot-instructions.md', 'AGENT.md'],
+      '.rules',
+      '.cursorrules',
+      '.windsurfrules',
+      '.clinerules',
+      '.github/copilot-instructions.md',
+      'AGENT.md',
       'AGENTS.md',
     ],
   },

@@ -1,10 +1,12 @@
 /** Applies install and uninstall edits to agent configuration files. Each file is written atomically. */
+
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import * as z from 'zod';
 import { HubError } from '../../base/errors';
 import { tryParseJson } from '../../base/try-parse-json';
+import { requireCheckedOut } from '../../git/sparse-checkout';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { getErrno, toFileError } from '../../machine/files/file-errors';
 import { createPrivateDir, ctxHome, type Env, userHome } from '../../machine/files/platform';
@@ -12,7 +14,6 @@ import { readRegularFile, readSmallFile } from '../../machine/files/regular-file
 import type { Agent } from './agent-configs';
 import { type ConfigEdit, createWholeFileEdit } from './config-edit';
 import { createConfigEdit, type TargetFile } from './target-files';
-import { requireCheckedOut } from '../../git/sparse-checkout';
 
 /** Resolves all symlinks in a path. The file doesn't have to exist. */
 async function resolveRealPath(file: string): Promise<string> {
@@ -46,7 +47,10 @@ const BYTE_ORDER_MARK = '\u00EF\u00BB\u00BF';
 /** Matches a UTF-16 byte order mark. In Windows PowerShell, redirecting output with `>` produces UTF-16 files. */
 const UTF_16_BOM = /^(?:\u00FF\u00FE|\u00FE\u00FF)/;
 
-/** Returns the file's edited content, preserving any byte order mark. @throws HubError `bad_data` */
+/**
+ * Returns the file's edited content, preserving any byte order mark.
+ * @throws HubError `bad_data`
+ */
 function applyEdit(
   content: string | undefined,
   { insert, remove }: ConfigEdit,
@@ -95,7 +99,10 @@ async function readOwners(env: Env): Promise<z.infer<typeof ownersSchema>> {
   return ownersSchema.safeParse(tryParseJson(text)).data ?? {}; // A missing file is normal, e.g. on a teammate's machine.
 }
 
-/** Records which projects own a path. @param owners `undefined` removes the record */
+/**
+ * Records which projects own a path.
+ * @param owners `undefined` removes the record
+ */
 async function recordOwners(key: string, owners: readonly string[] | undefined, env: Env): Promise<void> {
   const text = JSON.stringify({ ...(await readOwners(env)), [key]: owners });
   if (text !== '{}') return createPrivateDir(ctxHome(env)).then(() => writeFileAtomic(getOwnersFile(env), text));
@@ -227,7 +234,10 @@ function mayMentionCtx(file: string): boolean {
   }
 }
 
-/** Edits each target file, even if an earlier edit fails. @returns the changes made and the errors encountered */
+/**
+ * Edits each target file, even if an earlier edit fails.
+ * @returns the changes made and the errors encountered
+ */
 export async function applyAgentEdits(targets: readonly TargetFile[], request: SetupRequest) {
   const changes: ConfigChange[] = [];
   const problems: HubError[] = [];

@@ -1,4 +1,5 @@
 /** The tools and commands that agents may use without asking. None of them changes the project or shares new text. */
+
 import { ANY_ELEMENT, type ConfigValue } from './config-edit';
 
 const APPROVED_TOOLS = ['search_team_knowledge', 'get_team_entries', 'recent_team_knowledge', 'review_team_knowledge'];

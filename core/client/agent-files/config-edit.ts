@@ -2,6 +2,7 @@
  * Shared helpers for adding ctx configuration to a user's file and removing it. Strings hold one character per byte,
  * which preserves the file's encoding.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { HubError } from '../../base/errors';
 
@@ -72,7 +73,10 @@ export function appendBlock(text: string | undefined, lines: readonly string[]):
   return text.endsWith('\n') ? text + eol + block + eol : text + eol + eol + block;
 }
 
-/** Removes a block and the line breaks that {@link appendBlock} added. @returns `undefined` if nothing remains */
+/**
+ * Removes a block and the line breaks that {@link appendBlock} added.
+ * @returns `undefined` if nothing remains
+ */
 export function removeBlock(text: string, start: number, end: number): string | undefined {
   const eol = detectEol(text.slice(start, end));
   const endsWithEol = text.startsWith(eol, end);

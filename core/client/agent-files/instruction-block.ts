@@ -1,4 +1,5 @@
 /** The ctx block in an instruction file: its text, and the edits that add and remove it. No I/O. */
+
 import {
   type AgentBlock,
   findAgentBlock,

@@ -2,12 +2,14 @@
  * Chooses the instruction files that get the ctx block. Only one file holds the full block. Agents that don't read that
  * file get a reference to it, so no agent reads the instructions twice.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import { findInstructionSource } from '../rules/instruction-source';
+import { shellQuote } from '../../base/shell-quote';
 import { type Env, userHome } from '../../machine/files/platform';
 import { isInstructionFile, MAIN_INSTRUCTION_FILE as MAIN, RULE_INDEX_MARKER } from '../../rules/base/agent-block';
+import { findInstructionSource } from '../rules/instruction-source';
 import { type Agent, type AgentName, AGENTS } from './agent-configs';
 import type { ConfigEdit } from './config-edit';
 import {
@@ -19,7 +21,6 @@ import {
   removeAgentBlock,
 } from './instruction-block';
 import { AGENT_BLOCK_FILES, readAgentFile, type TargetFile } from './target-files';
-import { shellQuote } from '../../base/shell-quote';
 
 /** Reads the file that holds the block for an instruction file. */
 const readSource = (root: string, name: string): string => readAgentFile(root, findInstructionSource(root, name).file);
@@ -125,7 +126,10 @@ export function listTextLinks(root: string): string[] {
   );
 }
 
-/** Returns the instruction files to edit. @param agentNames the agents in use */
+/**
+ * Returns the instruction files to edit.
+ * @param agentNames the agents in use
+ */
 export function findInstructionTargets(
   agentNames: readonly AgentName[],
   root: string,

@@ -3,8 +3,10 @@
  * file is untouched. In an existing file, a value and any missing parents are written on one line; a new file is
  * pretty-printed. This layout lets `remove` restore the original text exactly.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { getNodeValue, parseTree, printParseErrorCode, type Node, type ParseError } from 'jsonc-parser';
+import { formatInlineJson } from '../../base/inline-json';
 import { type AgentConfigFile, HOOK_PATTERN } from './agent-configs';
 import {
   type ConfigValue,
@@ -15,7 +17,6 @@ import {
   createManualEditError,
   type JsonPathStep,
 } from './config-edit';
-import { formatInlineJson } from '../../base/inline-json';
 
 function nestValue([step, ...remainingSteps]: readonly JsonPathStep[], value: unknown): unknown {
   if (step === undefined) return value;
@@ -39,7 +40,10 @@ export function renderJsonConfig({ requiredFields = {}, values }: AgentConfigFil
   return `${JSON.stringify(mergedConfig, null, 2).replaceAll(/\[\s+("[^"]*")\s+\]/g, '[$1]')}\n`;
 }
 
-/** Skips whitespace and comments. @param offset an offset outside any string or comment */
+/**
+ * Skips whitespace and comments.
+ * @param offset an offset outside any string or comment
+ */
 function skipTrivia(text: string, offset: number): number {
   const triviaPattern = /(?:\s|\/\/[^\r\n]*|\/\*[\s\S]*?\*\/)*/y;
   triviaPattern.lastIndex = offset;
@@ -224,7 +228,10 @@ function insertValue(text: string, ourValue: ConfigValue): string {
   );
 }
 
-/** Removes one of our values. @returns `undefined` if the text contained nothing else */
+/**
+ * Removes one of our values.
+ * @returns `undefined` if the text contained nothing else
+ */
 function removeValue(text: string, ourValue: ConfigValue): string | undefined {
   const root = parseJsonTree(text);
   const nodePath = root && findNodePath(root, ourValue.path, ourValue);
@@ -255,7 +262,10 @@ function removeValue(text: string, ourValue: ConfigValue): string | undefined {
   return depth === -1 && (textBefore + textAfter).trim() === '' ? undefined : removeAtDepth(Math.max(depth, 0));
 }
 
-/** Removes all our values. @returns `undefined` if the file contained only those values and the required fields */
+/**
+ * Removes all our values.
+ * @returns `undefined` if the file contained only those values and the required fields
+ */
 function removeAllValues(oldText: string, config: AgentConfigFile): string | undefined {
   if (oldText.replaceAll('\r\n', '\n') === renderJsonConfig(config)) return undefined;
   let text: string | undefined = oldText;

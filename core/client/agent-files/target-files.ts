@@ -1,4 +1,5 @@
 /** Detects which agents are in use, and finds their configuration files. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { type Env, isWindows, userHome } from '../../machine/files/platform';

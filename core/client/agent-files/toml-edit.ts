@@ -2,6 +2,7 @@
  * Adds and removes a simple table and a top-level setting in a TOML file. The file is edited as text, then parsed to
  * verify that nothing else changed.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { parse as parseToml, TomlError } from 'smol-toml';
 import type { AgentConfigFile } from './agent-configs';

@@ -2,11 +2,10 @@
  * Writes the rule index into our block in `AGENTS.md`. Also adds an import of `AGENTS.md` for agents that wouldn't
  * otherwise read it.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import { listStaleGeneratedFiles } from '../rules/instruction-source';
-import { loadProjectRules } from '../rules/load-rules';
 import type { Env } from '../../machine/files/platform';
 import { toRelativePath } from '../../machine/files/relative-path';
 import {
@@ -16,6 +15,8 @@ import {
   RULE_INDEX_MARKER,
 } from '../../rules/base/agent-block';
 import { buildRuleIndex, hasRuleIndex } from '../../rules/rule-index';
+import { listStaleGeneratedFiles } from '../rules/instruction-source';
+import { loadProjectRules } from '../rules/load-rules';
 import { applyAgentEdits } from './apply-edits';
 import { replaceAgentBlock } from './instruction-block';
 import { createBlockTarget, importsMainFile } from './instruction-targets';

@@ -1,4 +1,5 @@
 /** The connection that a sync client is using, kept in step with the connection file and with what the hub reports. */
+
 import { onHubError } from '../../base/errors';
 import { asHubError } from '../../machine/files/file-errors';
 import { getPersonName } from '../../protocol/roles';
@@ -27,7 +28,10 @@ export class ActiveConnection {
 
   constructor(private readonly folder: HubFolder) {}
 
-  /** Returns the connection to use for the next attempt. @throws HubError if the project isn't connected */
+  /**
+   * Returns the connection to use for the next attempt.
+   * @throws HubError if the project isn't connected
+   */
   readForAttempt(): Promise<Connection> {
     return requireConnection(this.folder.project, this.folder.env).catch((error: unknown) => {
       // The connection file may be temporarily unreadable even though the project is still connected.

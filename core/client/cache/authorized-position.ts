@@ -2,6 +2,7 @@
  * Records how far a project's token was allowed to read a cache that other projects also fill. If the token stops
  * working, the project keeps the entries up to there.
  */
+
 import fs from 'node:fs';
 import { getErrno } from '../../machine/files/file-errors';
 import { PRIVATE_FILE_MODE } from '../../machine/files/platform';

@@ -1,18 +1,19 @@
 /** Moves a project between cache databases when its connection changes, and deletes the databases that no project uses. */
+
 import fs from 'node:fs';
 import path from 'node:path';
-import { canRead, toReadFilter } from '../../protocol/read-access';
-import type { StoredEntry } from '../../entry/entry';
 import { onHubError } from '../../base/errors';
-import { listDirectory } from '../../machine/files/regular-file';
-import { ctxHome, type Env } from '../../machine/files/platform';
-import { EntryCache } from '../../machine/cache-db/entry-cache';
 import { DAY_MS } from '../../base/units';
+import type { StoredEntry } from '../../entry/entry';
+import { EntryCache } from '../../machine/cache-db/entry-cache';
+import { ctxHome, type Env } from '../../machine/files/platform';
+import { listDirectory } from '../../machine/files/regular-file';
+import { canRead, toReadFilter } from '../../protocol/read-access';
+import type { ProjectPaths } from '../project/project-directory';
 import { listConnectedProjects } from '../state/connected-projects';
 import { type Connection, deleteConnection, writeConnection } from '../state/connection-file';
-import { removeLegacyMirror } from './legacy-mirror';
 import { findHubFolder, ensureHubFolder } from '../state/hub-folder';
-import type { ProjectPaths } from '../project/project-directory';
+import { removeLegacyMirror } from './legacy-mirror';
 import { removeExport } from './markdown-export';
 import {
   getFrozenCachePath,
@@ -93,7 +94,10 @@ export async function replaceConnection(
   if (previousConnection !== undefined) await pruneCaches(env, newConnection).catch(onHubError(doNothing));
 }
 
-/** Deletes the connection and the project's copies of received entries. @returns whether the project was connected */
+/**
+ * Deletes the connection and the project's copies of received entries.
+ * @returns whether the project was connected
+ */
 export async function disconnect(paths: ProjectPaths, env: Env): Promise<boolean> {
   const folder = findHubFolder(paths, env);
   if (folder === undefined || !(await deleteConnection(paths, env))) return false;

@@ -3,8 +3,10 @@
  * updates the journal and the Markdown export, and notifies the listener. Steps run one at a time, in order. Each
  * destination has its own cursor and skips entries that it already has.
  */
+
 import { DAY_MS, pluralize } from '../../base/units';
 import { ENTRY_TYPES, type StoredEntry } from '../../entry/entry';
+import { skipWithheldVersions } from '../../entry/version-chains';
 import {
   hasMirrorLabels,
   type MirrorLabels,
@@ -20,7 +22,6 @@ import type { Env } from '../../machine/files/platform';
 import type { Cursor } from '../../protocol/log-line';
 import { accessKey } from '../../protocol/read-access';
 import type { EntriesPush, Hello } from '../../protocol/responses';
-import { skipWithheldVersions } from '../../entry/version-chains';
 import { type IncomingFilter, type SequencedMark, classifyIncoming } from '../../sync/validate-incoming';
 import type { Outbox } from '../outbox/outbox';
 import type { Connection } from '../state/connection-file';

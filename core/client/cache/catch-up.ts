@@ -1,11 +1,12 @@
 /** Syncs once: sends the queued entries and receives the missed ones. `sync-client.ts` keeps on syncing instead. */
+
 import { HubError } from '../../base/errors';
+import { formatSeconds } from '../../base/program-io';
 import { asHubError } from '../../machine/files/file-errors';
 import type { SyncSnapshot } from '../../sync/sync-state';
 import { isNodeFailure, isShortPause, MAX_CONNECTION_ATTEMPTS } from '../outbox/send-outbox';
-import { SyncConnector, type SyncOptions } from './sync-connector';
-import { formatSeconds } from '../../base/program-io';
 import { addMoveAdvice } from '../transport/connect';
+import { SyncConnector, type SyncOptions } from './sync-connector';
 
 /** The default timeout, which allows for a large backlog. */
 const SYNC_TIMEOUT_MS = 60_000;
@@ -31,7 +32,10 @@ export interface CatchUpResult {
 const isSendingFinished = ({ outbox, outboxError }: SyncSnapshot): boolean =>
   outbox === 0 || (outboxError !== undefined && !isShortPause(outboxError));
 
-/** Connects until the signal is aborted, and moves to another node if its node goes down. @throws HubError */
+/**
+ * Connects until the signal is aborted, and moves to another node if its node goes down.
+ * @throws HubError
+ */
 async function stayConnected(connector: SyncConnector, signal: AbortSignal): Promise<void> {
   for (let failureCount = 0; !signal.aborted;) {
     const result = await connector.connect(signal);

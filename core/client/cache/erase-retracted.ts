@@ -3,29 +3,30 @@
  * project is idle, was deleted or had its token revoked. The first project that does receive the retraction therefore
  * cleans up all of the user's projects.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import readline from 'node:readline';
-import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { tryParseJson } from '../../base/try-parse-json';
+import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
+import { EntryCache, type Retraction, selectRetractions, selectSyncProgress } from '../../machine/cache-db/entry-cache';
 import { splitCompleteLines } from '../../machine/files/append-file';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { asHubError } from '../../machine/files/file-errors';
-import { listDirectory, readRegularFile } from '../../machine/files/regular-file';
 import { ctxHome, type Env } from '../../machine/files/platform';
-import { EntryCache, type Retraction, selectRetractions, selectSyncProgress } from '../../machine/cache-db/entry-cache';
+import { listDirectory, readRegularFile } from '../../machine/files/regular-file';
+import { applyRetraction } from '../outbox/apply-retraction';
+import { Outbox } from '../outbox/outbox';
 import { assertNotTracked } from '../project/hub-directory';
-import { pruneCaches } from './cache-lifecycle';
 import { listBackupDirs, type ConnectedProject, listConnectedProjects } from '../state/connected-projects';
 import type { Connection } from '../state/connection-file';
-import { listLegacyMirrorFiles, removeLegacyMirror } from './legacy-mirror';
 import { type HubFolder, listOtherFolders } from '../state/hub-folder';
+import { removeIndexFiles } from '../state/index-folder';
+import { pruneCaches } from './cache-lifecycle';
 import { listJournals } from './journal-list';
-import { Outbox } from '../outbox/outbox';
+import { listLegacyMirrorFiles, removeLegacyMirror } from './legacy-mirror';
 import { getExportPath, writeExport } from './markdown-export';
 import { isSameHub, getCachePath, createProjectCache, type ProjectCache } from './project-cache';
-import { applyRetraction } from '../outbox/apply-retraction';
-import { removeIndexFiles } from '../state/index-folder';
 
 type RetractedIds = Pick<Retraction, 'origin' | 'ids'>;
 type LinePredicate = (line: string) => boolean;

@@ -1,4 +1,5 @@
 /** Runs the slow work that follows a batch, off the receive path: the Markdown export, then erasing retracted text. */
+
 import { SerialQueue } from '../../base/serial-queue';
 import type { EntryType } from '../../entry/entry';
 import { asHubError } from '../../machine/files/file-errors';

@@ -1,4 +1,5 @@
 /** Tracks the paths of this user's journals, so that `ctx retract` can list any that still contain retracted text. */
+
 import fs from 'node:fs';
 import { appendValues, readValues } from '../../machine/files/append-file';
 import { withLock } from '../../machine/files/file-lock';

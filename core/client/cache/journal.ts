@@ -3,23 +3,24 @@
  * fsynced when it arrives. A journal resumes where it left off after an interruption, and has only one writer at a
  * time.
  */
+
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import readline from 'node:readline';
 import * as z from 'zod';
-import { accessKey, type ClientAccess } from '../../protocol/read-access';
-import { cursorSchema, reportedAccessSchema } from '../../protocol/schemas';
-import { type Cursor, LF } from '../../protocol/log-line';
-import { entryKey, type StoredEntry } from '../../entry/entry';
 import { HubError } from '../../base/errors';
 import { MAX_FRAME_BYTES } from '../../base/limits';
+import { tryParseJson } from '../../base/try-parse-json';
+import { entryKey, type StoredEntry } from '../../entry/entry';
 import { appendValues } from '../../machine/files/append-file';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { toFileError } from '../../machine/files/file-errors';
 import { acquireLock, type FileLock } from '../../machine/files/file-lock';
-import { openRegularFile } from '../../machine/files/regular-file';
 import { PRIVATE_FILE_MODE } from '../../machine/files/platform';
-import { tryParseJson } from '../../base/try-parse-json';
+import { openRegularFile } from '../../machine/files/regular-file';
+import { type Cursor, LF } from '../../protocol/log-line';
+import { accessKey, type ClientAccess } from '../../protocol/read-access';
+import { cursorSchema, reportedAccessSchema } from '../../protocol/schemas';
 
 /**
  * A checkpoint stored next to the journal. The checkpoint is needed when the journal's last line doesn't reflect the

@@ -1,11 +1,12 @@
 /** Keeps the ledger in step with the project's entries on the hub, including those that other machines shared. */
+
 import type { StoredEntry } from '../../entry/entry';
 import type { WithheldVersion } from '../../entry/version-chains';
 import type { Retraction } from '../../machine/cache-db/entry-cache';
 import type { SequencedMark } from '../../sync/validate-incoming';
+import { applyRetraction } from '../outbox/apply-retraction';
 import type { Outbox } from '../outbox/outbox';
 import { createWithheldRecord } from '../outbox/share-ledger';
-import { applyRetraction } from '../outbox/apply-retraction';
 
 export class LedgerUpdater {
   /** The IDs of the entries that are already in the ledger. */

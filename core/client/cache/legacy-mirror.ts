@@ -3,16 +3,17 @@
  * with a signed record of their lengths and hashes. These files are imported once, so that the entries don't have to be
  * downloaded again.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
-import { accessKey, type ClientAccess } from '../../protocol/read-access';
+import { isAdoptionEntry } from '../../entry/adoption-id';
 import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../../entry/entry';
-import type { Cursor } from '../../protocol/log-line';
 import { acquireLock } from '../../machine/files/file-lock';
 import { listDirectory, readRegularFile } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
+import type { Cursor } from '../../protocol/log-line';
+import { accessKey, type ClientAccess } from '../../protocol/read-access';
 import type { EntryFlags } from '../../sync/entry-flags';
-import { isAdoptionEntry } from '../../entry/adoption-id';
 import { isValidEntry } from '../../sync/validate-incoming';
 import type { Connection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';

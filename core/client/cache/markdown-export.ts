@@ -2,34 +2,35 @@
  * Exports recent entries from other projects to files for users, agents and other tools. ctx itself never loads entries
  * from these files.
  */
+
 import fs from 'node:fs';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { getTypeInfo } from '../../entry/entry-types';
+import { getStageNotes } from '../../entry/stage-notes';
 import { renderUntrustedEntry, type UntrustedEntry } from '../../entry/untrusted-text';
-import type { Cursor } from '../../protocol/log-line';
-import { writeFileAtomic } from '../../machine/files/atomic-file';
-import { rethrowFileError } from '../../machine/files/file-errors';
-import { withLock } from '../../machine/files/file-lock';
-import { joinNormalized, PRIVATE_FILE_MODE } from '../../machine/files/platform';
-import { sha256Hex } from '../../machine/files/sha256';
-import { selectExportedSequences, type CacheView, type CachedEntry, selectRows } from '../../machine/cache-db/queries';
+import { isDraft } from '../../lifecycle/lifecycle';
 import {
   selectSyncProgress,
   type EntryCache,
   formatMirrorLabels,
   type MirrorLabels,
 } from '../../machine/cache-db/entry-cache';
-import { getFileStamp } from '../../machine/files/file-watch';
-import { createIgnoredDir } from '../project/hub-directory';
-import type { HubFolder } from '../state/hub-folder';
-import type { ProjectPaths } from '../project/project-directory';
-import { type ProjectCache, buildCacheView } from './project-cache';
-import { getStageNotes } from '../../entry/stage-notes';
 import { EntryReader } from '../../machine/cache-db/entry-reader';
 import { selectVersion } from '../../machine/cache-db/feed-queries';
+import { selectExportedSequences, type CacheView, type CachedEntry, selectRows } from '../../machine/cache-db/queries';
 import { serializeEntry } from '../../machine/cache-db/stored-line';
 import type { Sqlite } from '../../machine/database/sqlite';
-import { isDraft } from '../../lifecycle/lifecycle';
+import { writeFileAtomic } from '../../machine/files/atomic-file';
+import { rethrowFileError } from '../../machine/files/file-errors';
+import { withLock } from '../../machine/files/file-lock';
+import { getFileStamp } from '../../machine/files/file-watch';
+import { joinNormalized, PRIVATE_FILE_MODE } from '../../machine/files/platform';
+import { sha256Hex } from '../../machine/files/sha256';
+import type { Cursor } from '../../protocol/log-line';
+import { createIgnoredDir } from '../project/hub-directory';
+import type { ProjectPaths } from '../project/project-directory';
+import type { HubFolder } from '../state/hub-folder';
+import { type ProjectCache, buildCacheView } from './project-cache';
 
 const getExportDir = ({ hubDir }: ProjectPaths): string => joinNormalized(hubDir, 'received');
 const getStatePath = (paths: ProjectPaths): string => joinNormalized(getExportDir(paths), 'copied-to');

@@ -3,18 +3,19 @@
  * opening a session. If the project's files haven't changed since the last session, one conditional request for the
  * hub's `hello` shows whether a new session is needed.
  */
+
 import { once } from 'node:events';
 import fs from 'node:fs';
 import path from 'node:path';
-import { parseHubAddress } from '../../protocol/hub-address';
+import { isSyncTimeFresh } from '../../machine/cache-db/entry-cache';
 import { raceAbort } from '../../machine/deadline';
+import { getFileStamp } from '../../machine/files/file-watch';
 import { type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
 import { openTls } from '../../machine/tls-pinning';
-import { isSyncTimeFresh } from '../../machine/cache-db/entry-cache';
+import { parseHubAddress } from '../../protocol/hub-address';
 import type { SyncSnapshot } from '../../sync/sync-state';
 import type { Connection } from '../state/connection-file';
-import { getFileStamp } from '../../machine/files/file-watch';
 import type { HubFolder } from '../state/hub-folder';
 import { readExportPosition, formatExportPosition } from './markdown-export';
 import { createProjectCache, SESSION_FORMAT } from './project-cache';

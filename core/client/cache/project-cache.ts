@@ -1,26 +1,27 @@
 /** Locates and opens a project's local cache. Projects with the same access and subscription share one database. */
+
 import fs from 'node:fs';
-import { accessKey } from '../../protocol/read-access';
-import type { Cursor } from '../../protocol/log-line';
-import { isRuleEntryId } from '../../entry/rule-id';
 import { onHubError } from '../../base/errors';
 import { ENTRY_TYPES } from '../../entry/entry';
+import { isRuleEntryId } from '../../entry/rule-id';
 import { buildVersionChains } from '../../entry/version-chains';
-import { sha256Hex } from '../../machine/files/sha256';
-import { ctxHome, type Env } from '../../machine/files/platform';
-import { readWaitSetting } from '../../machine/wait-setting';
-import type { Sqlite } from '../../machine/database/sqlite';
-import { selectPossiblyLocalEntries, type CacheView } from '../../machine/cache-db/queries';
 import { type SyncProgress, EntryCache } from '../../machine/cache-db/entry-cache';
+import { selectPossiblyLocalEntries, type CacheView } from '../../machine/cache-db/queries';
+import type { Sqlite } from '../../machine/database/sqlite';
+import { ctxHome, type Env } from '../../machine/files/platform';
+import { sha256Hex } from '../../machine/files/sha256';
+import { readWaitSetting } from '../../machine/wait-setting';
+import type { Cursor } from '../../protocol/log-line';
+import { accessKey } from '../../protocol/read-access';
 import { identifyHub } from '../../protocol/token';
-import { type Connection, readConnection, writeConnection } from '../state/connection-file';
-import { readLegacyMirror, removeLegacyMirror } from './legacy-mirror';
-import { findHubFolder, ensureHubFolder, getArchivedLedgerName, type HubFolder } from '../state/hub-folder';
 import { readBranchIds } from '../history/entry-history';
+import { LocalIndex } from '../local-index/local-index';
+import { readVersions } from '../outbox/entry-versions';
 import { getLocalId } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
-import { readVersions } from '../outbox/entry-versions';
-import { LocalIndex } from '../local-index/local-index';
+import { type Connection, readConnection, writeConnection } from '../state/connection-file';
+import { findHubFolder, ensureHubFolder, getArchivedLedgerName, type HubFolder } from '../state/hub-folder';
+import { readLegacyMirror, removeLegacyMirror } from './legacy-mirror';
 
 const getHubIdentity = ({ hub_id, trust, hub_addr }: Connection): readonly string[] => [
   hub_id,
@@ -232,7 +233,10 @@ export async function readProjectCache<T>(
   );
 }
 
-/** Returns the position and time of the project's last sync. @throws HubError if a file is unusable */
+/**
+ * Returns the position and time of the project's last sync.
+ * @throws HubError if a file is unusable
+ */
 export const readSyncProgress = async (paths: ProjectPaths, env: Env): Promise<SyncProgress | undefined> =>
   (await findProjectCache(paths, env, () => undefined))?.entries.progress();
 

@@ -2,6 +2,7 @@
  * Stores what this user has read, in one file per hub (docs/reference/protocol/client-files.md#read-marks). All
  * projects, editor windows and terminals share the file, so an entry that was read in one place is read everywhere.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
@@ -51,7 +52,10 @@ function isReadMark(value: unknown): value is StoredReadMark {
   return Number.isSafeInteger(upTo) && Array.isArray(beyond);
 }
 
-/** A corrupt file counts as missing. @returns `undefined` if a newer version wrote the file */
+/**
+ * A corrupt file counts as missing.
+ * @returns `undefined` if a newer version wrote the file
+ */
 async function readMarks(file: string): Promise<MarksByView | undefined> {
   const text = (await readRegularFile(file))?.bytes.toString('utf8') ?? '';
   const { format, marks } = (tryParseJson(text) ?? {}) as { readonly format?: number; readonly marks?: object };

@@ -8,6 +8,7 @@
  *   asked to send entries.
  * - `stopped`: the client was permanently rejected at every address, or its local files are unusable.
  */
+
 import fs from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../base/errors';

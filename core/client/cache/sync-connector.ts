@@ -2,6 +2,7 @@
  * Connects a project to its hub for one session at a time, and keeps the state that outlasts a session. `catch-up.ts`
  * uses it until the project is up to date, and `sync-client.ts` until it is closed.
  */
+
 import fs from 'node:fs';
 import { type ErrorCode, HubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
@@ -115,7 +116,10 @@ export class SyncConnector {
     await this.writer?.close();
   }
 
-  /** Opens a session and uses it until it ends. @throws HubError if the project's files are unusable */
+  /**
+   * Opens a session and uses it until it ends.
+   * @throws HubError if the project's files are unusable
+   */
   async connect(signal: AbortSignal): Promise<SessionFailure | 'reconnect now'> {
     const { writer, connection } = await this.openWriter();
     await this.sender.recount();

@@ -1,4 +1,5 @@
 /** Moves a sync client off a node that responds, but is cut off from its cluster's leader. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { Random } from '../../base/program-io';
@@ -49,7 +50,10 @@ export class SyncFailover {
     void search();
   }
 
-  /** Call this after a `no_leader` error. @returns whether another node was found, and the session is closing */
+  /**
+   * Call this after a `no_leader` error.
+   * @returns whether another node was found, and the session is closing
+   */
   async leaveAfterFailedWrite(): Promise<boolean> {
     const { failedAddresses, current } = this;
     if (current !== undefined) failedAddresses.add(current.session.address);

@@ -1,4 +1,5 @@
 /** Uses one session with the hub: starts sending the outbox, catches up on missed entries, then receives new ones. */
+
 import { HubError, onHubError } from '../../base/errors';
 import { asHubError } from '../../machine/files/file-errors';
 import type { Cursor } from '../../protocol/log-line';

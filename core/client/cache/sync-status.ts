@@ -1,4 +1,5 @@
 /** Tracks a sync client's phase and log position, and announces changes. */
+
 import type { Cursor } from '../../protocol/log-line';
 import type { SyncSnapshot } from '../../sync/sync-state';
 

@@ -1,4 +1,5 @@
 /** Gathers the candidates for the search that people and agents ask for: entries and guides, here and on the hub. */
+
 import { getRuleEntryId } from '../../entry/rule-id';
 import { findIdentifiedEntry } from '../../machine/lookup/identified-entry';
 import {

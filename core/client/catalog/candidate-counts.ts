@@ -1,8 +1,9 @@
 /** Looks up how often a search's candidates have its terms. A candidate that is left out is scored from its text. */
+
+import { getAt } from '../../base/get-at';
 import type { CachedEntry } from '../../machine/cache-db/queries';
 import { selectTermCounts } from '../../machine/cache-db/term-counts';
 import type { Sqlite } from '../../machine/database/sqlite';
-import { getAt } from '../../base/get-at';
 import { createTermFinder } from '../../search/query';
 import { getSearchLabels, listPositions, type Postings } from '../../search/rank';
 import { MAX_COUNT } from '../../search/term-table';

@@ -1,4 +1,5 @@
 /** Loads what a catalog reads from: the project's files, their share states and the cache. Each is loaded once. */
+
 import fs from 'node:fs';
 import { onHubError, type HubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
@@ -14,21 +15,21 @@ import type { EntryQuery } from '../../view/entry-query';
 import { type ShareFacts, type EntryView, type FileEntry, buildEntryView, toFileVersion } from '../../view/entry-view';
 import { getExportPath } from '../cache/markdown-export';
 import { findProjectCache, buildCacheView } from '../cache/project-cache';
-import { LocalIndex } from '../local-index/local-index';
-import { getDefaultProjectName, type ProjectPaths } from '../project/project-directory';
-import { findHubFolder, ensureHubFolder } from '../state/hub-folder';
-import { readComparedStates, type ComparedStates, createCheckoutEntries } from './checkout-entries';
-import { loadRuleEntries, type RuleMode, findUnlistedRules } from './rule-entries';
-import { addRecords, type CheckoutFiles } from './checkout-records';
-import { createSnapshot, type Snapshot, type SnapshotQuery } from './snapshot';
-import { RecordIndex } from '../local-index/record-index';
-import { checkRecords, type RecordSet } from '../records/load-records';
-import { isReadOnlyProject } from '../setup/reader-project';
-import type { ProgressListener } from '../guides/indexed-guide';
 import { findGuideDays } from '../guides/guide-days';
 import { loadGuideIndex } from '../guides/guide-index';
+import type { ProgressListener } from '../guides/indexed-guide';
+import { LocalIndex } from '../local-index/local-index';
+import { RecordIndex } from '../local-index/record-index';
+import { getDefaultProjectName, type ProjectPaths } from '../project/project-directory';
 import { findRepository } from '../records/find-project';
+import { checkRecords, type RecordSet } from '../records/load-records';
+import { isReadOnlyProject } from '../setup/reader-project';
+import { findHubFolder, ensureHubFolder } from '../state/hub-folder';
+import { readComparedStates, type ComparedStates, createCheckoutEntries } from './checkout-entries';
 import { CheckoutGuides } from './checkout-guides';
+import { addRecords, type CheckoutFiles } from './checkout-records';
+import { loadRuleEntries, type RuleMode, findUnlistedRules } from './rule-entries';
+import { createSnapshot, type Snapshot, type SnapshotQuery } from './snapshot';
 
 export interface CatalogOptions {
   readonly paths: ProjectPaths;
@@ -64,7 +65,10 @@ export class CatalogSource {
 
   readonly loadRules = lazy(() => loadRuleEntries(this.options.paths.root, this.options.project));
 
-  /** @returns undefined if the project isn't connected @throws HubError if the connection is unusable */
+  /**
+   * @returns undefined if the project isn't connected
+   * @throws HubError if the connection is unusable
+   */
   readonly findCache = lazy(() => findProjectCache(this.reader, this.options.env, this.warn));
 
   readonly checkRecords = lazy(async () => {

@@ -6,27 +6,38 @@
  *
  * A catalog reads the project's files once, so open a new one for each command or request. It never syncs.
  */
+
 import { HubError, onHubError } from '../../base/errors';
-import { HELD_GUIDE_NOTICE } from '../../protocol/guide-search';
 import { type StoredEntry, entryKey } from '../../entry/entry';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry-types';
 import { isWrittenBy, type ArrivedEntry } from '../../entry/read-mark';
+import { type GuideView, parseGuideReference } from '../../guides/guide';
+import { isPage } from '../../guides/page-names';
 import type { VersionName, Lifecycle } from '../../lifecycle/lifecycle';
+import { findCountedNews } from '../../lifecycle/news';
+import { type EntryReference, findUntitledReferences, insertReferenceTitles } from '../../lifecycle/references';
 import { selectSyncProgress, type SyncProgress } from '../../machine/cache-db/entry-cache';
 import { EntryReader, type EntryHistory } from '../../machine/cache-db/entry-reader';
 import { selectEntryUpTo, selectLastWritten, type Backlog } from '../../machine/cache-db/feed-queries';
 import type { FlagAnswer } from '../../machine/cache-db/flag-queries';
 import { type ProjectTotals, selectProjectTotals, selectEntryCounts } from '../../machine/cache-db/project-totals';
 import { selectEntriesSince, type CachedEntry } from '../../machine/cache-db/queries';
+import { preloadDatabase } from '../../machine/database/database';
 import type { Sqlite } from '../../machine/database/sqlite';
 import type { Env } from '../../machine/files/platform';
+import { findShortIds } from '../../machine/lookup/agent-ids';
+import { type LookupPolicy, type FoundEntry, lookUpEntries } from '../../machine/lookup/find-entry';
+import { HELD_GUIDE_NOTICE } from '../../protocol/guide-search';
 import type { Cursor } from '../../protocol/log-line';
+import type { SearchAnswer } from '../../search/answer';
+import { isGuideHit, listEntryHits } from '../../search/guide-hits';
 import type { Query } from '../../search/query';
 import type { Hit } from '../../search/rank';
 import { describeUnknownProject } from '../../search/unknown-project';
 import type { EntryQuery, MixedQuery } from '../../view/entry-query';
 import type { FlaggedView, EntryView, FileEntry, ReceivedView } from '../../view/entry-view';
 import { createProjectCache } from '../cache/project-cache';
+import type { ProgressListener } from '../guides/indexed-guide';
 import { toFileEntry } from '../local-index/indexed-entry';
 import { readVersions } from '../outbox/entry-versions';
 import type { ProjectPaths } from '../project/project-directory';
@@ -35,31 +46,21 @@ import { readEntryStates } from '../share-states/entry-states';
 import type { ProjectItem } from '../share-states/project-item';
 import type { Connection } from '../state/connection-file';
 import { findHubFolder } from '../state/hub-folder';
+import { type AnswerOptions, answerQuery } from './answer-query';
 import { CatalogSource, type CatalogOptions } from './catalog-source';
+import type { CheckoutGuides } from './checkout-guides';
 import { type SearchOptions, searchEntries, type Candidates, findCandidates } from './entry-search';
 import { type FeedQuery, type Feed, scanFeed, loadFeed, loadOpenProposals, loadSharedEntries } from './feed';
-import { type LookupPolicy, type FoundEntry, lookUpEntries } from '../../machine/lookup/find-entry';
-import { findShortIds } from '../../machine/lookup/agent-ids';
-import { loadByReferences, toEntrySource } from './lookup-source';
+import { markForgotten } from './forgotten-proposals';
+import { readHubGuide } from './hub-guides';
 import { type Listing, sortInFileOrder, listEntries } from './list-entries';
+import { loadByReferences, toEntrySource } from './lookup-source';
 import { type ProjectContents, loadProjectContents, type Category } from './project-contents';
+import type { QueryAccess } from './query-access';
 import { loadRelatedEntries, type RelatedEntries } from './related-entries';
 import type { RuleMode } from './rule-entries';
-import { preloadDatabase } from '../../machine/database/database';
-import { listSequences } from './snapshot';
-import { type GuideView, parseGuideReference } from '../../guides/guide';
-import { isPage } from '../../guides/page-names';
-import { isGuideHit, listEntryHits } from '../../search/guide-hits';
-import type { SearchAnswer } from '../../search/answer';
-import { type AnswerOptions, answerQuery } from './answer-query';
-import type { CheckoutGuides } from './checkout-guides';
-import { readHubGuide } from './hub-guides';
-import type { QueryAccess } from './query-access';
-import { findCountedNews } from '../../lifecycle/news';
-import { markForgotten } from './forgotten-proposals';
-import { type EntryReference, findUntitledReferences, insertReferenceTitles } from '../../lifecycle/references';
 import { listPipedIds, listShortIds } from './short-ids';
-import type { ProgressListener } from '../guides/indexed-guide';
+import { listSequences } from './snapshot';
 
 function listOpenFlags(reader: EntryReader, { project, client }: Connection): FlaggedView[] {
   return reader
@@ -116,7 +117,11 @@ export class Catalog {
     );
   }
 
-  /** Searches only entries. @returns the best match first @throws HubError if nothing matches and the cache is unusable */
+  /**
+   * Searches only entries.
+   * @returns the best match first
+   * @throws HubError if nothing matches and the cache is unusable
+   */
   async search(text: Query, query: EntryQuery = {}, options: SearchOptions = {}): Promise<readonly Hit<EntryView>[]> {
     return (await this.runSearch(query, () => searchEntries(this.source, text, query, options))).entries;
   }
@@ -317,7 +322,10 @@ export class Catalog {
    * still news after `git pull`. They throw a HubError if the connection or the cache is unusable.
    */
 
-  /** @param name any of the entry's versions @returns undefined if this machine has none of them */
+  /**
+   * @param name any of the entry's versions
+   * @returns undefined if this machine has none of them
+   */
   history(name: VersionName): Promise<EntryHistory | undefined> {
     return this.source.readShared((_, reader) => reader.readHistory(name));
   }
@@ -351,7 +359,10 @@ export class Catalog {
     return version?.sequence === sequence ? version : undefined;
   }
 
-  /** Lists the entries that have a flag, or that another entry has replaced. @param project limits them to one project */
+  /**
+   * Lists the entries that have a flag, or that another entry has replaced.
+   * @param project limits them to one project
+   */
   async listReported(project?: string): Promise<ReceivedView[]> {
     const listAll = (_: Sqlite, reader: EntryReader): ReceivedView[] => [
       ...reader.listFlagged(project),

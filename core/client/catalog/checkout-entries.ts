@@ -1,4 +1,6 @@
 /** Presents a project's files to `EntryReader`. In its own checkout, a file's text and status apply. See ADR-2. */
+
+import { getAt } from '../../base/get-at';
 import { lazy } from '../../base/lazy';
 import { ENTRY_TYPES } from '../../entry/entry-types';
 import type { Version, Versions } from '../../lifecycle/lifecycle';
@@ -9,7 +11,6 @@ import { isSettled } from '../local-index/local-index';
 import { readEntryStates } from '../share-states/entry-states';
 import type { ProjectItem } from '../share-states/project-item';
 import type { HubFolder } from '../state/hub-folder';
-import { getAt } from '../../base/get-at';
 import type { CheckoutFiles } from './checkout-records';
 
 /** The share states that needed a comparison. Any other entry in a file is shared. */

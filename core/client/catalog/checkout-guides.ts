@@ -1,4 +1,5 @@
 /** The guides of the checkout that the user is in. */
+
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { getAt } from '../../base/get-at';

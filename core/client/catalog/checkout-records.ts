@@ -7,17 +7,19 @@
  * | connected      | the copy    | a local entry if the record was shared, else below | the record   |
  * | unconnected    | the copy    | the twin while it says the same, else the record   | the record   |
  */
+
 import { onHubError } from '../../base/errors';
 import { getTitle } from '../../entry/entry';
-import { parseRecordContent } from '../../text/record-content';
 import { isDraft } from '../../lifecycle/lifecycle';
 import { isRemoval } from '../../lifecycle/verdicts';
 import type { EntryReader } from '../../machine/cache-db/entry-reader';
 import { type CachedChain, selectRecordChains, selectRepositoryIds } from '../../machine/cache-db/record-queries';
 import type { Env } from '../../machine/files/platform';
 import { sha256 } from '../../machine/files/sha256';
+import { removeFrontMatterComments } from '../../markdown/front-matter-comments';
 import { isDerivedId } from '../../markdown/model';
 import { type KnownEntry, matchRecords } from '../../records/identity';
+import { parseRecordContent } from '../../text/record-content';
 import { describeRecord, type EntryView } from '../../view/entry-view';
 import type { ProjectCache } from '../cache/project-cache';
 import type { IndexedEntry } from '../local-index/indexed-entry';
@@ -25,7 +27,6 @@ import type { LocalIndex } from '../local-index/local-index';
 import type { IndexedRecord } from '../local-index/record-index';
 import type { ProjectPaths } from '../project/project-directory';
 import { findRepositoryId } from '../records/record-history';
-import { removeFrontMatterComments } from '../../markdown/front-matter-comments';
 
 /** The entries that a checkout's files have. */
 export interface CheckoutFiles extends Pick<LocalIndex, 'versions'> {

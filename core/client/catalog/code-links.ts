@@ -3,8 +3,11 @@
  *
  *     const { linked } = await findFileEntries(catalog, { file: 'src/pool.ts', lines });
  */
+
 import { onHubError } from '../../base/errors';
+import { lazy } from '../../base/lazy';
 import { findCitations, type Citation } from '../../code-links/citations';
+import type { CitationContext } from '../../code-links/cited-records';
 import {
   FileLinker,
   type FileLink,
@@ -14,17 +17,15 @@ import {
   NEARBY_LINES,
 } from '../../code-links/file-links';
 import { findOnlyBlock, followLines, type LineRange, overlaps } from '../../code-links/follow-lines';
+import { listMainRemoteUrls } from '../../git/default-branch';
+import { readFolderPrefix } from '../../git/file-history';
+import { isSameRepository } from '../../git/remote-url';
 import type { ParsedEntryLink } from '../../protocol/entry-link';
 import type { EntryQuery } from '../../view/entry-query';
 import type { EntryView } from '../../view/entry-view';
 import type { Catalog } from './catalog';
 import { isLinkedHub } from './entry-links';
 import { readFileAsNamed } from './named-lines';
-import type { CitationContext } from '../../code-links/cited-records';
-import { listMainRemoteUrls } from '../../git/default-branch';
-import { readFolderPrefix } from '../../git/file-history';
-import { isSameRepository } from '../../git/remote-url';
-import { lazy } from '../../base/lazy';
 
 /** A file, or a folder, whose entries are wanted. */
 export interface CodeFile {

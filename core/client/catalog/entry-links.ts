@@ -1,4 +1,5 @@
 /** Creates links to entries, and finds the hub that a link refers to among those that this user has joined. */
+
 import { HubError, onHubError } from '../../base/errors';
 import { toSafeLink } from '../../entry/untrusted-markdown';
 import type { Env } from '../../machine/files/platform';
@@ -6,18 +7,21 @@ import type { LinkedHub } from '../../protocol/entry-link';
 import { isLoopbackHost, parseHubAddress } from '../../protocol/hub-address';
 import { CERTIFICATE_AUTHORITY } from '../../protocol/token';
 import type { ProjectPaths } from '../project/project-directory';
+import { ensureReadOnlyProject } from '../setup/reader-project';
 import { listConnectedProjects } from '../state/connected-projects';
 import { type Connection, readConnection, requireConnection } from '../state/connection-file';
 import { openProjectSession } from '../transport/address-failover';
 import { withSession } from '../transport/hub-session';
-import { ensureReadOnlyProject } from '../setup/reader-project';
 
 /** A user is waiting, and a link for the editor works without the hub's answer. */
 const HELLO_TIMEOUT_MS = 2_000;
 
 const toOrigin = (address: string): string => new URL(`https://${address}`).origin;
 
-/** Finds out how links name a project's hub. @throws HubError `config` if the project isn't connected */
+/**
+ * Finds out how links name a project's hub.
+ * @throws HubError `config` if the project isn't connected
+ */
 export async function loadLinkedHub(paths: ProjectPaths, env: Env): Promise<LinkedHub> {
   const connection = await requireConnection(paths, env);
   const { hub_id: hubId, hub_addr: address, trust } = connection;

@@ -1,16 +1,17 @@
 /** Searches a project's local entries and its cache of entries from other projects. */
+
 import { onHubError, HubError } from '../../base/errors';
 import { selectSearchCandidates } from '../../machine/cache-db/queries';
 import { addSimilarCandidates } from '../../machine/cache-db/similar-candidates';
-import type { Meaning } from '../../search/meaning';
 import { answerSearch, type SearchAnswer } from '../../search/answer';
+import type { Meaning } from '../../search/meaning';
 import type { Query } from '../../search/query';
 import { type CorpusStats, EMPTY_CORPUS_STATS } from '../../search/rank';
+import { toSearchFilter } from '../../search/search-filter';
 import { type EntryQuery, listActiveFilters, createEntryTest } from '../../view/entry-query';
 import type { EntryView } from '../../view/entry-view';
 import { type CandidateCounts, countReceivedTerms } from './candidate-counts';
 import type { CatalogSource } from './catalog-source';
-import { toSearchFilter } from '../../search/search-filter';
 import { selectLocalCandidates } from './local-candidates';
 import type { RuleMode } from './rule-entries';
 

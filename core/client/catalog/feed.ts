@@ -1,11 +1,13 @@
 /** Lists the news and the imports, newest first, for `ctx feed` and the editor. */
+
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
+import { getPersonName } from '../../entry/entry';
 import { type EntryKind, toEntryType } from '../../entry/entry-kind';
 import { ENTRY_TYPES } from '../../entry/entry-types';
-import { getPersonName } from '../../entry/entry';
 import { type ArrivedEntry, getFeedSequence, toArrivedEntry } from '../../entry/read-mark';
 import { isRuleEntryId } from '../../entry/rule-id';
 import type { Lifecycle } from '../../lifecycle/lifecycle';
+import { getImportKey, getImportDay } from '../../lifecycle/news';
 import {
   type Backlog,
   selectEntryUpTo,
@@ -20,7 +22,6 @@ import { CachedVersions } from '../../machine/cache-db/version-source';
 import type { Sqlite } from '../../machine/database/sqlite';
 import type { ReceivedView } from '../../view/entry-view';
 import type { CatalogSource } from './catalog-source';
-import { getImportKey, getImportDay } from '../../lifecycle/news';
 
 export interface FeedQuery {
   readonly afterSequence?: number | undefined;
@@ -78,7 +79,10 @@ class FeedScan {
     return { entries: arrivals.slice(0, query.limit), imports, hasMore: arrivals.length > query.limit };
   }
 
-  /** Reads the next step. @returns where the step after it ends, or undefined if the scan is complete */
+  /**
+   * Reads the next step.
+   * @returns where the step after it ends, or undefined if the scan is complete
+   */
   advance(sql: Sqlite, end: number): number | undefined {
     const {
       afterSequence: start = 0,

@@ -1,4 +1,5 @@
 /** Adds a note to a proposal that later records have long overtaken, for places that show it in full. */
+
 import { findMergeTimes } from '../../git/merge-times';
 import { countOvertaking, toForgotten } from '../../review/log-findings';
 import { type EntryView, isInCheckout } from '../../view/entry-view';

@@ -1,4 +1,5 @@
 /** Asks a hub's nodes about mirrored guides. A node lacks those of the repositories that it can't fetch. */
+
 import { WAIT_ADVICE } from '../../machine/wait-setting';
 import { describeUnsearched, GUIDE_SEARCH_PATH, type GuideCoverage } from '../../protocol/guide-search';
 import type { QueryAccess } from './query-access';

@@ -1,4 +1,5 @@
 /** The guides that a hub's mirrors publish. Clients keep no copy of them, so each search and each read asks the hub. */
+
 import { HubError } from '../../base/errors';
 import { isProjectName } from '../../entry/entry';
 import { type GuideView, type ProjectPages, toGuideView } from '../../guides/guide';
@@ -56,7 +57,10 @@ function describeMissingConsent({ purpose }: QueryAccess): string {
   return `Other projects' guides weren't searched, because the hub would see the query. ${advice}: ${CONSENT_COMMANDS[purpose]} on`;
 }
 
-/** Starts a request. @returns a function that waits for it, for a limited time */
+/**
+ * Starts a request.
+ * @returns a function that waits for it, for a limited time
+ */
 function startRequest<T extends GuideCoverage>(
   access: QueryAccess,
   request: GuideRequest<T>,
@@ -176,7 +180,10 @@ export interface HubGuideList extends ProjectPages {
   readonly notice: string | undefined;
 }
 
-/** Never rejects. @param project without it, only the counts are listed */
+/**
+ * Never rejects.
+ * @param project without it, only the counts are listed
+ */
 export async function listHubGuides(
   access: QueryAccess,
   project?: string,

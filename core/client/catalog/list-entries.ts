@@ -1,16 +1,17 @@
 /** Lists a project's local entries and the entries that it has received. */
+
 import { compareNewestFirst, getIdTime } from '../../entry/entry-time';
 import { ENTRY_TYPES } from '../../entry/entry-types';
+import { isDraft } from '../../lifecycle/lifecycle';
 import { selectNewestEntries, hasOlderEntries } from '../../machine/cache-db/queries';
 import { hasHeadingEntries } from '../../markdown/parse';
+import { toSearchFilter } from '../../search/search-filter';
 import { type EntryQuery, createEntryTest, sortNewestFirst } from '../../view/entry-query';
 import type { EntryView } from '../../view/entry-view';
 import type { IndexedEntry } from '../local-index/indexed-entry';
 import type { ProjectPaths } from '../project/project-directory';
 import type { CatalogSource } from './catalog-source';
 import type { RuleMode } from './rule-entries';
-import { isDraft } from '../../lifecycle/lifecycle';
-import { toSearchFilter } from '../../search/search-filter';
 
 export interface Listing {
   /** With a limit, newest first. Otherwise, local entries come first, in file order, and then the others, in log order. */

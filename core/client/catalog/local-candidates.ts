@@ -1,4 +1,8 @@
 /** Narrows a project's local entries to the best candidates for a search, as the cache does for received ones. */
+
+import { getAt } from '../../base/get-at';
+import { getTitle } from '../../entry/entry';
+import { hasRecordNumber } from '../../records/number';
 import { containsPhrases } from '../../search/field-labels';
 import { type Query, type QueryWord, createTermFinder, toTitleKey } from '../../search/query';
 import {
@@ -10,16 +14,13 @@ import {
   EMPTY_CORPUS_STATS,
   OBSOLETE_DISCOUNT,
 } from '../../search/rank';
-import { hasRecordNumber } from '../../records/number';
 import { MAX_CORRECTED_WORDS, classifyAlternatives } from '../../search/spelling';
 import { classifyByTerms } from '../../search/term-table';
 import type { EntryView } from '../../view/entry-view';
 import type { ProjectPaths } from '../project/project-directory';
 import { type CandidateCounts, countLocalTerms } from './candidate-counts';
-import type { Snapshot } from './snapshot';
 import { sortInFileOrder } from './list-entries';
-import { getAt } from '../../base/get-at';
-import { getTitle } from '../../entry/entry';
+import type { Snapshot } from './snapshot';
 
 export interface LocalCandidates {
   readonly entries: readonly EntryView[];

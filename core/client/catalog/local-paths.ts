@@ -1,11 +1,11 @@
 /** Resolves the paths in an entry or a guide for a reader, who may have its project on this machine. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import type { StoredEntry } from '../../entry/entry';
-import { selectVersion } from '../../machine/cache-db/feed-queries';
 import { type GuideView, NO_PAGES, type ProjectPages } from '../../guides/guide';
-import type { Sqlite } from '../../machine/database/sqlite';
+import { selectVersion } from '../../machine/cache-db/feed-queries';
 import {
   describeEntryText,
   describeGuideText,
@@ -15,6 +15,7 @@ import {
   resolvePathTargets,
 } from '../../machine/cache-db/path-targets';
 import { selectNewestId } from '../../machine/cache-db/queries';
+import type { Sqlite } from '../../machine/database/sqlite';
 import type { Env } from '../../machine/files/platform';
 import { mayHaveRelativeLink } from '../../markdown/linked-paths';
 import { findProjectCache } from '../cache/project-cache';

@@ -1,15 +1,16 @@
 /** Gives the resolver a project's files and cache. */
+
 import path from 'node:path';
 import { selectEntriesByReference } from '../../machine/cache-db/queries';
+import { selectReferencedRecords } from '../../machine/cache-db/record-queries';
+import { toRelativePath } from '../../machine/files/relative-path';
+import type { EntrySource } from '../../machine/lookup/entry-source';
+import { createEntryTest } from '../../view/entry-query';
 import type { EntryView } from '../../view/entry-view';
+import { isReferenced, type RecordReference } from '../../view/record-reference';
 import type { IndexedEntry } from '../local-index/indexed-entry';
 import type { CatalogSource } from './catalog-source';
 import { sortInFileOrder } from './list-entries';
-import { selectReferencedRecords } from '../../machine/cache-db/record-queries';
-import { toRelativePath } from '../../machine/files/relative-path';
-import { createEntryTest } from '../../view/entry-query';
-import { isReferenced, type RecordReference } from '../../view/record-reference';
-import type { EntrySource } from '../../machine/lookup/entry-source';
 
 /** Loads the entries that the references may mean. See `selectEntriesByReference` for their forms. */
 export function loadByReferences(source: CatalogSource, references: readonly string[]): Promise<EntryView[]> {

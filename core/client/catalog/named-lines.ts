@@ -1,13 +1,14 @@
 /** Reads a file as it was when an entry named some of its lines. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import { splitLines } from '../../code-links/citations';
 import type { FileLink } from '../../code-links/file-links';
-import { readRegularFile } from '../../machine/files/regular-file';
-import { readCodeText } from '../project/code-file';
 import { findLineOrigin } from '../../git/blame';
 import { readCommittedFile } from '../../git/committed-files';
+import { readRegularFile } from '../../machine/files/regular-file';
+import { readCodeText } from '../project/code-file';
 
 /** An entry's time is rounded down to a second. */
 const TIME_PRECISION_MS = 1_000;

@@ -1,4 +1,5 @@
 /** Groups a project's shared entries by kind and stage, in steps between which other work can run. */
+
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { groupBy } from '../../base/group-by';
 import { type EntryKind, ENTRY_KINDS, getEntryKind } from '../../entry/entry-kind';

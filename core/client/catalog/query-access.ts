@@ -1,4 +1,5 @@
 /** Decides whether a search may send its query to the hub, and to which of its addresses. */
+
 import { type Env } from '../../machine/files/platform';
 import { hashHostName } from '../../machine/host-name-hash';
 import { readWaitSetting } from '../../machine/wait-setting';

@@ -1,4 +1,5 @@
 /** Finds what an entry's page shows beyond its text: its chain of replacements, and the mentions in both directions. */
+
 import { findCitations } from '../../code-links/citations';
 import { createCandidateTest } from '../../code-links/file-links';
 import { createMentionTest, Mentions, splitIntoParts } from '../../code-links/mentions';

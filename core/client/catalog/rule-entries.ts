@@ -1,13 +1,14 @@
 /** Presents the rules in effect as entries, so that agents find them like any other entry. */
+
 import { groupBy } from '../../base/group-by';
 import { getTitle } from '../../entry/entry';
 import { getEntryKind } from '../../entry/entry-kind';
 import { getRuleEntryId, toRuleEntryId } from '../../entry/rule-id';
 import { sha256Hex } from '../../machine/files/sha256';
 import type { Rule } from '../../rules/formats/model';
-import { hasRuleFiles } from '../rules/has-rule-files';
-import type { FileEntry, EntryView } from '../../view/entry-view';
 import { renderLabel } from '../../text/labels';
+import type { FileEntry, EntryView } from '../../view/entry-view';
+import { hasRuleFiles } from '../rules/has-rule-files';
 
 /**
  * Which rules a query returns. `shared` gives the copies on the hub. `unshared too` adds the rules in effect that have

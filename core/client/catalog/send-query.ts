@@ -1,4 +1,5 @@
 /** Sends a search's request to the addresses that may have it. This is the only code that sends a query off the machine. */
+
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { tryParseJson } from '../../base/try-parse-json';

@@ -1,8 +1,9 @@
 /** Chooses the shortest identifier for each entry of a list. */
-import { getRuleKey } from '../../entry/rule-id';
-import { type EntryView, getEntryNumber, getShortName } from '../../view/entry-view';
+
 import { groupBy } from '../../base/group-by';
+import { getRuleKey } from '../../entry/rule-id';
 import { isDocument } from '../../entry/stage-notes';
+import { type EntryView, getEntryNumber, getShortName } from '../../view/entry-view';
 
 /** Shorter prefixes would soon stop being unique, because IDs start with the time. */
 export const MIN_PREFIX_LENGTH = 8;

@@ -1,4 +1,5 @@
 /** Asks the hub which entries are similar to a query. */
+
 import { ENTRY_TYPES } from '../../entry/entry';
 import {
   formatKeywordsOnly,
@@ -9,10 +10,10 @@ import {
   type SimilarRequest,
   STILL_INDEXING_NOTICE,
 } from '../../protocol/semantic-search';
+import { toSimilarFilter } from '../../search/search-filter';
+import type { EntryQuery } from '../../view/entry-query';
 import type { Connection } from '../state/connection-file';
 import type { QueryAccess } from './query-access';
-import type { EntryQuery } from '../../view/entry-query';
-import { toSimilarFilter } from '../../search/search-filter';
 import { describeRejection, type QueryResponse, sendQuery } from './send-query';
 
 export interface SimilarResponse {

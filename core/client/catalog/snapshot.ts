@@ -1,20 +1,21 @@
 /** Presents a checkout's files and the cache to one query, so that no entry is in both. */
+
 import { groupBy } from '../../base/group-by';
 import { lazy } from '../../base/lazy';
 import { ENTRY_TYPES } from '../../entry/entry-types';
 import { isRemoval } from '../../lifecycle/verdicts';
 import type { EntryReader } from '../../machine/cache-db/entry-reader';
 import { type CacheView, type CachedEntry, selectAmbiguousIds } from '../../machine/cache-db/queries';
+import type { CachedChain } from '../../machine/cache-db/record-queries';
 import type { Sqlite } from '../../machine/database/sqlite';
+import type { Postings } from '../../search/rank';
+import { findPostings, type TermClassifier } from '../../search/term-table';
 import type { EntryQuery } from '../../view/entry-query';
 import type { ShareFacts, EntryView, ReceivedView } from '../../view/entry-view';
 import { type IndexedEntry, toFileEntry } from '../local-index/indexed-entry';
 import type { LocalIndex } from '../local-index/local-index';
 import { type ComparedStates, getFileShare } from './checkout-entries';
 import { type CheckoutFiles, describeTwin } from './checkout-records';
-import { findPostings, type TermClassifier } from '../../search/term-table';
-import type { Postings } from '../../search/rank';
-import type { CachedChain } from '../../machine/cache-db/record-queries';
 
 /** What one query works with, during one transaction. */
 export interface Snapshot {
@@ -139,7 +140,10 @@ export function createSnapshot(query: SnapshotQuery, parts: SnapshotParts): Snap
     duplicates.has(entry.sequence) || (unfiledSequences.has(entry.sequence) && isRemoval(entry.content));
   const localEntries = source === 'hub' ? [] : files.entries.filter(({ type }) => types.includes(type));
   return {
-    ...{ sql, files, reader, localEntries },
+    sql,
+    files,
+    reader,
+    localEntries,
     view: {
       localSequences: [...cacheView.localSequences.filter(isInFiles), ...duplicates],
       localRuleSequences: cacheView.localRuleSequences ?? [],

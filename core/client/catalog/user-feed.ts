@@ -1,4 +1,5 @@
 /** Loads the entries that are news to the user, newest first, and marks them as read. */
+
 import { MAX_LISTED_BACKLOG } from '../../entry/backlog';
 import { ENTRY_TYPES, entryKey } from '../../entry/entry';
 import { toEntryType, ENTRY_KINDS, type EntryKind } from '../../entry/entry-kind';
@@ -14,20 +15,20 @@ import {
   isOwnShare,
   mergeReadMarks,
 } from '../../entry/read-mark';
+import { toSafeName } from '../../entry/untrusted-text';
 import { selectEntryUpTo, selectKeysAfter } from '../../machine/cache-db/feed-queries';
 import type { FlagAnswer } from '../../machine/cache-db/flag-queries';
 import type { Env } from '../../machine/files/platform';
+import { getPersonName } from '../../protocol/roles';
+import { type EntryQuery, createEntryTest } from '../../view/entry-query';
+import type { FlaggedView, ReceivedView } from '../../view/entry-view';
 import { findProjectCache } from '../cache/project-cache';
 import { loadReadMark, updateReadMark } from '../cache/read-marks';
 import type { ProjectPaths } from '../project/project-directory';
 import { hasRuleFiles } from '../rules/has-rule-files';
 import { readConnection } from '../state/connection-file';
-import { type EntryQuery, createEntryTest } from '../../view/entry-query';
-import type { FlaggedView, ReceivedView } from '../../view/entry-view';
 import type { Backlog, CacheSummary, Catalog } from './catalog';
 import type { FeedQuery, Feed } from './feed';
-import { toSafeName } from '../../entry/untrusted-text';
-import { getPersonName } from '../../protocol/roles';
 
 export interface UserFeedQuery
   extends Pick<EntryQuery, 'project' | 'kind'>, Pick<FeedQuery, 'listsImports' | 'listsReplaced'> {
@@ -107,7 +108,10 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
     .filter(({ sequence, at }) => (since === undefined ? sequence > mark.upTo : at >= since.toISOString()))
     .filter(({ entry }) => createEntryTest({ project, kind }, catalog.project)(entry));
   return {
-    ...{ ...feed, isUnread, answers, reader },
+    ...feed,
+    isUnread,
+    answers,
+    reader,
     hasMore: feed.hasMore || backfill.length > room,
     imports,
     backfill: backfill.slice(0, room),

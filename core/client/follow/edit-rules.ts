@@ -1,4 +1,5 @@
 /** Adds and removes the exceptions and sources in `rules.yml`. The caller holds the rules lock. */
+
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { requireSource } from '../../rules/formats/config';
@@ -24,7 +25,10 @@ function findRule(root: string, reference: string): Rule | undefined {
 const createUnknownRuleError = (reference: string): HubError =>
   new HubError('bad_data', `No rule "${toSingleLine(reference)}" applies here. Run "ctx rules" to list the rules.`);
 
-/** Replaces an exception for the same paths, so that its reason and end date can be changed. @returns the rule's ID */
+/**
+ * Replaces an exception for the same paths, so that its reason and end date can be changed.
+ * @returns the rule's ID
+ */
 export async function addRuleException(
   root: string,
   reference: string,
@@ -60,7 +64,10 @@ export async function removeRuleExceptions(
   return { rule: matchedRule?.id ?? reference, removed: removedIndexes.length };
 }
 
-/** Removes the exceptions of one of the project's own rules, after its file was deleted. @returns whether it had any */
+/**
+ * Removes the exceptions of one of the project's own rules, after its file was deleted.
+ * @returns whether it had any
+ */
 export async function removeDeletedRuleExceptions(root: string, name: string): Promise<boolean> {
   const { set, config } = loadProjectRules(root);
   // An exception that has only the name also applies to a followed rule with that name.

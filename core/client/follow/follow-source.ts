@@ -1,14 +1,16 @@
 /** Finds sources to follow, and adds a source to a project. */
+
 import path from 'node:path';
 import { HubError } from '../../base/errors';
+import { toRelativePath } from '../../machine/files/relative-path';
+import { normalizeProjectName } from '../../machine/lookup/typed-names';
+import { classifyGitAddress } from '../../rules/following/git-address';
+import { resolveHubRules } from '../../rules/following/hub-rules';
+import type { SourceSettings } from '../../rules/following/source-update';
 import { parseRulesConfig, type RulesConfig } from '../../rules/formats/config';
 import { editRulesConfig } from '../../rules/formats/edit-config';
 import { describeSourceSettings } from '../../rules/formats/followed-file';
-import { classifyGitAddress } from '../../rules/following/git-address';
-import { resolveHubRules } from '../../rules/following/hub-rules';
 import { RULES_CONFIG_FILE, toRuleName } from '../../rules/formats/model';
-import type { SourceSettings } from '../../rules/following/source-update';
-import { normalizeProjectName } from '../../machine/lookup/typed-names';
 import { readRuleLogs } from '../rules/rule-log';
 import { type FetchContext, withReaderSession } from './hub-source';
 import {
@@ -18,7 +20,6 @@ import {
   requireValidConfig,
   writeUpdates,
 } from './update-sources';
-import { toRelativePath } from '../../machine/files/relative-path';
 
 export interface SourceOptions {
   readonly name?: string | undefined;

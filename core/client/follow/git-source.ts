@@ -1,27 +1,28 @@
 /** Fetches the rules that are committed in a Git repository. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
+import { shellQuote } from '../../base/shell-quote';
 import { pluralize } from '../../base/units';
 import { toSingleLine } from '../../entry/untrusted-text';
-import { parseRulesConfig } from '../../rules/formats/config';
+import { isShallowClone } from '../../git/process';
+import { PLAIN_LOG } from '../../git/query';
 import { decodeTextFile } from '../../rules/base/decode';
-import { getFollowedFile } from '../../rules/formats/followed-file';
 import { MAX_RULE_FOLDER_ENTRIES, MAX_RULES } from '../../rules/base/limits';
-import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/formats/model';
-import { getRuleNameFromPath } from '../../rules/formats/rule-file';
-import { parseRuleFolders } from '../../rules/formats/rule-folder';
 import {
   createSourceSizeError,
   type FetchedSource,
   type RuleRemoval,
   type SourceSettings,
 } from '../../rules/following/source-update';
-import { PLAIN_LOG } from '../../git/query';
-import { isShallowClone } from '../../git/process';
+import { parseRulesConfig } from '../../rules/formats/config';
+import { getFollowedFile } from '../../rules/formats/followed-file';
+import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/formats/model';
+import { getRuleNameFromPath } from '../../rules/formats/rule-file';
+import { parseRuleFolders } from '../../rules/formats/rule-folder';
 import type { FetchContext } from './hub-source';
 import { type SourceRepository, withSourceRepository } from './source-repository';
-import { shellQuote } from '../../base/shell-quote';
 
 /** The folders to suggest when a repository has no rules in `.context/rules`. */
 const COMMON_FOLDERS = ['.cursor/rules', '.claude/rules', '.github/instructions', 'rules', 'standards'];

@@ -1,4 +1,5 @@
 /** Fetches a project's rules from the hub. */
+
 import { HubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { isProjectName } from '../../entry/entry';
@@ -6,11 +7,8 @@ import { getRuleKey, toRuleEntryId } from '../../entry/rule-id';
 import { toSingleLine } from '../../entry/untrusted-text';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
-import { getFollowedFile, type PinnedSource } from '../../rules/formats/followed-file';
-import { type HubRule, isReviewedVersion, type ProjectRuleLog, resolveHubRules } from '../../rules/following/hub-rules';
 import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../../rules/base/limits';
-import { parseRuleEntry } from '../../rules/formats/rule-entry';
-import { parseRuleFile } from '../../rules/formats/rule-file';
+import { type HubRule, isReviewedVersion, type ProjectRuleLog, resolveHubRules } from '../../rules/following/hub-rules';
 import {
   createSourceSizeError,
   type FetchedSource,
@@ -18,9 +16,12 @@ import {
   type RuleRemoval,
   type SourceSettings,
 } from '../../rules/following/source-update';
+import { getFollowedFile, type PinnedSource } from '../../rules/formats/followed-file';
+import { parseRuleEntry } from '../../rules/formats/rule-entry';
+import { parseRuleFile } from '../../rules/formats/rule-file';
 import type { ProjectPaths } from '../project/project-directory';
-import { resolveReaderProject } from '../setup/reader-project';
 import { readRuleLog } from '../rules/rule-log';
+import { resolveReaderProject } from '../setup/reader-project';
 import { readConnection } from '../state/connection-file';
 import { openProjectSession } from '../transport/address-failover';
 import { type HubSession, withSession } from '../transport/hub-session';

@@ -1,4 +1,5 @@
 /** Finds followed hub projects whose rules have changed. */
+
 import { onHubError } from '../../base/errors';
 import { entryKey } from '../../entry/entry';
 import { toRuleEntryId } from '../../entry/rule-id';

@@ -1,4 +1,5 @@
 /** Tells the hub which rules a working copy follows, after a command has changed them. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
@@ -8,9 +9,9 @@ import { repositoryClientName } from '../../protocol/roles';
 import { checkForSecrets } from '../../protocol/secret-scanner';
 import { RULES_CONFIG_FILE } from '../../rules/formats/model';
 import { classifyResults } from '../../sync/outbox-batches';
-import { planAdoption } from '../share-states/adoption-changes';
 import { Outbox } from '../outbox/outbox';
 import { readRuleLog } from '../rules/rule-log';
+import { planAdoption } from '../share-states/adoption-changes';
 import { readConnection } from '../state/connection-file';
 import { ensureHubFolder } from '../state/hub-folder';
 import { openProjectSession } from '../transport/address-failover';

@@ -2,6 +2,7 @@
  * Carries the project's Git settings over to the temporary repository that fetches a source. That repository is in
  * another folder, so `includeIf` wouldn't select the user's SSH key, credentials or proxy there.
  */
+
 import { onHubError } from '../../base/errors';
 import type { FetchContext } from './hub-source';
 import { runSourceGit } from './source-git';

@@ -1,4 +1,5 @@
 /** Runs Git for a rule source. */
+
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { omitRepositoryVariables } from '../../git/environment';

@@ -2,6 +2,7 @@
  * Opens a source's Git repository. A remote repository is fetched into a temporary one, and a local repository is read
  * in place. Nothing is checked out, so the source's hooks, filters and submodules are never used.
  */
+
 import fsp from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';

@@ -1,17 +1,26 @@
 /**
  * Plans and writes changes to `rules.yml` and the pinned files. Nothing is written until every source has been fetched.
  */
+
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
+import { requireCheckedOut } from '../../git/sparse-checkout';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { rethrowFileError } from '../../machine/files/file-errors';
 import { withLock } from '../../machine/files/file-lock';
 import { sha256Hex } from '../../machine/files/sha256';
-import type { RulesConfig } from '../../rules/formats/config';
 import { decodeTextFile } from '../../rules/base/decode';
+import { MAX_FOLLOWED_FILE_BYTES, MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../../rules/base/limits';
+import {
+  createSourceSizeError,
+  planSourceUpdate,
+  type SourceSettings,
+  type SourceUpdate,
+} from '../../rules/following/source-update';
+import type { RulesConfig } from '../../rules/formats/config';
 import { type ConfigListEdit, editRulesConfig } from '../../rules/formats/edit-config';
 import {
   formatFollowedFile,
@@ -19,7 +28,6 @@ import {
   isPinnedFrom,
   parseFollowedFile,
 } from '../../rules/formats/followed-file';
-import { MAX_FOLLOWED_FILE_BYTES, MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../../rules/base/limits';
 import {
   FOLLOWED_RULES_DIR,
   refersToRule,
@@ -28,12 +36,6 @@ import {
   RULES_CONFIG_FILE,
 } from '../../rules/formats/model';
 import { measureRules } from '../../rules/rule-set';
-import {
-  createSourceSizeError,
-  planSourceUpdate,
-  type SourceSettings,
-  type SourceUpdate,
-} from '../../rules/following/source-update';
 import { createHubDir } from '../project/hub-directory';
 import type { ProjectPaths } from '../project/project-directory';
 import { readFollowedFile } from '../rules/followed-rules';
@@ -41,7 +43,6 @@ import { loadProjectRules } from '../rules/load-rules';
 import { loadRulesConfig, readRuleBytes } from '../rules/rule-files';
 import { fetchGitSource } from './git-source';
 import { type FetchContext, fetchHubSource, withReaderSession } from './hub-source';
-import { requireCheckedOut } from '../../git/sparse-checkout';
 
 /**
  * Loads `rules.yml` and throws if the file has any problems. The parser omits invalid sources, so without this check, a

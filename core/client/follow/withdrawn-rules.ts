@@ -2,6 +2,7 @@
  * Finds pinned rules whose text was retracted or hidden on the hub. ctx can't erase a committed copy, so it warns the
  * user instead.
  */
+
 import { onHubError } from '../../base/errors';
 import { selectRetractions } from '../../machine/cache-db/entry-cache';
 import type { Env } from '../../machine/files/platform';

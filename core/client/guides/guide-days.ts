@@ -1,4 +1,5 @@
 /** When a checkout's guides were last changed. Reading Git's history is slow, so the days are saved. */
+
 import { onHubError } from '../../base/errors';
 import { listFilesChangedBetween, readLastChanges } from '../../git/change-days';
 import { keepLiteralPaths } from '../../git/committed-files';

@@ -1,14 +1,15 @@
 /** A working tree's guides, with their search terms. Like `LocalIndex`, it is disposable. */
+
 import path from 'node:path';
-import { SETTINGS_FILE } from '../../records/paths';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
-import type { GuideIndex, IndexedGuide, ProgressListener } from './indexed-guide';
+import { SETTINGS_FILE } from '../../records/paths';
+import { encodeTextStore, readTextStore, type TextStore } from '../local-index/text-store';
 import type { ProjectPaths } from '../project/project-directory';
 import type { RecordSet } from '../records/load-records';
 import { digestProjectFile, refreshStamps } from '../records/watched-paths';
 import { getIndexPath, saveInIndexFolder } from '../state/index-folder';
-import { encodeTextStore, readTextStore, type TextStore } from '../local-index/text-store';
+import type { GuideIndex, IndexedGuide, ProgressListener } from './indexed-guide';
 
 interface SavedIndex extends GuideIndex {
   /** Identifies what decides which files are guides. */

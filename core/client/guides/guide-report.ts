@@ -1,15 +1,16 @@
 /** Finds all that `ctx doctor` says about a checkout's guides, including the folders that a search never looks into. */
+
 import fs from 'node:fs';
 import path from 'node:path';
-import { describeLink, listCheckoutPages } from './read-guides';
-import { loadGuideIndex } from './guide-index';
-import type { ProjectPaths } from '../project/project-directory';
-import { checkRecords, type RecordSet } from '../records/load-records';
 import { classifyPage } from '../../guides/classify-page';
 import { isDirectory } from '../../machine/files/folders';
-import type { SkippedFile } from '../../records/record';
 import type { Env } from '../../machine/files/platform';
+import type { SkippedFile } from '../../records/record';
+import type { ProjectPaths } from '../project/project-directory';
+import { checkRecords, type RecordSet } from '../records/load-records';
+import { loadGuideIndex } from './guide-index';
 import type { GuideIndex, ProgressListener } from './indexed-guide';
+import { describeLink, listCheckoutPages } from './read-guides';
 
 function listLinkedFolders(dir: string): string[] {
   try {

@@ -1,4 +1,5 @@
 /** What is known about a working tree's guides without reading their files. */
+
 import type { Guide, GuideName } from '../../guides/guide';
 import type { OmissionCount } from '../../guides/page-summary';
 import type { Reason } from '../../guides/reasons';

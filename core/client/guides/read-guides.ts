@@ -1,15 +1,16 @@
 /** Reads a working tree's guides, and counts their terms. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { setImmediate as yieldToEvents } from 'node:timers/promises';
 import { HubError } from '../../base/errors';
-import { SETTINGS_FILE } from '../../records/paths';
 import { findGuides, listPages, type Pages } from '../../guides/find-guides';
 import { toSearchableText } from '../../guides/guide';
 import { MAX_GUIDE_BYTES } from '../../guides/limits';
 import { countOmissions } from '../../guides/page-summary';
 import { parseGuide } from '../../guides/parse-guide';
 import { toRelativePath } from '../../machine/files/relative-path';
+import { SETTINGS_FILE } from '../../records/paths';
 import type { FileTree, SkippedFile } from '../../records/record';
 import { countEntryTerms, readTermCounts, TermTableBuilder } from '../../search/term-table';
 import type { ProjectPaths } from '../project/project-directory';
@@ -42,7 +43,10 @@ function readSize(file: string): number {
   }
 }
 
-/** A link within the project is harmless, because its target is judged under its own name. @returns undefined for other files */
+/**
+ * A link within the project is harmless, because its target is judged under its own name.
+ * @returns undefined for other files
+ */
 export function describeLink(root: string, file: string): SkippedFile | undefined {
   try {
     if (!fs.lstatSync(path.join(root, file)).isSymbolicLink()) return undefined;

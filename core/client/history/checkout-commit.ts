@@ -1,7 +1,8 @@
 /** Records which commit a rule or an adoption entry was shared from, so that an older checkout can't replace it. */
+
 import { onHubError } from '../../base/errors';
-import { readLastCommit } from '../../git/file-history';
 import { isBehindDefaultBranch } from '../../git/default-branch';
+import { readLastCommit } from '../../git/file-history';
 import { isAncestorOfHead } from '../../git/revisions';
 
 export interface CheckoutCommit {

@@ -1,24 +1,25 @@
 /** Reads entries from the current branch's Git history, to determine which text is newer and what was deleted. */
+
 import fs from 'node:fs';
 import path from 'node:path';
-import { parseIdComment } from '../../markdown/comments';
-import { parseContext } from '../../markdown/parse';
-import { isDerivedId } from '../../markdown/model';
-import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
-import { sha256Hex } from '../../machine/files/sha256';
-import { toRelativePath } from '../../machine/files/relative-path';
-import type { HubFolder } from '../state/hub-folder';
+import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
+import { listCommittedFiles, readFileVersions } from '../../git/committed-files';
+import { listPatchLinesWithText, listTextChangeTimes, listVersionNames, readPatches } from '../../git/file-changes';
 import { hasShallowHistory, listFileVersions, readLastCommit } from '../../git/file-history';
+import { listMissingBlobs } from '../../git/missing-history';
+import { findRepositoryRoot } from '../../git/repository';
+import { queryHead } from '../../git/revisions';
+import { toRelativePath } from '../../machine/files/relative-path';
+import { sha256Hex } from '../../machine/files/sha256';
+import { parseIdComment } from '../../markdown/comments';
+import { isDerivedId } from '../../markdown/model';
+import { parseContext } from '../../markdown/parse';
 import { getTextForms, type TextForms } from '../project/legacy-text';
 import { getLocalId } from '../project/local-entries';
 import { type ProjectPaths, isEntryFileName } from '../project/project-directory';
-import { findRepositoryRoot } from '../../git/repository';
-import { listCommittedFiles, readFileVersions } from '../../git/committed-files';
-import { listPatchLinesWithText, listTextChangeTimes, listVersionNames, readPatches } from '../../git/file-changes';
-import { listMissingBlobs } from '../../git/missing-history';
-import { queryHead } from '../../git/revisions';
+import type { HubFolder } from '../state/hub-folder';
 
 /** The maximum number of commits read per file, so that the cost doesn't grow with the project's age. */
 const MAX_COMMITS = 100;
@@ -172,7 +173,10 @@ export async function readBranchHistory(
   return (await tryReading(listPresentVersions)) ?? tryReading(listTipVersions);
 }
 
-/** Reads the entries of one type in a branch's last commit. @returns their text by ID, or `undefined` if Git fails */
+/**
+ * Reads the entries of one type in a branch's last commit.
+ * @returns their text by ID, or `undefined` if Git fails
+ */
 export function readBranchTip(
   paths: ProjectPaths,
   project: string,

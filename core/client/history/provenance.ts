@@ -2,6 +2,7 @@
  * Records in `meta.via` whether a version was shared from a file, and from which repository. Only such a version is
  * expected to reach that repository's default branch.
  */
+
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import type { PublishedEntry } from '../../entry/entry';
@@ -11,9 +12,9 @@ import { findFilesUrl } from '../../git/code-host';
 import { readRepositoryId } from '../../git/file-history';
 import { findRepositoryRoot } from '../../git/repository';
 import { isDerivedId } from '../../markdown/model';
+import { parseEntryText } from '../../text/parse';
 import type { HubFolder } from '../state/hub-folder';
 import { SignedFile } from '../state/signed-file';
-import { parseEntryText } from '../../text/parse';
 
 export const VIA_NO_FILE = 'no file';
 

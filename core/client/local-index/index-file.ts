@@ -1,8 +1,9 @@
 /** Stores the index of a project's entries or records in `~/.ctx/index`. */
+
 import type { TermTable } from '../../search/term-table';
 import type { EntryVersion } from '../outbox/entry-versions';
-import type { IndexedFile, IndexedEntry } from './indexed-entry';
 import { saveInIndexFolder } from '../state/index-folder';
+import type { IndexedFile, IndexedEntry } from './indexed-entry';
 import { encodeTextStore, readTextStore, type TextStore } from './text-store';
 
 export interface IndexData {

@@ -1,4 +1,5 @@
 /** Reads a file's entries, with what is slow to work out from their text. */
+
 import { getLineNumberAt, createLineCounter } from '../../base/blocks';
 import { onHubError } from '../../base/errors';
 import type { EntryType } from '../../entry/entry-types';
@@ -6,11 +7,11 @@ import { getDeclaredStage } from '../../entry/status';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
 import { findHiddenTextProblems } from '../../markdown/diagnose';
+import { REPLACES_MARKER } from '../../text/markers';
 import { type FileEntry, describeRecord, type EntryView } from '../../view/entry-view';
 import { type ContextFile, readContextFile } from '../project/context-file';
 import { getTextForms } from '../project/legacy-text';
 import { describeConflict, getLocalId } from '../project/local-entries';
-import { REPLACES_MARKER } from '../../text/markers';
 
 export interface IndexedEntry extends Omit<FileEntry, 'content'>, Pick<EntryView, 'label' | 'path'> {
   /** Set if the file has no ID comment for it. */
@@ -86,9 +87,18 @@ export async function readIndexedFile(
     const { title, date, content, section, state, tags } = entry;
     const forms = getTextForms(entry);
     const unclassified = {
-      ...{ id: getLocalId(entry, project), type, title, date, section, state, tags },
-      ...{ file, line: getLineNumber(entry.span.start) },
-      ...{ sha256: sha256Hex(forms.content), length: content.length, readText: () => content },
+      id: getLocalId(entry, project),
+      type,
+      title,
+      date,
+      section,
+      state,
+      tags,
+      file,
+      line: getLineNumber(entry.span.start),
+      sha256: sha256Hex(forms.content),
+      length: content.length,
+      readText: () => content,
       legacySha256: forms.legacyContent === undefined ? undefined : sha256Hex(forms.legacyContent),
       isIdDerived: entry.id === undefined || undefined,
       mayReplace: content.includes(REPLACES_MARKER) || undefined,

@@ -2,23 +2,24 @@
  * What a project's entry files and its ledger hold, without parsing them for every command. Only a file whose stamp has
  * changed is read again. The index is disposable: with or without it, `LocalIndex.load` gives the same result.
  */
+
 import fs from 'node:fs';
 import { onHubError } from '../../base/errors';
+import { getAt } from '../../base/get-at';
 import { lazy } from '../../base/lazy';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry-types';
 import { buildVersionChains } from '../../entry/version-chains';
 import type { Env } from '../../machine/files/platform';
+import { MISSING_STAMP, readTrustedStamp } from '../../machine/files/trusted-stamp';
 import { type TermTable, buildTermTable, readTermCounts, countEntryTerms } from '../../search/term-table';
 import { type EntryVersion, readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
 import { listContextFiles } from '../project/context-file';
 import type { ProjectPaths } from '../project/project-directory';
 import { type HubFolder, getBackupPath, findHubFolder } from '../state/hub-folder';
+import { getIndexPath } from '../state/index-folder';
 import { type IndexData, readIndexFile, writeIndexFile } from './index-file';
 import { type IndexedEntry, type IndexedFile, readIndexedFile, getTextKey, toFileEntry } from './indexed-entry';
-import { getAt } from '../../base/get-at';
-import { MISSING_STAMP, readTrustedStamp } from '../../machine/files/trusted-stamp';
-import { getIndexPath } from '../state/index-folder';
 
 export const listEntries = ({ files }: Pick<IndexData, 'files'>): IndexedEntry[] =>
   files.flatMap(({ entries }) => entries);
@@ -157,7 +158,8 @@ export class LocalIndex {
   getTerms(): TermTable {
     if (this.data.readTerms !== undefined) return this.data.readTerms();
     const table = updateTerms(this.entries, undefined);
-    [this.data, this.hasChanged] = [{ ...this.data, readTerms: () => table }, true];
+    this.data = { ...this.data, readTerms: () => table };
+    this.hasChanged = true;
     return table;
   }
 

@@ -1,4 +1,5 @@
 /** A working tree's decision records as entries, with their search terms. Like `LocalIndex`, it is disposable. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { groupBy } from '../../base/group-by';
@@ -22,9 +23,19 @@ function toIndexedRecord(record: DecisionRecord, root: string): IndexedRecord {
   const { key, label, date, replaces } = record;
   const content = getRecordContent(record);
   return {
-    ...{ id: getRecordId(record), title: getTitle(content), date, tags: [], path: record.path, key, label },
-    ...{ file: path.join(root, record.path), line: 1, isRecord: true },
-    ...{ sha256: sha256Hex(content), length: content.length, readText: () => content },
+    id: getRecordId(record),
+    title: getTitle(content),
+    date,
+    tags: [],
+    path: record.path,
+    key,
+    label,
+    file: path.join(root, record.path),
+    line: 1,
+    isRecord: true,
+    sha256: sha256Hex(content),
+    length: content.length,
+    readText: () => content,
     type: 'decision',
     mayReplace: replaces.length > 0 || undefined,
     declaredStage: getDeclaredStage({ type: 'decision', content }),
@@ -83,11 +94,9 @@ export class RecordIndex {
   getTerms(): TermTable {
     if (this.data.readTerms !== undefined) return this.data.readTerms();
     const table = updateTerms(this.entries, undefined);
+    this.data = { ...this.data, readTerms: () => table };
     // A retraction deletes the file, and this index may be older than that.
-    [this.data, this.hasChanged] = [
-      { ...this.data, readTerms: () => table },
-      this.hasChanged || fs.existsSync(this.file),
-    ];
+    this.hasChanged ||= fs.existsSync(this.file);
     return table;
   }
 

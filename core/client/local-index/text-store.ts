@@ -2,6 +2,7 @@
  * The layout of the files in `~/.ctx/index` that hold searchable text: a line of JSON, and then the term table and the
  * texts, which are decoded only if they are used.
  */
+
 import { lazy } from '../../base/lazy';
 import { readChecked } from '../../machine/files/regular-file';
 import type { TermTable } from '../../search/term-table';

@@ -2,6 +2,7 @@
  * Changes which rules apply in a project, and then updates the rule index for agents. The rule engine is slow to load,
  * so import this on demand.
  */
+
 import { type HubError, onHubError } from '../../base/errors';
 import { getFollowedFile } from '../../rules/formats/followed-file';
 import { type Rule, RULES_CONFIG_FILE } from '../../rules/formats/model';

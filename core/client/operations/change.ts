@@ -1,17 +1,18 @@
 /** The changes that a surface can ask for, and the plans and results that it gets. All of it is plain data. */
+
 import { type ErrorCode, HubError } from '../../base/errors';
 import type { EntryType, PublishedEntry } from '../../entry/entry';
 import type { EntryKind } from '../../entry/entry-kind';
 import type { UntrustedEntry } from '../../entry/untrusted-text';
+import type { EntryReference } from '../../lifecycle/references';
+import type { LookupPolicy } from '../../machine/lookup/find-entry';
 import type { AddedEntry } from '../../markdown/add-drafts';
 import type { FieldLabel } from '../../markdown/draft';
 import type { MetadataFields } from '../../markdown/metadata-fields';
 import type { Draft, TaskState } from '../../markdown/model';
-import type { EntryReference } from '../../lifecycle/references';
+import type { Correction, PartEdit } from '../../markdown/update-entry';
 import type { ItemLocation, ProjectItem } from '../share-states/project-item';
 import type { ShareOutcome, ShareResult } from './queue-and-send';
-import type { LookupPolicy } from '../../machine/lookup/find-entry';
-import type { Correction, PartEdit } from '../../markdown/update-entry';
 
 export type { ShareOutcome };
 
@@ -60,7 +61,10 @@ export interface ImportEvidence {
 
 /** The arguments of each kind of change. `test/integration/cli/writing/change-matrix.test.ts` needs a row for each. */
 export interface ChangeArguments {
-  /** Writes a new entry. @param formatLabel names a field in an error message, such as `--context` */
+  /**
+   * Writes a new entry.
+   * @param formatLabel names a field in an error message, such as `--context`
+   */
   readonly add: { readonly entry: NewEntry; readonly formatLabel?: FieldLabel | undefined };
   /** Writes a decision as the next ADR in a folder. See `Checkout.findDecisionPlace`. */
   readonly 'add record': {
@@ -73,7 +77,10 @@ export interface ChangeArguments {
   };
   /** Writes another project's entry as a new one, which says where it came from. */
   readonly copy: { readonly entry: UntrustedEntry };
-  /** Replaces the text that the user saw. @param text has LF line endings */
+  /**
+   * Replaces the text that the user saw.
+   * @param text has LF line endings
+   */
   readonly edit: { readonly item: ProjectItem; readonly text: string };
   /** Changes parts of entries, and shares only those changes. */
   readonly update: { readonly updates: readonly EntryUpdate[]; readonly isLocal?: boolean };
@@ -81,7 +88,10 @@ export interface ChangeArguments {
   readonly accept: { readonly id: string };
   /** Makes the drafts that the default branch has count. */
   readonly promote: object;
-  /** Makes the entries that another one replaced current again. @param replacementIds the IDs of its versions */
+  /**
+   * Makes the entries that another one replaced current again.
+   * @param replacementIds the IDs of its versions
+   */
   readonly restore: { readonly replacementIds: readonly string[]; readonly isLocal?: boolean };
   /** Writes a warning for readers into each shared entry that mentions deleted code. */
   readonly warn: object;
@@ -89,7 +99,10 @@ export interface ChangeArguments {
   readonly delete: { readonly id: string };
   /** Drops the versions that an item has queued. */
   readonly withdraw: { readonly id: string };
-  /** Hides a draft from readers. `Checkout.withdrawDraft` applies its plan. @param branch chooses among several */
+  /**
+   * Hides a draft from readers. `Checkout.withdrawDraft` applies its plan.
+   * @param branch chooses among several
+   */
   readonly 'withdraw draft': { readonly id: string; readonly branch?: string | undefined };
   /** Sends the whole text of items, and retires the entries that they now replace. */
   readonly share: {
@@ -105,7 +118,10 @@ export interface ChangeArguments {
     /** The items that the user hasn't asked about. They get no step if they are only behind the hub. */
     readonly optionalIds?: ReadonlySet<string> | undefined;
   };
-  /** Sends all edits. @param kinds sends only these kinds, including items that were never shared */
+  /**
+   * Sends all edits.
+   * @param kinds sends only these kinds, including items that were never shared
+   */
   readonly 'share edits': { readonly kinds?: readonly EntryKind[] | undefined };
   /** Makes the hub match the checkout, which is the default branch. */
   readonly 'share merged': { readonly imports: ImportEvidence | undefined };

@@ -9,14 +9,18 @@
  *
  * Modules are loaded on demand, because most commands need neither the rule engine nor a connection.
  */
+
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { EntryName, EntryType, FlagChange } from '../../entry/entry';
 import { getDeclaredStage } from '../../entry/status';
 import { findRepositoryRoot } from '../../git/repository';
-import type { ProjectItem } from '../share-states/project-item';
+import type { EntryReference } from '../../lifecycle/references';
+import type { EntryView } from '../../view/entry-view';
+import type { Catalog } from '../catalog/catalog';
 import type { LocalEntry } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
+import type { ProjectItem } from '../share-states/project-item';
 import { readProjectName } from '../state/connection-file';
 import type { Change, ChangeKind, ChangeResult, MergedDraft, Plan, Policy, ShareOutcome, StepResult } from './change';
 import type { RuleChange, RuleChangeResult } from './change-rules';
@@ -24,12 +28,9 @@ import { assertUnambiguous, editFiles } from './edit-files';
 import type { Identity } from './identify';
 import type { ImportInput, ImportResult } from './import-entries';
 import { type CheckoutOptions, LoadedProject } from './loaded-project';
-import type { SendOptions } from './send-steps';
-import type { EntryReference } from '../../lifecycle/references';
-import type { EntryView } from '../../view/entry-view';
-import type { Catalog } from '../catalog/catalog';
-import type { DecisionPlace, PlaceHints } from './record-folders';
 import type { OwnDraft } from './own-drafts';
+import type { DecisionPlace, PlaceHints } from './record-folders';
+import type { SendOptions } from './send-steps';
 
 type Planner<K extends ChangeKind> = (loaded: LoadedProject, change: Change<K>, policy: Policy) => Promise<Plan>;
 
@@ -87,10 +88,14 @@ export class Checkout {
     return this.loaded.project;
   }
 
-  /** Fetches teammates' versions and retractions if the hub responds in time. Sends nothing. @returns whether it did */
+  /**
+   * Fetches teammates' versions and retractions if the hub responds in time. Sends nothing.
+   * @returns whether it did
+   */
   async receive(timeoutMs = LOOKUP_TIMEOUT_MS): Promise<boolean> {
     const { loaded, isCurrent } = await this.loaded.receive(timeoutMs);
-    [this.loaded, this.hasReceived] = [loaded, true];
+    this.loaded = loaded;
+    this.hasReceived = true;
     return isCurrent;
   }
 
@@ -99,7 +104,10 @@ export class Checkout {
     this.loaded = this.loaded.reload();
   }
 
-  /** Finds what any identifier that ctx prints refers to. @throws HubError `usage` if several entries match */
+  /**
+   * Finds what any identifier that ctx prints refers to.
+   * @throws HubError `usage` if several entries match
+   */
   async identify(reference: string): Promise<Identity | undefined> {
     return (await import('./identify')).identify(this.loaded, reference, this.policy, async () => {
       if (!this.hasReceived) await this.receive();
@@ -126,12 +134,18 @@ export class Checkout {
     return (await import('./identify')).findOwnerFolder(this.loaded, entry);
   }
 
-  /** Returns an entry or rule with its state and versions. @param id the ID of any version */
+  /**
+   * Returns an entry or rule with its state and versions.
+   * @param id the ID of any version
+   */
   findItem(id: string): Promise<ProjectItem | undefined> {
     return this.loaded.findItem(id);
   }
 
-  /** Like {@link findItem}, for text that the user is about to edit. @throws HubError `bad_data` if it has copies */
+  /**
+   * Like {@link findItem}, for text that the user is about to edit.
+   * @throws HubError `bad_data` if it has copies
+   */
   async findItemToEdit(id: string): Promise<ProjectItem> {
     const item = await this.loaded.requireItem(id);
     await assertUnambiguous(this.loaded, item.id);
@@ -148,7 +162,10 @@ export class Checkout {
     return (await import('./record-folders')).findDecisionPlace(this.loaded, hints);
   }
 
-  /** Saves the user's answer in `project.yml`. @param folder undefined for `.context` */
+  /**
+   * Saves the user's answer in `project.yml`.
+   * @param folder undefined for `.context`
+   */
   async saveDecisionPlace(folder: string | undefined): Promise<void> {
     await (await import('./record-folders')).saveDecisionPlace(this.paths, folder);
     this.reload();
@@ -254,7 +271,10 @@ export class Checkout {
     return (await import('./change-rules')).changeRules(this.loaded, change).finally(() => this.reload());
   }
 
-  /** Tells the owners of followed rules which of them apply here. @returns notices for the user */
+  /**
+   * Tells the owners of followed rules which of them apply here.
+   * @returns notices for the user
+   */
   async reportAdoption(): Promise<readonly string[]> {
     const { env, signal = new AbortController().signal } = this.loaded.options;
     return (await import('../follow/report-adoption')).reportAdoption({ paths: this.paths, env, signal });
@@ -291,7 +311,11 @@ export class Checkout {
     await this.receive();
   }
 
-  /** Removes an item's text from the rejected list. @param id the ID of any version @returns the number of texts */
+  /**
+   * Removes an item's text from the rejected list.
+   * @param id the ID of any version
+   * @returns the number of texts
+   */
   async dropRejected(id: string): Promise<number> {
     return (await import('./withdraw-queued')).dropRejected(this.loaded.getFolder(), id);
   }

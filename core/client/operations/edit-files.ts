@@ -1,19 +1,20 @@
 /** Makes a step's edit to the project's files, unless the item's text has changed since the step was planned. */
+
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
+import { getLineNumberAt } from '../../base/blocks';
 import { HubError, onHubError } from '../../base/errors';
 import { getRuleKey, isRuleEntryId } from '../../entry/rule-id';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { rethrowFileError } from '../../machine/files/file-errors';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { getLineNumberAt } from '../../base/blocks';
 import { detectLineEnding } from '../../markdown/insert';
 import { removeEntry } from '../../markdown/remove-entry';
 import { replaceEntry } from '../../markdown/replace-entry';
 import { updateEntry } from '../../markdown/update-entry';
-import type { ItemLocation } from '../share-states/project-item';
 import { addEntry } from '../project/context-file';
 import { type EntryInFile, getLocalId, updateLocalEntry } from '../project/local-entries';
+import type { ItemLocation } from '../share-states/project-item';
 import type { FileEdit, Step, StepResult } from './change';
 import type { LoadedProject } from './loaded-project';
 

@@ -1,18 +1,19 @@
 /**
  * Finds the entries that still contain the title or text of a retracted entry, and tells users how to remove that text.
  */
+
 import path from 'node:path';
-import { escapeLine } from '../../entry/untrusted-text';
-import type { Env } from '../../machine/files/platform';
-import { getQuoteKeys, findQuotedKeys } from '../../lifecycle/references';
 import { shellCommand } from '../../base/shell-quote';
 import { pluralize } from '../../base/units';
+import { escapeLine } from '../../entry/untrusted-text';
+import { getQuoteKeys, findQuotedKeys } from '../../lifecycle/references';
+import type { Env } from '../../machine/files/platform';
 import type { MarkedEntry, Repeat } from '../../protocol/responses';
+import { readVersions } from '../outbox/entry-versions';
+import { readLocalEntries } from '../project/local-entries';
+import { projectPaths } from '../project/project-directory';
 import { readProjectName } from '../state/connection-file';
 import { ensureHubFolder } from '../state/hub-folder';
-import { projectPaths } from '../project/project-directory';
-import { readLocalEntries } from '../project/local-entries';
-import { readVersions } from '../outbox/entry-versions';
 
 export interface QuotingEntry {
   readonly origin: string;

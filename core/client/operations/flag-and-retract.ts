@@ -1,21 +1,22 @@
 /** Retracts a project's own entries from the hub, and flags entries as outdated or wrong. */
-import type { EntryName, FlagChange } from '../../entry/entry';
+
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
-import { checkReason } from '../../protocol/secret-scanner';
+import type { EntryName, FlagChange } from '../../entry/entry';
+import { withLock } from '../../machine/files/file-lock';
+import type { Env } from '../../machine/files/platform';
 import type { MarkRequest } from '../../protocol/requests';
 import type { MarkReport } from '../../protocol/responses';
-import { withLock } from '../../machine/files/file-lock';
-import { type HubFolder, ensureHubFolder } from '../state/hub-folder';
+import { checkReason } from '../../protocol/secret-scanner';
+import { eraseRetracted, findRemainingCopies } from '../cache/erase-retracted';
+import { readVersions } from '../outbox/entry-versions';
+import { Outbox } from '../outbox/outbox';
 import { projectPaths } from '../project/project-directory';
 import { requireConnection } from '../state/connection-file';
-import { describeQuotingEntries, findQuotingEntries } from './find-quoting-entries';
-import { withSession } from '../transport/hub-session';
+import { type HubFolder, ensureHubFolder } from '../state/hub-folder';
 import { openProjectSession } from '../transport/address-failover';
-import { Outbox } from '../outbox/outbox';
-import { eraseRetracted, findRemainingCopies } from '../cache/erase-retracted';
-import type { Env } from '../../machine/files/platform';
-import { readVersions } from '../outbox/entry-versions';
+import { withSession } from '../transport/hub-session';
+import { describeQuotingEntries, findQuotingEntries } from './find-quoting-entries';
 
 interface MarkOptions {
   readonly env: Env;
@@ -108,7 +109,10 @@ export async function retractVersions(projectDir: string, id: string, options: M
   }
 }
 
-/** Erases the retracted versions from this machine. @returns the paths that may still hold their text */
+/**
+ * Erases the retracted versions from this machine.
+ * @returns the paths that may still hold their text
+ */
 async function eraseLocally(folder: HubFolder, env: MarkOptions['env'], ids: readonly string[]): Promise<string[]> {
   const connection = await requireConnection(folder.project, env);
   const retraction = { origin: connection.project, ids, at: new Date().toISOString() };

@@ -1,10 +1,11 @@
 /** Finds the entries that are still flagged after a new version of them was shared. For the CLI and the editor. */
+
 import { getDeclaredStage } from '../../entry/status';
-import { readVersions } from '../outbox/entry-versions';
-import type { ShareOutcome } from './queue-and-send';
-import { ensureHubFolder } from '../state/hub-folder';
 import type { FlaggedView } from '../../view/entry-view';
 import type { Catalog } from '../catalog/catalog';
+import { readVersions } from '../outbox/entry-versions';
+import { ensureHubFolder } from '../state/hub-folder';
+import type { ShareOutcome } from './queue-and-send';
 
 interface FlaggedEdit {
   readonly entry: FlaggedView;

@@ -1,15 +1,16 @@
 /** Finds which of a project's own entries and rules an identifier means, even if only the hub or the outbox has it. */
+
 import { onHubError } from '../../base/errors';
 import { getRuleEntryId, isRuleEntryId } from '../../entry/rule-id';
-import { viewOutbox } from '../outbox/outbox-view';
 import { type LookupPolicy, matchEntry, parseIdentifier, toRuleId } from '../../machine/lookup/find-entry';
+import type { EntryView } from '../../view/entry-view';
 import { MIN_PREFIX_LENGTH } from '../catalog/short-ids';
+import { viewOutbox } from '../outbox/outbox-view';
 import { hasRuleFiles } from '../rules/has-rule-files';
 import { listConnectedProjects } from '../state/connected-projects';
 import { readConnection } from '../state/connection-file';
 import { findHubFolder } from '../state/hub-folder';
 import { LoadedProject } from './loaded-project';
-import type { EntryView } from '../../view/entry-view';
 
 export type Identity =
   | {

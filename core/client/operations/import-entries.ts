@@ -1,6 +1,28 @@
 /** Imports entries from other files, updates them when their source changes, and reports those that are gone from it. */
+
 import fs from 'node:fs';
 import path from 'node:path';
+import { createLineCounter } from '../../base/blocks';
+import { HubError } from '../../base/errors';
+import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
+import type { SkippedSource, ParsedSources, ImportNotice, DraftFromSource } from '../../import/convert-sources';
+import type { LinkedDraft } from '../../import/link-replacements';
+import {
+  type ExistingEntry,
+  listContentVariants,
+  matchDrafts,
+  predictContent,
+  type SourceDraft,
+} from '../../import/match-entries';
+import { toRelativePath } from '../../machine/files/relative-path';
+import { sha256 } from '../../machine/files/sha256';
+import type { AddedEntry } from '../../markdown/add-drafts';
+import { compareStrings } from '../../markdown/fields';
+import { type ContextEntry, deriveId } from '../../markdown/model';
+import { getEntryHeading, hasContent } from '../../markdown/parse';
+import { isIndexFile } from '../../records/formats/source-locations';
+import { matchRecords } from '../../records/identity';
+import { getSourcePath } from '../../text/parse';
 import { addEntries, type UpdateFileOptions, readContextFiles } from '../project/context-file';
 import {
   createImportRecord,
@@ -12,28 +34,7 @@ import {
 } from '../project/import-history';
 import { getLocalId } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
-import type { AddedEntry } from '../../markdown/add-drafts';
-import { createLineCounter } from '../../base/blocks';
-import { compareStrings } from '../../markdown/fields';
-import { type ContextEntry, deriveId } from '../../markdown/model';
-import { getEntryHeading, hasContent } from '../../markdown/parse';
-import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
-import { HubError } from '../../base/errors';
-import { getSourcePath } from '../../text/parse';
-import { matchRecords } from '../../records/identity';
 import { keepUnchangedCopies } from '../project/unchanged-copies';
-import type { LinkedDraft } from '../../import/link-replacements';
-import {
-  type ExistingEntry,
-  listContentVariants,
-  matchDrafts,
-  predictContent,
-  type SourceDraft,
-} from '../../import/match-entries';
-import { isIndexFile } from '../../records/formats/source-locations';
-import type { SkippedSource, ParsedSources, ImportNotice, DraftFromSource } from '../../import/convert-sources';
-import { toRelativePath } from '../../machine/files/relative-path';
-import { sha256 } from '../../machine/files/sha256';
 import { type LinkScope, linkImportedRecords } from './link-imported-records';
 
 /** The files to import, and what they contain. */

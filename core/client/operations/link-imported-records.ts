@@ -1,4 +1,5 @@
 /** Decides which of the records that replace each other an import links. No I/O. */
+
 import { groupBy } from '../../base/group-by';
 import type { DraftFromSource, ImportNotice } from '../../import/convert-sources';
 import { type LinkedDraft, linkReplacements } from '../../import/link-replacements';

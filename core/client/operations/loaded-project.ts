@@ -1,23 +1,24 @@
 /** Loads what a change needs to know about a project: each thing once, and only when it is needed. */
+
 import { HubError, onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import { getTitle } from '../../entry/entry';
 import { getRuleEntryId, getRuleKey } from '../../entry/rule-id';
 import type { EntryReference } from '../../lifecycle/references';
 import type { Env } from '../../machine/files/platform';
-import type { ItemFacts, ProjectItem } from '../share-states/project-item';
-import { addRuleStates, type ProjectStates, readProjectEntryStates } from '../share-states/project-states';
-import { SharedTexts } from '../share-states/shared-texts';
-import { VersionHistory } from '../share-states/version-base';
+import { getSourcePath } from '../../text/parse';
+import { Catalog } from '../catalog/catalog';
 import { readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { getTextForms } from '../project/legacy-text';
 import { type LocalEntry, readLocalEntries } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
+import { readEntryStates } from '../share-states/entry-states';
+import type { ItemFacts, ProjectItem } from '../share-states/project-item';
+import { addRuleStates, type ProjectStates, readProjectEntryStates } from '../share-states/project-states';
+import { SharedTexts } from '../share-states/shared-texts';
+import { VersionHistory } from '../share-states/version-base';
 import { isMirrored, readConnection } from '../state/connection-file';
 import { ensureHubFolder, findHubFolder, type HubFolder } from '../state/hub-folder';
-import { Catalog } from '../catalog/catalog';
-import { getSourcePath } from '../../text/parse';
-import { readEntryStates } from '../share-states/entry-states';
 
 export interface CheckoutOptions {
   readonly env: Env;
@@ -102,7 +103,10 @@ export class LoadedProject {
 
   readonly readRuleStates = lazy(() => addRuleStates(this.getFolder(), NO_STATES));
 
-  /** Includes invalid rules, which most need editing. @returns each rule's file by the rule's ID */
+  /**
+   * Includes invalid rules, which most need editing.
+   * @returns each rule's file by the rule's ID
+   */
   readonly readRuleFiles = lazy(async () => (await import('./rule-files')).listRuleFiles(this.paths.root));
 
   /** If two entries have the same ID, the first one counts. */

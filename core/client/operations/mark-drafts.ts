@@ -1,27 +1,28 @@
 /** Marks what is shared from a branch as a draft, so that it doesn't count for readers until it is merged. */
+
 import { lazy } from '../../base/lazy';
+import { MAX_META_VALUE_BYTES } from '../../base/limits';
 import { shellCommand } from '../../base/shell-quote';
 import { type EntryType, type PublishedEntry, utf8Length } from '../../entry/entry';
 import { isRuleEntryId } from '../../entry/rule-id';
-import { findDefaultBranch, findMainRemote, readCurrentBranch } from '../../git/default-branch';
-import { findRepositoryRoot } from '../../git/repository';
 import { findBranchProblem, formatBranchProblem } from '../../git/branch-problems';
-import { readBranchSetting } from '../../git/project-settings';
 import { listFetchRefspecs } from '../../git/config';
+import { findDefaultBranch, findMainRemote, readCurrentBranch } from '../../git/default-branch';
+import { readBranchSetting } from '../../git/project-settings';
+import { findRepositoryRoot } from '../../git/repository';
 import { isFileIgnored } from '../../git/working-files';
+import { isWithdrawal } from '../../lifecycle/draft-ends';
 import { findReplacedReferences } from '../../lifecycle/references';
-import { findSecret } from '../../protocol/secret-scanner';
 import { isRemoval } from '../../lifecycle/verdicts';
+import { findSecret } from '../../protocol/secret-scanner';
+import { REPLACES_MARKER } from '../../text/markers';
+import { VIA_NO_FILE } from '../history/provenance';
+import type { EntryVersion } from '../outbox/entry-versions';
 import { MergedTexts } from '../share-states/drafts';
 import { SharedTexts } from '../share-states/shared-texts';
-import { VIA_NO_FILE } from '../history/provenance';
 import type { Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
-import { MAX_META_VALUE_BYTES } from '../../base/limits';
 import { buildCountingVersion } from './plan-promotion';
-import { isWithdrawal } from '../../lifecycle/draft-ends';
-import type { EntryVersion } from '../outbox/entry-versions';
-import { REPLACES_MARKER } from '../../text/markers';
 
 /** New learnings and tasks count at once, and rules have a stricter review of their own. */
 const DRAFTED_TYPES: readonly EntryType[] = ['decision', 'convention'];
@@ -55,7 +56,10 @@ async function findDraftBranch({ paths: { root, contextDir } }: LoadedProject): 
   return { branch: isUsable ? branch : '', warning };
 }
 
-/** Predicts the branch of which a new entry that replaces nothing would be a draft. @returns undefined if it would count */
+/**
+ * Predicts the branch of which a new entry that replaces nothing would be a draft.
+ * @returns undefined if it would count
+ */
 export async function predictDraft(loaded: LoadedProject, type: EntryType): Promise<string | undefined> {
   if (await loaded.isMirrored()) return (await findDraftBranch(loaded)).branch ?? '';
   return DRAFTED_TYPES.includes(type) ? (await findDraftBranch(loaded)).branch : undefined;

@@ -1,11 +1,12 @@
 /** Finds the decision record that an entry comes from. Only a change to that file changes the entry. */
+
 import { HubError } from '../../base/errors';
+import { shellCommand } from '../../base/shell-quote';
 import { findMirroredRecord } from '../../entry/record-source';
 import { toSingleLine } from '../../entry/untrusted-text';
 import type { ProjectItem } from '../share-states/project-item';
 import { SharedTexts } from '../share-states/shared-texts';
 import type { LoadedProject } from './loaded-project';
-import { shellCommand } from '../../base/shell-quote';
 
 /** @returns the record's path in the project, which this checkout may lack */
 export async function findRecord(

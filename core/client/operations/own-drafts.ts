@@ -2,6 +2,7 @@
  * Lists the user's drafts, and finds those that seem abandoned. That is only ever a reason to offer a withdrawal,
  * because the work may continue in a fork or on another machine. See ADR-10.
  */
+
 import { lazy } from '../../base/lazy';
 import { getPersonName, getTitle } from '../../entry/entry';
 import { isRuleEntryId } from '../../entry/rule-id';

@@ -1,4 +1,5 @@
 /** Plans making an entry current in one step, whether it is a proposal, a draft or an earlier decision. */
+
 import { HubError } from '../../base/errors';
 import { getPersonName, getTitle, type PublishedEntry } from '../../entry/entry';
 import { isRuleEntryId } from '../../entry/rule-id';
@@ -6,23 +7,23 @@ import { ACCEPT_TOOL, type Stage } from '../../entry/stage';
 import { formatBranch } from '../../entry/stage-notes';
 import { getDeclaredStage } from '../../entry/status';
 import { toSafeName, toSingleLine } from '../../entry/untrusted-text';
-import { removeFormatting } from '../../markdown/formatting';
+import { findDraftEnds, isWithdrawal } from '../../lifecycle/draft-ends';
 import { findReplacedReferences, findSuccessorReference, isSupersededBy } from '../../lifecycle/references';
 import { assertStatus } from '../../lifecycle/verdicts';
-import type { ProjectItem } from '../share-states/project-item';
-import { type SharedText, SharedTexts } from '../share-states/shared-texts';
+import { removeFormatting } from '../../markdown/formatting';
+import type { DecisionRecord } from '../../records/record';
+import { setField } from '../../text/edit';
 import { VIA_NO_FILE } from '../history/provenance';
 import { isWithheldText } from '../outbox/build-version';
 import type { LocalEntry } from '../project/local-entries';
+import type { ProjectItem } from '../share-states/project-item';
+import { type SharedText, SharedTexts } from '../share-states/shared-texts';
 import { type Change, type EntryUpdate, type Plan, type Policy, type Step, toError } from './change';
 import type { LoadedProject } from './loaded-project';
 import { assertNotRecord } from './mirrored-records';
+import { buildCountingVersion } from './plan-promotion';
 import { planUpdates } from './plan-update';
 import { toSendingStep } from './share-rules';
-import { buildCountingVersion } from './plan-promotion';
-import type { DecisionRecord } from '../../records/record';
-import { setField } from '../../text/edit';
-import { findDraftEnds, isWithdrawal } from '../../lifecycle/draft-ends';
 
 export interface AcceptPlan extends Plan {
   /** What the entry was. A `current` one may still have had entries to retire. */

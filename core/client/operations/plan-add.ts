@@ -1,17 +1,18 @@
 /** Plans a new entry. Sharing it is a change of its own, so that the local write never waits for the hub. */
+
 import { v7 as uuid } from 'uuid';
+import { shellCommand } from '../../base/shell-quote';
+import { isRuleEntryId } from '../../entry/rule-id';
+import { getDeclaredStage } from '../../entry/status';
+import { type EntryReference, formatReference } from '../../lifecycle/references';
 import { overrideBodyFields } from '../../markdown/body-fields';
 import { checkDraft, cleanDraft, copyEntryToDraft, formatLocalDate, getParsedTitle } from '../../markdown/draft';
 import { addMetadataFields } from '../../markdown/metadata-fields';
 import type { Draft } from '../../markdown/model';
-import { isRuleEntryId } from '../../entry/rule-id';
-import { type EntryReference, formatReference } from '../../lifecycle/references';
+import { renderDraft } from '../../markdown/render';
 import { getLayout } from '../project/context-file';
 import type { Change, EntryUpdate, NewEntry, Plan, Policy, Step } from './change';
 import type { LoadedProject } from './loaded-project';
-import { getDeclaredStage } from '../../entry/status';
-import { renderDraft } from '../../markdown/render';
-import { shellCommand } from '../../base/shell-quote';
 
 /** Cleans the input, and gives it an ID and a date. */
 function buildDraft(input: NewEntry): Draft {
@@ -59,7 +60,10 @@ export async function planAddition(
   return { steps: [addition, ...steps] };
 }
 
-/** @returns the plan, with the text and the file for a preview @throws HubError `invalid` if it would break the file */
+/**
+ * @returns the plan, with the text and the file for a preview
+ * @throws HubError `invalid` if it would break the file
+ */
 export function planCopy(
   { paths }: LoadedProject,
   { entry }: Change<'copy'>,

@@ -2,32 +2,33 @@
  * Plans `ctx share --merged`, which the CI job runs to make the hub match the branch. Unlike the other plans, this one
  * includes new and deleted entries, and may override a draft that was shared from another branch.
  */
+
 import { HubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import type { PublishedEntry } from '../../entry/entry';
+import { JOB_TOOL } from '../../entry/stage';
 import { isBehindDefaultBranch } from '../../git/default-branch';
+import { REMOVED_STATUS } from '../../lifecycle/verdicts';
 import { sha256Hex } from '../../machine/files/sha256';
 import { setStatusField } from '../../text/edit';
-import { REMOVED_STATUS } from '../../lifecycle/verdicts';
+import { buildVersion } from '../outbox/build-version';
+import { wasRetracted } from '../outbox/share-ledger';
+import { describeUnreadEntryFiles } from '../project/entry-files';
+import { listForms } from '../project/legacy-text';
+import { describeHiddenEntries } from '../share-states/overshared-text';
+import { getComparedText, type ProjectItem } from '../share-states/project-item';
 import {
   isCorrectedAfterRetraction,
   isNewAndCurrent,
   type ProjectStates,
   usesRules,
 } from '../share-states/project-states';
-import { describeHiddenEntries } from '../share-states/overshared-text';
-import { getComparedText, type ProjectItem } from '../share-states/project-item';
+import { SharedTexts } from '../share-states/shared-texts';
 import { isCommittedAfter } from '../share-states/version-base';
-import { listForms } from '../project/legacy-text';
-import { describeUnreadEntryFiles } from '../project/entry-files';
-import { buildVersion } from '../outbox/build-version';
 import type { Change, ImportEvidence, Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
-import { toSendingStep, toVersionStep } from './share-rules';
-import { wasRetracted } from '../outbox/share-ledger';
-import { SharedTexts } from '../share-states/shared-texts';
 import { planPromotions } from './plan-promotion';
-import { JOB_TOOL } from '../../entry/stage';
+import { toSendingStep, toVersionStep } from './share-rules';
 
 export interface MergePlan extends Plan {
   /** What won't be shared and needs a person's attention. */

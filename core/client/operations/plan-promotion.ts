@@ -1,14 +1,15 @@
 /** Makes merged drafts count, by sharing their text again without the branch. It never sends any other text. */
-import { findSecret } from '../../protocol/secret-scanner';
-import { type DraftEntry, listDrafts, MergedTexts } from '../share-states/drafts';
+
+import type { PublishedEntry } from '../../entry/entry';
 import { MERGE_TOOL } from '../../entry/stage';
+import { findSecret } from '../../protocol/secret-scanner';
 import { VIA_NO_FILE } from '../history/provenance';
 import { buildVersion, isWithheldText } from '../outbox/build-version';
 import type { VersionIndex } from '../outbox/entry-versions';
 import { getTextForms } from '../project/legacy-text';
+import { type DraftEntry, listDrafts, MergedTexts } from '../share-states/drafts';
 import type { Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
-import type { PublishedEntry } from '../../entry/entry';
 
 /** Builds the version that makes a draft's text count. If that looks like a secret, its author has already allowed it. */
 export const buildCountingVersion = (text: Parameters<typeof buildVersion>[0]): PublishedEntry => ({

@@ -1,9 +1,9 @@
 /** Plans accepting, retiring and replacing decision records, which changes only their status lines. */
+
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { shellQuote } from '../../base/shell-quote';
 import { getDeclaredStage } from '../../entry/status';
-import { classifyStatusText, type DeclaredStage } from '../../text/status';
 import type { EntryReference } from '../../lifecycle/references';
 import { toRelativePath } from '../../machine/files/relative-path';
 import type { DecisionRecord } from '../../records/record';
@@ -11,12 +11,13 @@ import { editStatus, type Mention, removeSupersedes } from '../../records/writin
 import { parseName } from '../../records/writing/file-name';
 import { escapeInline, outlineRecord } from '../../records/writing/outline';
 import type { StatusKind } from '../../records/writing/status-style';
+import { classifyStatusText, type DeclaredStage } from '../../text/status';
+import { listNeighbors, splitRecordPath } from '../records/numbering';
 import type { ProjectItem } from '../share-states/project-item';
 import type { RecordEdit, Step, Verdict } from './change';
 import type { LoadedProject } from './loaded-project';
 import { formatPath, isMarkdown, previewRecords, readRecordText } from './record-files';
 import { readNeighbors } from './record-neighbors';
-import { listNeighbors, splitRecordPath } from '../records/numbering';
 import { holdRetirement, planOwnChange, toStep } from './share-rules';
 
 /** A decision that a record's status refers to. */
@@ -41,7 +42,9 @@ export const getRecordStatus = (record: DecisionRecord): DeclaredStage =>
 
 /** A link's text is the record's heading, as in adr-tools. */
 export const toTarget = ({ path: file, key, label, title }: DecisionRecord, id: string, text: string): Target => ({
-  ...{ id, label, path: file },
+  id,
+  label,
+  path: file,
   title: (key === '' ? outlineRecord(text).title?.name.replaceAll(/\\(?=\W)/g, '') : undefined) ?? title,
 });
 

@@ -1,13 +1,21 @@
 /** Plans a new decision record, and the status changes of the decisions that it replaces. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { isRuleEntryId } from '../../entry/rule-id';
+import { readAuthorName } from '../../git/config';
 import { listDirectory } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { formatLocalDate, formatLocalDay } from '../../markdown/draft';
+import type { DecisionRecord } from '../../records/record';
+import { chooseSeries, type Series } from '../../records/series';
 import { getStem, nameRecord } from '../../records/writing/file-name';
+import { listEmptyFields, listEmptySections } from '../../records/writing/outline';
 import { renderRecord } from '../../records/writing/template';
+import { isWholeDocument, removeNumber } from '../../records/writing/whole-document';
+import { classifyStatusText } from '../../text/status';
+import { getRecordName, listNeighbors, listTakenNames, listTitleNumbers } from '../records/numbering';
 import type { Change, EntryUpdate, Plan, Policy, RecordEdit, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 import {
@@ -22,15 +30,8 @@ import {
 } from './plan-record-status';
 import { planUpdates } from './plan-update';
 import { formatPath, isMarkdown, previewRecords, readRecordText, resolveInside } from './record-files';
-import { findTemplateZero, readNeighbors, readTemplate } from './record-neighbors';
-import { getRecordName, listNeighbors, listTakenNames, listTitleNumbers } from '../records/numbering';
-import type { DecisionRecord } from '../../records/record';
 import { readRecordInput } from './record-input';
-import { isWholeDocument, removeNumber } from '../../records/writing/whole-document';
-import { listEmptyFields, listEmptySections } from '../../records/writing/outline';
-import { classifyStatusText } from '../../text/status';
-import { readAuthorName } from '../../git/config';
-import { chooseSeries, type Series } from '../../records/series';
+import { findTemplateZero, readNeighbors, readTemplate } from './record-neighbors';
 
 type Addition = Change<'add record'>;
 

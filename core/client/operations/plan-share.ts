@@ -1,4 +1,5 @@
 /** Plans the changes that send: one item, all edits, a deletion, or text without a file. */
+
 import fs from 'node:fs';
 import { v7 as uuid } from 'uuid';
 import { HubError } from '../../base/errors';
@@ -6,17 +7,17 @@ import { checkPublishedEntry, normalizeContent } from '../../entry/entry';
 import { getEntryKind } from '../../entry/entry-kind';
 import { isRuleEntryId } from '../../entry/rule-id';
 import { toSingleLine } from '../../entry/untrusted-text';
-import type { ProjectItem } from '../share-states/project-item';
-import { isNewAndCurrent, type ProjectStates } from '../share-states/project-states';
+import { findSuccessorReference } from '../../lifecycle/references';
+import { isBlankRecord } from '../../records/writing/outline';
 import { VIA_NO_FILE } from '../history/provenance';
 import { buildVersion } from '../outbox/build-version';
 import { viewOutbox } from '../outbox/outbox-view';
+import type { ProjectItem } from '../share-states/project-item';
+import { isNewAndCurrent, type ProjectStates } from '../share-states/project-states';
 import type { Change, Plan, Policy, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 import { type ItemWithText, planOwnChange, planWholeText, toSendingStep, toVersionStep } from './share-rules';
 import { listReplacedIds, listRetirements, type Replacement } from './superseded-entries';
-import { findSuccessorReference } from '../../lifecycle/references';
-import { isBlankRecord } from '../../records/writing/outline';
 
 /** A rule without a file sends its deletion. */
 async function addText(item: ProjectItem): Promise<ItemWithText> {

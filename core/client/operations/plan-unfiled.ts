@@ -2,27 +2,28 @@
  * Plans the changes that don't send a file's text: deleting an item, and retiring or keeping one that no file has. They
  * repeat the newest shared text, so an edit that was never shared stays private.
  */
+
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { isRuleEntryId } from '../../entry/rule-id';
+import { WITHDRAW_TOOL } from '../../entry/stage';
 import { getDeclaredStage, isSuperseded } from '../../entry/status';
+import { readCommittedFile } from '../../git/committed-files';
+import { assertStatus, REMOVED_STATUS } from '../../lifecycle/verdicts';
 import { sha256Hex } from '../../machine/files/sha256';
 import { toLf } from '../../markdown/fields';
-import { setStatusField } from '../../text/edit';
-import { assertStatus, REMOVED_STATUS } from '../../lifecycle/verdicts';
 import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
-import { isQueuedFromElsewhere, type ItemLocation, type ProjectItem } from '../share-states/project-item';
-import { isFromOwnFile } from '../share-states/version-base';
+import { setStatusField } from '../../text/edit';
 import { VIA_NO_FILE } from '../history/provenance';
 import { buildVersion, isWithheldText } from '../outbox/build-version';
+import { isQueuedFromElsewhere, type ItemLocation, type ProjectItem } from '../share-states/project-item';
+import { SharedTexts } from '../share-states/shared-texts';
+import { isFromOwnFile } from '../share-states/version-base';
 import type { Change, Plan, Step } from './change';
+import { assertUnambiguous } from './edit-files';
 import type { LoadedProject } from './loaded-project';
 import { assertNotRecord, findRecord } from './mirrored-records';
 import { toSendingStep, toStep } from './share-rules';
-import { assertUnambiguous } from './edit-files';
-import { SharedTexts } from '../share-states/shared-texts';
-import { readCommittedFile } from '../../git/committed-files';
-import { WITHDRAW_TOOL } from '../../entry/stage';
 
 /** What the user needs to know before a deletion. */
 export interface DeletionPlan extends Plan {

@@ -1,27 +1,28 @@
 /** Plans the changes to parts of entries: a task's state, a correction, a verdict, or a field that ctx maintains. */
+
 import { HubError, onHubError } from '../../base/errors';
+import { shellCommand } from '../../base/shell-quote';
 import { isWrittenBy } from '../../entry/read-mark';
 import { isRuleEntryId } from '../../entry/rule-id';
-import { getStaleNote, getField } from '../../text/parse';
 import { getDeclaredStage } from '../../entry/status';
 import { formatAuthor, toSingleLine } from '../../entry/untrusted-text';
+import { assertStatus, buildConfirmedFields, buildRetiredFields } from '../../lifecycle/verdicts';
 import { formatLocalDay } from '../../markdown/draft';
 import type { MetadataFields } from '../../markdown/metadata-fields';
 import { updateEntry } from '../../markdown/update-entry';
-import { assertStatus, buildConfirmedFields, buildRetiredFields } from '../../lifecycle/verdicts';
+import type { DecisionRecord } from '../../records/record';
+import { getStaleNote, getField } from '../../text/parse';
+import { getTextForms } from '../project/legacy-text';
+import { getLocalId } from '../project/local-entries';
 import type { ProjectItem } from '../share-states/project-item';
 import { isNewAndCurrent } from '../share-states/project-states';
 import { SharedTexts } from '../share-states/shared-texts';
-import { getTextForms } from '../project/legacy-text';
-import { getLocalId } from '../project/local-entries';
 import { requireConnection } from '../state/connection-file';
 import type { Change, EntryUpdate, Plan, Policy, Step, Verdict } from './change';
 import type { LoadedProject } from './loaded-project';
 import { assertNotRecord, findRecord } from './mirrored-records';
 import { holdRetirement, type ItemWithText, planOwnChange, toStep } from './share-rules';
 import { findPreviousStatus, hasLostReplacement, listRetirements, selectSuperseded } from './superseded-entries';
-import { shellCommand } from '../../base/shell-quote';
-import type { DecisionRecord } from '../../records/record';
 
 const getToday = (): string => formatLocalDay(new Date());
 

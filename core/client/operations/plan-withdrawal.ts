@@ -1,4 +1,5 @@
 /** Plans withdrawing one branch's draft of an entry. `core/lifecycle/draft-ends.ts` reads the result. */
+
 import { HubError } from '../../base/errors';
 import { shellCommand } from '../../base/shell-quote';
 import { addBacklogMark } from '../../entry/backlog';
@@ -40,7 +41,10 @@ function toWithdrawal({ id, versions }: DraftEntry, draft: Version): Step {
   return { id, type, title: getTitle(content), version, base: { id: versions.at(-1)?.id ?? id, isRetracted: false } };
 }
 
-/** Prefers the user's own draft. @throws HubError `usage` if that leaves several branches */
+/**
+ * Prefers the user's own draft.
+ * @throws HubError `usage` if that leaves several branches
+ */
 function selectDraft({ number }: DraftEntry, drafts: readonly Version[], user: string): Version | undefined {
   const ownDrafts = drafts.filter(({ client = '' }) => getPersonName(client) === user);
   const candidates = ownDrafts.length > 0 ? ownDrafts : drafts;

@@ -1,10 +1,11 @@
 /** Makes merged drafts count after a sync. Most syncs get by with a look at a few files' times. */
+
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import { listRefFiles } from '../../git/refs-stamp';
+import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { getFileStamp } from '../../machine/files/file-watch';
 import { readRegularFile } from '../../machine/files/regular-file';
-import { writeFileAtomic } from '../../machine/files/atomic-file';
 import type { ProjectPaths } from '../project/project-directory';
 import { readConnection } from '../state/connection-file';
 import { ensureHubFolder } from '../state/hub-folder';

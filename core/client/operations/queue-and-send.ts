@@ -2,32 +2,33 @@
  * Shares entries: checks them for secrets, adds them to the outbox, and sends the outbox. An entry is on disk before it
  * is sent, so if the hub is unreachable, the next share or sync sends it.
  */
+
 import path from 'node:path';
-import type { EntryMeta, PublishedEntry } from '../../entry/entry';
-import { markImport, markLateArrivals } from '../../lifecycle/imports';
+import { getLineNumberAt } from '../../base/blocks';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { formatSeconds } from '../../base/program-io';
-import { getLineNumberAt } from '../../base/blocks';
+import type { EntryMeta, PublishedEntry } from '../../entry/entry';
+import { addLinkFolder } from '../../entry/file-via';
+import { markImport, markLateArrivals } from '../../lifecycle/imports';
+import { raceAbort, withTimeout } from '../../machine/deadline';
+import { asHubError } from '../../machine/files/file-errors';
+import type { Env } from '../../machine/files/platform';
+import { defaultDataDir, localAddress } from '../../machine/local-hub/control-client';
+import { readHubFile } from '../../machine/local-hub/hub-file';
+import { isPrivateHub } from '../../machine/local-hub/private-hub';
 import { FOOTER_NOTICE } from '../../markdown/entry-bounds';
 import { hasHeadingEntries } from '../../markdown/parse';
 import { checkForSecrets } from '../../protocol/secret-scanner';
 import type { BatchOutcome, RejectedResult } from '../../sync/outbox-batches';
-import { raceAbort, withTimeout } from '../../machine/deadline';
-import { asHubError } from '../../machine/files/file-errors';
-import type { Env } from '../../machine/files/platform';
-import { addLinkFolder } from '../../entry/file-via';
 import { describeFileProvenance } from '../history/provenance';
-import { ensureHubFolder, type HubFolder } from '../state/hub-folder';
 import { Outbox, toStoredCopy } from '../outbox/outbox';
 import { sendOutbox } from '../outbox/send-outbox';
 import { readLedger } from '../outbox/share-ledger';
 import { readContextFile } from '../project/context-file';
 import { type ProjectPaths, projectPaths } from '../project/project-directory';
 import { readFolderConnection } from '../state/connection-file';
-import { readHubFile } from '../../machine/local-hub/hub-file';
-import { defaultDataDir, localAddress } from '../../machine/local-hub/control-client';
-import { isPrivateHub } from '../../machine/local-hub/private-hub';
+import { ensureHubFolder, type HubFolder } from '../state/hub-folder';
 
 export type ShareOutcome =
   | {

@@ -1,4 +1,5 @@
 /** Reads and writes the files of decision records. A change to several of them happens completely or not at all. */
+
 import { isUtf8 } from 'node:buffer';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -14,16 +15,19 @@ import { readRecords } from '../../records/read-records';
 import type { DecisionRecord, FileTree } from '../../records/record';
 import { decodeTextFile, detectBomEncoding } from '../../rules/base/decode';
 import { createPathTest, listDocuments } from '../records/list-documents';
+import { readOnDemand, readRecordBytes } from '../records/record-bytes';
 import type { RecordEdit } from './change';
 import { createChangedError } from './edit-files';
 import type { LoadedProject } from './loaded-project';
-import { readOnDemand, readRecordBytes } from '../records/record-bytes';
 
 const MAX_SHOWN_PATH = 300;
 export const formatPath = (file: string): string => toSingleLine(file, MAX_SHOWN_PATH);
 export const isMarkdown = (file: string): boolean => /\.(?:mdx?|markdown)$/i.test(file);
 
-/** @returns the absolute path @throws HubError `cannot_create` if it leaves the project or passes a symbolic link */
+/**
+ * @returns the absolute path
+ * @throws HubError `cannot_create` if it leaves the project or passes a symbolic link
+ */
 export function resolveInside(root: string, file: string): string {
   const resolved = path.resolve(root, file);
   const parts = path.relative(root, resolved).split(path.sep);
@@ -44,7 +48,10 @@ export function resolveInside(root: string, file: string): string {
   );
 }
 
-/** Keeps a byte order mark. @throws HubError if the file isn't readable text */
+/**
+ * Keeps a byte order mark.
+ * @throws HubError if the file isn't readable text
+ */
 export function readRecordText(root: string, file: string): string {
   const bytes = readSmallFileBytes(resolveInside(root, file));
   if (detectBomEncoding(bytes) !== 'utf-8') return `\uFEFF${decodeTextFile(bytes) ?? ''}`;

@@ -1,25 +1,26 @@
 /** Decides whether a new decision is an ADR, and in which folder. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
+import { RECORD_EXTENSION } from '../../entry/record-source';
 import { PROJECT_FILE } from '../../git/project-settings';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { formatLocalDay } from '../../markdown/draft';
-import { sortNewestFirst } from '../records/numbering';
+import { listNamedFolders } from '../../records/named-folders';
+import { findHome, getFolderStatus, getName, isInFolder } from '../../records/paths';
+import type { DecisionRecord } from '../../records/record';
+import { getTopic, listSeries } from '../../records/series';
 import { parseSettings, updateSettings } from '../../records/settings';
+import { getScopeDepth, keepBest } from '../../view/record-reference';
 import { createHubDir } from '../project/hub-directory';
 import { CONTEXT_DIR, type ProjectPaths } from '../project/project-directory';
+import { sortNewestFirst } from '../records/numbering';
 import type { NewEntry } from './change';
 import type { LoadedProject } from './loaded-project';
-import { RECORD_EXTENSION } from '../../entry/record-source';
-import { listNamedFolders } from '../../records/named-folders';
 import { openTree } from './record-files';
-import { findHome, getFolderStatus, getName, isInFolder } from '../../records/paths';
-import { getScopeDepth, keepBest } from '../../view/record-reference';
-import { getTopic, listSeries } from '../../records/series';
-import type { DecisionRecord } from '../../records/record';
 
 export interface DecisionPlace {
   /** `undecided` if the project has both ADRs and `.context`, and no setting. Ask then, or else use `.context`. */

@@ -1,4 +1,5 @@
 /** Checks the text for a new decision record, and tells a whole document from texts for the template. No I/O. */
+
 import { scanBlocks } from '../../base/blocks';
 import { HubError } from '../../base/errors';
 import { checkCompleteness, cleanDraft, readDraftParts } from '../../markdown/draft';

@@ -1,4 +1,5 @@
 /** Reads what a record takes its style from: its neighbors, and the folder's template. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';

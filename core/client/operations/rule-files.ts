@@ -1,4 +1,5 @@
 /** Reads and validates a project's own rule files. The rule engine is slow to load, so import this on demand. */
+
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { toRuleEntryId } from '../../entry/rule-id';
@@ -20,7 +21,10 @@ export function listRuleFiles(root: string): ReadonlyMap<string, string> {
   );
 }
 
-/** @returns the rule's warnings @throws HubError `invalid` */
+/**
+ * @returns the rule's warnings
+ * @throws HubError `invalid`
+ */
 export function checkRuleText(file: string, text: string): string[] {
   const { rules, problems } = parseRuleFolders([
     { file, pathInFolder: path.basename(file), read: () => Buffer.from(text) },

@@ -1,24 +1,25 @@
 /** Sends a plan's versions: asks its questions, checks that it is still valid, queues, and sends. */
+
 import fsp from 'node:fs/promises';
 import { type HubError, onHubError } from '../../base/errors';
+import { BACKLOG_AGE_MS } from '../../entry/backlog';
 import { checkPublishedEntry, type PublishedEntry } from '../../entry/entry';
+import { getIdTime } from '../../entry/entry-time';
+import { getFirstNumber } from '../../entry/shared-versions';
+import { isMergeTool, JOB_TOOL } from '../../entry/stage';
+import { NO_DRAFTS_NOTICE } from '../../entry/stage-notes';
 import { toSingleLine } from '../../entry/untrusted-text';
+import { mayHaveRelativeLink } from '../../markdown/linked-paths';
+import { isDerivedId } from '../../markdown/model';
 import { findSecret } from '../../protocol/secret-scanner';
 import { decodeTextFile } from '../../rules/base/decode';
 import { startBackfill } from '../outbox/backfill-marker';
 import { readVersions } from '../outbox/entry-versions';
-import { type BulkOptions, share } from './queue-and-send';
+import { findLocalLinkFolder } from '../project/link-folder';
 import { type ChangeResult, type Plan, type Question, type Step, type StepResult, toError } from './change';
 import { createChangedError } from './edit-files';
-import { mayHaveRelativeLink } from '../../markdown/linked-paths';
-import { findLocalLinkFolder } from '../project/link-folder';
 import type { LoadedProject } from './loaded-project';
-import { BACKLOG_AGE_MS } from '../../entry/backlog';
-import { getIdTime } from '../../entry/entry-time';
-import { isDerivedId } from '../../markdown/model';
-import { isMergeTool, JOB_TOOL } from '../../entry/stage';
-import { NO_DRAFTS_NOTICE } from '../../entry/stage-notes';
-import { getFirstNumber } from '../../entry/shared-versions';
+import { type BulkOptions, share } from './queue-and-send';
 
 export interface SendOptions {
   /**

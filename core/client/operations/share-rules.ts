@@ -4,26 +4,27 @@
  * - A change sends only itself, and not an edit that the user hasn't shared.
  * - An edit replaces a version only if it is based on it, or if that version is a draft.
  */
+
 import { shellCommand } from '../../base/shell-quote';
 import { getTitle, type PublishedEntry } from '../../entry/entry';
 import { isRuleEntryId } from '../../entry/rule-id';
+import { isOwnRetraction, formatRetractionAdvice } from '../../entry/shared-versions';
 import { getDeclaredStage } from '../../entry/status';
 import { toSingleLine } from '../../entry/untrusted-text';
+import { isOnDefaultBranch } from '../../git/default-branch';
+import { findFetchCommand } from '../../git/missing-history';
 import { removeFormatting } from '../../markdown/formatting';
 import type { MetadataFields } from '../../markdown/metadata-fields';
+import { omitStatus } from '../../records/writing/edit-status';
 import { removeField } from '../../text/edit';
 import { parseRecordContent } from '../../text/record-content';
-import type { ProjectItem } from '../share-states/project-item';
 import { buildVersion, isWithheldText } from '../outbox/build-version';
 import { formatOverwriteAdvice } from '../outbox/entry-versions';
 import { listForms, type TextForms } from '../project/legacy-text';
+import type { ProjectItem } from '../share-states/project-item';
+import { SharedTexts } from '../share-states/shared-texts';
 import type { ChangeArguments, Refusal, Step } from './change';
 import type { LoadedProject } from './loaded-project';
-import { isOnDefaultBranch } from '../../git/default-branch';
-import { findFetchCommand } from '../../git/missing-history';
-import { SharedTexts } from '../share-states/shared-texts';
-import { isOwnRetraction, formatRetractionAdvice } from '../../entry/shared-versions';
-import { omitStatus } from '../../records/writing/edit-status';
 
 /** An item with the text that it would send. */
 export type ItemWithText = ProjectItem & TextForms;

@@ -1,17 +1,18 @@
 /** Finds the entries that another one replaces, and the status that they had before. */
+
 import type { EntryType, PublishedEntry } from '../../entry/entry';
 import { isRuleEntryId } from '../../entry/rule-id';
 import { getDeclaredStage, isRetiredWithoutSuccessor } from '../../entry/status';
 import { readCurrentBranch } from '../../git/default-branch';
+import { findReplacedReferences, isSupersededBy, findUntitledReferences } from '../../lifecycle/references';
+import { REPLACES_MARKER } from '../../text/markers';
 import { getField } from '../../text/parse';
-import { SharedTexts } from '../share-states/shared-texts';
 import type { EntryVersion } from '../outbox/entry-versions';
 import type { LocalEntry } from '../project/local-entries';
+import { SharedTexts } from '../share-states/shared-texts';
 import type { HubFolder } from '../state/hub-folder';
 import type { EntryUpdate } from './change';
 import type { LoadedProject } from './loaded-project';
-import { findReplacedReferences, isSupersededBy, findUntitledReferences } from '../../lifecycle/references';
-import { REPLACES_MARKER } from '../../text/markers';
 
 type Text = Pick<PublishedEntry, 'type' | 'content'>;
 

@@ -2,8 +2,10 @@
  * Drops queued text that the user has edited or deleted with ctx. Text that is merely absent from a file, as after
  * switching branches, is never dropped.
  */
+
 import type { PublishedEntry } from '../../entry/entry';
 import { getDeclaredStage, isSuperseded } from '../../entry/status';
+import { isSupersededBy } from '../../lifecycle/references';
 import { withLock } from '../../machine/files/file-lock';
 import { sha256Hex } from '../../machine/files/sha256';
 import { removeField, setField } from '../../text/edit';
@@ -12,7 +14,6 @@ import { readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { Outbox } from '../outbox/outbox';
 import type { HubFolder } from '../state/hub-folder';
 import { findPreviousStatus } from './superseded-entries';
-import { isSupersededBy } from '../../lifecycle/references';
 
 /** Runs `task` while nothing can be sent, unless there is nothing to send anyway. */
 async function withUnsent<T>(
@@ -46,7 +47,10 @@ export async function dropRejected(folder: HubFolder, id: string): Promise<numbe
   return ids.length;
 }
 
-/** Drops the queued versions of an entry or rule. @returns whether there were any */
+/**
+ * Drops the queued versions of an entry or rule.
+ * @returns whether there were any
+ */
 export async function withdrawQueued(folder: HubFolder, id: string): Promise<boolean> {
   const wasQueued = await withUnsent(folder, async (outbox, unsentEntries, versions) => {
     const entries = selectVersionsOf(id, unsentEntries, versions);

@@ -3,16 +3,17 @@
  * that is queued for that entry. A version that is queued afterward is a deliberate correction. That order decides, so
  * no two clocks have to agree.
  */
+
 import { HubError } from '../../base/errors';
 import type { PublishedEntry } from '../../entry/entry';
 import { getRuleEntryId } from '../../entry/rule-id';
+import { formatRetractionAdvice } from '../../entry/shared-versions';
 import type { RejectedResult } from '../../sync/outbox-batches';
 import { readBranchHistory } from '../history/entry-history';
 import { readProjectName } from '../state/connection-file';
+import { deriveVersionId } from './build-version';
 import { readVersions } from './entry-versions';
 import type { Outbox } from './outbox';
-import { deriveVersionId } from './build-version';
-import { formatRetractionAdvice } from '../../entry/shared-versions';
 
 /**
  * Finds the queued edits of retracted versions that this folder never received. Their text can have arrived through

@@ -3,6 +3,7 @@
  * have a newer version of any of these entries. While the marker exists, the sender therefore checks the hub for newer
  * versions of every queued entry, including entries that don't supersede an earlier version.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomic } from '../../machine/files/atomic-file';

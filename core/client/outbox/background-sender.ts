@@ -1,4 +1,5 @@
 /** Decides when a sync client sends the outbox: on connecting, when entries are added, and after a backoff. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import type { HubError } from '../../base/errors';
 import type { Random } from '../../base/program-io';
@@ -20,7 +21,10 @@ interface SenderOptions {
   /** Receives messages for the user about rejected entries and delivery problems. */
   readonly log: (message: string) => void;
   readonly onShared: (outcome: BatchOutcome) => void;
-  /** Looks for another node after a `no_leader` error. @returns whether the session is ending for that reason */
+  /**
+   * Looks for another node after a `no_leader` error.
+   * @returns whether the session is ending for that reason
+   */
   readonly leaveNode: () => Promise<boolean>;
   /** Called when the number of queued entries or the last error changes. */
   readonly onChange: () => void;

@@ -1,4 +1,5 @@
 /** Builds every version of an entry or rule that this project sends, with its ID and timestamp. No I/O. */
+
 import type { EntryType, PublishedEntry } from '../../entry/entry';
 import { toEntryTimestamp } from '../../entry/entry-time';
 import { getRuleEntryId, isRuleEntryId, toRuleVersionId } from '../../entry/rule-id';

@@ -1,10 +1,11 @@
 /** Tracks the shared and queued versions of a project's entries and rules. */
+
 import { isAdoptionEntry } from '../../entry/adoption-id';
 import { isRuleEntryId } from '../../entry/rule-id';
+import { buildVersionChains } from '../../entry/version-chains';
+import { sha256Hex } from '../../machine/files/sha256';
 import type { HubFolder } from '../state/hub-folder';
 import { Outbox } from './outbox';
-import { sha256Hex } from '../../machine/files/sha256';
-import { buildVersionChains } from '../../entry/version-chains';
 import { readLedger, type SharedRecord } from './share-ledger';
 
 /** A shared or queued version. A queued version has no sequence number yet. */

@@ -2,22 +2,23 @@
  * Finds the queued drafts of new ADRs that were merged under another name while they waited. No later merge could end
  * such a draft, and readers would get the decision twice.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { DAY_MS } from '../../base/units';
 import type { PublishedEntry } from '../../entry/entry';
-import { parseRecordContent, type RecordContent } from '../../text/record-content';
 import { toSingleLine } from '../../entry/untrusted-text';
+import { hasCommittedPath } from '../../git/committed-files';
 import { isDraft } from '../../lifecycle/lifecycle';
 import { isRemoval } from '../../lifecycle/verdicts';
 import { sha256 } from '../../machine/files/sha256';
 import { formatDropAdvice, type RejectedResult } from '../../sync/outbox-batches';
+import { parseRecordContent, type RecordContent } from '../../text/record-content';
 import { readProjectName } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import type { HubSession } from '../transport/hub-session';
 import { readSyncPages } from '../transport/sync-pages';
-import { hasCommittedPath } from '../../git/committed-files';
 
 /** Reads the records that have started to count since a time, and the IDs of all decisions that have arrived. */
 async function fetchRecords(session: HubSession, origin: string, sinceMs: number) {

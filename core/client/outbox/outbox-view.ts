@@ -1,7 +1,7 @@
-import type { HubFolder } from '../state/hub-folder';
-import { Outbox } from './outbox';
 import { getTitle } from '../../entry/entry';
+import type { HubFolder } from '../state/hub-folder';
 import { readVersions } from './entry-versions';
+import { Outbox } from './outbox';
 import { readLedger } from './share-ledger';
 
 /** Opens a folder's outbox for reading. Only `core/client/operations` adds to it. */

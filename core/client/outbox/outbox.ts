@@ -4,27 +4,30 @@
  * rejected list, along with the reason for the rejection. Every change is made under one short-lived lock, so any
  * number of processes can share and send concurrently.
  */
+
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import type { Mark, PublishedEntry } from '../../entry/entry';
 import { ERROR_CODE_INFO, type ErrorCode, HubError } from '../../base/errors';
+import { groupBy } from '../../base/group-by';
 import { MAX_OUTBOX_BYTES, MAX_OUTBOX_ENTRIES } from '../../base/limits';
-import { buildVersionChains } from '../../entry/version-chains';
+import { shellQuote } from '../../base/shell-quote';
 import { pluralize } from '../../base/units';
+import type { Mark, PublishedEntry } from '../../entry/entry';
 import { getDeclaredStage } from '../../entry/status';
-import { removeField } from '../../text/edit';
-import type { RejectedResult, SharedResult } from '../../sync/outbox-batches';
+import { buildVersionChains } from '../../entry/version-chains';
+import { isDraft } from '../../lifecycle/lifecycle';
 import { appendLines } from '../../machine/files/append-file';
 import { withLock } from '../../machine/files/file-lock';
+import { getFileStamp } from '../../machine/files/file-watch';
+import { sha256Hex } from '../../machine/files/sha256';
+import type { RejectedResult, SharedResult } from '../../sync/outbox-batches';
+import { removeField } from '../../text/edit';
 import { assertNotTracked } from '../project/hub-directory';
 import { type HubFolder, backUpFolderFiles, createHubFolder } from '../state/hub-folder';
 import type { SignedFile, SignedLines } from '../state/signed-file';
 import { isBackfilling, startBackfill } from './backfill-marker';
 import { type ReplacedVersion, takePlaceOf } from './replace-queued';
-import { groupBy } from '../../base/group-by';
-import { sha256Hex } from '../../machine/files/sha256';
-import { getFileStamp } from '../../machine/files/file-watch';
 import {
   type Ledger,
   buildLedger,
@@ -33,8 +36,6 @@ import {
   type SharedRecord,
   createWithheldRecord,
 } from './share-ledger';
-import { shellQuote } from '../../base/shell-quote';
-import { isDraft } from '../../lifecycle/lifecycle';
 
 /** Returns the entry with the hub's mark, so that it is still a draft if it is ever sent again. */
 export const toStoredCopy = ({ entry, draft }: SharedResult): PublishedEntry =>
@@ -357,7 +358,10 @@ export class Outbox {
     });
   }
 
-  /** Removes all queued versions of an entry. @returns whether any version was queued */
+  /**
+   * Removes all queued versions of an entry.
+   * @returns whether any version was queued
+   */
   async removeQueuedVersions(id: string): Promise<boolean> {
     const pendingEntries = await this.listPending();
     const versionIds = collectVersionIds([id], pendingEntries);

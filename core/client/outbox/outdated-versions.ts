@@ -2,30 +2,31 @@
  * Checks queued entries against the hub just before they are sent. An entry may have been queued for days, and another
  * machine may have shared a newer version since the last sync.
  */
+
+import { HubError, onHubError } from '../../base/errors';
+import { groupBy } from '../../base/group-by';
+import { MAX_SYNC_IDS } from '../../base/limits';
+import { DAY_MS } from '../../base/units';
 import { isEntryType, type PublishedEntry } from '../../entry/entry';
 import { buildVersionChains } from '../../entry/version-chains';
-import { HubError, onHubError } from '../../base/errors';
-import { MAX_SYNC_IDS } from '../../base/limits';
-import type { Cursor } from '../../protocol/log-line';
-import { groupBy } from '../../base/group-by';
-import { sha256Hex } from '../../machine/files/sha256';
-import { DAY_MS } from '../../base/units';
-import { findSecret } from '../../protocol/secret-scanner';
+import { isWithdrawal } from '../../lifecycle/draft-ends';
 import { isDraft } from '../../lifecycle/lifecycle';
+import { sha256Hex } from '../../machine/files/sha256';
+import type { Cursor } from '../../protocol/log-line';
+import { findSecret } from '../../protocol/secret-scanner';
 import type { RejectedResult } from '../../sync/outbox-batches';
 import { findVersionConflicts, type HubVersion, type VersionConflicts } from '../../sync/version-conflicts';
-import { isBackfilling } from './backfill-marker';
 import { readProjectName } from '../state/connection-file';
 import type { HubSession } from '../transport/hub-session';
 import { readSyncPages } from '../transport/sync-pages';
-import type { Outbox } from './outbox';
-import { type Ledger, readLedger } from './share-ledger';
-import { rebaseVersion } from './replace-queued';
-import { formatOverwriteAdvice } from './entry-versions';
 import { applyRetraction } from './apply-retraction';
+import { isBackfilling } from './backfill-marker';
 import { buildSuccessor } from './build-version';
+import { formatOverwriteAdvice } from './entry-versions';
 import { rejectMergedRecords } from './merged-records';
-import { isWithdrawal } from '../../lifecycle/draft-ends';
+import type { Outbox } from './outbox';
+import { rebaseVersion } from './replace-queued';
+import { type Ledger, readLedger } from './share-ledger';
 
 function createRejection(entry: PublishedEntry, id: string): RejectedResult {
   const problem = `Another machine has shared a newer version of entry ${id}, and your text isn't based on it.`;

@@ -3,6 +3,7 @@
  * text all the same, if only its response was lost. The outbox therefore keeps the old text's hash, and the sender turns
  * the edit back into a new version if the hub has a version with that hash. No I/O.
  */
+
 import type { PublishedEntry } from '../../entry/entry';
 import { deriveVersionId } from './build-version';
 

@@ -1,8 +1,11 @@
 /** Sends a project's queued entries to the hub. {@link sendBatches} is the only code that empties the outbox. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { PublishedEntry } from '../../entry/entry';
+import { NO_DRAFTS_NOTICE } from '../../entry/stage-notes';
+import { isDraft } from '../../lifecycle/lifecycle';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import { withLock } from '../../machine/files/file-lock';
 import { type BatchOutcome, classifyFailure, classifyResults, selectNextBatch } from '../../sync/outbox-batches';
@@ -13,8 +16,6 @@ import { endBackfill, isBackfilling } from './backfill-marker';
 import type { Outbox } from './outbox';
 import { OutdatedVersions } from './outdated-versions';
 import { rebaseVersion } from './replace-queued';
-import { NO_DRAFTS_NOTICE } from '../../entry/stage-notes';
-import { isDraft } from '../../lifecycle/lifecycle';
 
 const LOCK_TIMEOUT_MS = 6_000;
 /** Several nodes may go down in a row while entries are being sent. */
@@ -93,7 +94,8 @@ export async function sendOutbox(outbox: Outbox, options: SendOptions): Promise<
         if (noLeaderError !== undefined && (session.isLeaderless || node === failedNode))
           return { error: noLeaderError, hasOtherNode: false };
         if (hasTimeout) signal.addEventListener('abort', () => session.terminate(), { once: true });
-        [failedAddress, failedNode] = [session.address, node];
+        failedAddress = session.address;
+        failedNode = node;
         const hasOtherNode = listAddresses(connection).length > 1 || session.hello.cluster.length > 1;
         return { error: await sendBatches(session, outbox, { ...options, signal, onBatch }), hasOtherNode };
       },

@@ -2,6 +2,7 @@
  * The ledger (`shared.jsonl`) is this machine's record of which of the project's entries are on the hub. Entries sent
  * from this machine are stored in full, so they can be resent unchanged if the hub loses them, such as after a restore.
  */
+
 import type { EntryType, PublishedEntry } from '../../entry/entry';
 import { sha256Hex } from '../../machine/files/sha256';
 import type { HubFolder } from '../state/hub-folder';

@@ -2,6 +2,7 @@
  * Sends the entries that a project's linked worktrees have queued. Agents create a worktree for each task and remove it
  * afterward, so often nothing else would send them.
  */
+
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import { HubError, onHubError } from '../../base/errors';

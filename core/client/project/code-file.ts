@@ -1,4 +1,5 @@
 /** Reads a file of a project's code, to see which entries apply to it. */
+
 import fs from 'node:fs';
 import { splitLines } from '../../code-links/citations';
 import { withFileErrors } from '../../machine/files/file-errors';

@@ -1,4 +1,5 @@
 /** Compares imported entries with what an import would make of their sources now. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { groupBy } from '../../base/group-by';

@@ -1,8 +1,17 @@
 /** Reads and updates `.context` files. An update takes a lock, rereads the file and writes it atomically. */
+
 import type { Stats } from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { HubError, onHubError } from '../../base/errors';
+import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
+import { requireCheckedOut } from '../../git/sparse-checkout';
+import { writeFileAtomic } from '../../machine/files/atomic-file';
+import { getErrno, rethrowFileError, toFileError } from '../../machine/files/file-errors';
+import { withLock } from '../../machine/files/file-lock';
+import { syncDirectory } from '../../machine/files/platform';
+import { createParseCache, readRegularFile } from '../../machine/files/regular-file';
 import {
   addDrafts,
   type AddDraftsOptions,
@@ -15,18 +24,10 @@ import {
 import type { Draft } from '../../markdown/model';
 import { hasHeadingEntries } from '../../markdown/parse';
 import { getFileTemplate } from '../../markdown/render';
-import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
-import { HubError, onHubError } from '../../base/errors';
-import { writeFileAtomic } from '../../machine/files/atomic-file';
-import { getErrno, rethrowFileError, toFileError } from '../../machine/files/file-errors';
-import { withLock } from '../../machine/files/file-lock';
 import { getNewEntryFile, listEntryFiles, usesOneFilePerEntry } from './entry-files';
-import { createParseCache, readRegularFile } from '../../machine/files/regular-file';
-import { syncDirectory } from '../../machine/files/platform';
-import { installMergeDriver } from './merge-driver-setup';
 import { createHubDir } from './hub-directory';
+import { installMergeDriver } from './merge-driver-setup';
 import type { ProjectPaths } from './project-directory';
-import { requireCheckedOut } from '../../git/sparse-checkout';
 
 export interface ContextFile extends ParsedFile {
   /** The file's metadata when it was read, for detecting a later change. */
@@ -47,7 +48,10 @@ function decodeUtf8(file: string, bytes: Buffer): string {
 
 const parseCached = createParseCache<ParsedFile>();
 
-/** Reads one file, or returns `undefined` if it's missing. @throws HubError `bad_data` if it isn't UTF-8 */
+/**
+ * Reads one file, or returns `undefined` if it's missing.
+ * @throws HubError `bad_data` if it isn't UTF-8
+ */
 export async function readContextFile(file: string, type: EntryType): Promise<ContextFile | undefined> {
   const contents = await readRegularFile(file);
   if (contents === undefined) return undefined;
@@ -64,7 +68,10 @@ export function listContextFiles(paths: ProjectPaths, type: EntryType): readonly
   return hasHeadingEntries(type) ? [...entryFiles.toReversed(), paths.files[type]] : [paths.files[type], ...entryFiles];
 }
 
-/** Reads all of a type's files. @throws HubError `bad_data` if one isn't UTF-8 */
+/**
+ * Reads all of a type's files.
+ * @throws HubError `bad_data` if one isn't UTF-8
+ */
 export async function readContextFiles(paths: ProjectPaths, type: EntryType): Promise<readonly ContextFile[]> {
   const files = await Promise.all(listContextFiles(paths, type).map((file) => readContextFile(file, type)));
   return files.filter((file) => file !== undefined);
@@ -178,7 +185,10 @@ export async function addEntry(
   return outcome;
 }
 
-/** Creates a file unless it exists. @returns whether the file was created */
+/**
+ * Creates a file unless it exists.
+ * @returns whether the file was created
+ */
 async function createIfMissing(file: string, text: string): Promise<boolean> {
   try {
     await fsp.writeFile(file, text, { flag: 'wx', flush: true });
@@ -189,7 +199,10 @@ async function createIfMissing(file: string, text: string): Promise<boolean> {
   }
 }
 
-/** Creates `.context` and its missing files. @returns the files that were created */
+/**
+ * Creates `.context` and its missing files.
+ * @returns the files that were created
+ */
 export async function createContextFiles(paths: ProjectPaths): Promise<readonly string[]> {
   const createdFiles: string[] = [];
   await requireCheckedOut(paths.contextDir);

@@ -1,4 +1,5 @@
 /** Finds entries that have the same ID, which happens when an entry or its file is copied as a template. */
+
 import { groupBy } from '../../base/group-by';
 import { isDerivedId } from '../../markdown/model';
 

@@ -2,17 +2,18 @@
  * The one-file-per-entry layout: `.context/entries/decisions/`, `.context/entries/tasks/` and so on. Git hosts run no
  * merge drivers, so two pull requests that add entries merge cleanly only if they write to different files.
  */
+
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { ENTRY_TYPES, sanitizeName, type EntryType } from '../../entry/entry';
+import { readRemoteUrlSettings } from '../../git/config';
 import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
+import { ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
 import type { Draft } from '../../markdown/model';
 import { rejectLinkedFolder } from './hub-directory';
 import { isEntryFileName, type ProjectPaths } from './project-directory';
-import { ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
-import { readRemoteUrlSettings } from '../../git/config';
 
 const README = `# Entries
 
@@ -27,7 +28,10 @@ const getReadmePath = ({ entriesDir }: ProjectPaths): string => path.join(entrie
 
 export const usesOneFilePerEntry = (paths: ProjectPaths): boolean => fs.existsSync(getReadmePath(paths));
 
-/** Makes the project write new entries to their own files. @returns the files that were created */
+/**
+ * Makes the project write new entries to their own files.
+ * @returns the files that were created
+ */
 export async function enableOneFilePerEntry(paths: ProjectPaths): Promise<readonly string[]> {
   if (usesOneFilePerEntry(paths)) return [];
   const readmePath = getReadmePath(paths);

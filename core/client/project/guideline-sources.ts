@@ -1,14 +1,15 @@
 /** Finds a project's written guidelines. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import type { GuidelineSources } from '../../agent/draft-procedure';
+import { compareStrings } from '../../markdown/fields';
 import {
   getAgentRuleFolder,
   isAgentInstructions,
   isContributorGuide,
   isProjectSkill,
 } from '../../records/formats/source-locations';
-import { compareStrings } from '../../markdown/fields';
 import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END } from '../../rules/base/agent-block';
 import { listSearchedFiles } from './searched-files';
 

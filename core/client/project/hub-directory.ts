@@ -1,16 +1,17 @@
 /** Creates `.context/hub`, and keeps the other projects' entries in it out of Git. */
+
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import { writeFileAtomic } from '../../machine/files/atomic-file';
-import { rethrowFileError, toFileError, ignoreErrno } from '../../machine/files/file-errors';
-import { readRegularFile } from '../../machine/files/regular-file';
-import { PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../../machine/files/platform';
-import { toRelativePath } from '../../machine/files/relative-path';
-import { CONTEXT_DIR, type ProjectPaths } from './project-directory';
 import { findRepositoryRoot } from '../../git/repository';
 import { findFirstTrackedFile } from '../../git/working-files';
+import { writeFileAtomic } from '../../machine/files/atomic-file';
+import { rethrowFileError, toFileError, ignoreErrno } from '../../machine/files/file-errors';
+import { PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../../machine/files/platform';
+import { readRegularFile } from '../../machine/files/regular-file';
+import { toRelativePath } from '../../machine/files/relative-path';
+import { CONTEXT_DIR, type ProjectPaths } from './project-directory';
 
 /**
  * Each folder has its own `.gitignore`, so we don't have to rely on or edit the user's
@@ -79,7 +80,10 @@ export async function findTrackedFile({ contextDir, hubDir }: ProjectPaths): Pro
   return findFirstTrackedFile(repository, folder);
 }
 
-/** Call this before writing other projects' entries to disk. @throws HubError `config` if Git would commit them */
+/**
+ * Call this before writing other projects' entries to disk.
+ * @throws HubError `config` if Git would commit them
+ */
 export async function assertNotTracked(paths: ProjectPaths): Promise<void> {
   const trackedFile = await findTrackedFile(paths);
   if (trackedFile === undefined) return;

@@ -2,6 +2,7 @@
  * `.context/imported.jsonl`, which records the source of each imported entry. The file is committed, so any later
  * import can distinguish changes in the source from local edits.
  */
+
 import path from 'node:path';
 import { groupBy } from '../../base/group-by';
 import { isString, objectOf, optional } from '../../base/shape';

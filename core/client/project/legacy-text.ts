@@ -3,6 +3,7 @@
  * footer, but not the link definitions elsewhere in the file. Version 0.6.0 and earlier also share the titles in
  * references. An entry that was shared in either form is unchanged.
  */
+
 import { sha256Hex } from '../../machine/files/sha256';
 import type { ContextEntry } from '../../markdown/model';
 import { getSharedContent } from '../../markdown/parse';

@@ -1,11 +1,12 @@
 /** Reads and updates local entries in `.context` files, and converts them for sharing. */
+
 import { createLineCounter, getLineNumberAt } from '../../base/blocks';
-import { findConflicts } from '../../markdown/conflict-markers';
 import { HubError, onHubError } from '../../base/errors';
-import { type ContextEntry, deriveId } from '../../markdown/model';
-import { getEntryHeading, getSharedContent } from '../../markdown/parse';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { sha256 } from '../../machine/files/sha256';
+import { findConflicts } from '../../markdown/conflict-markers';
+import { type ContextEntry, deriveId } from '../../markdown/model';
+import { getEntryHeading, getSharedContent } from '../../markdown/parse';
 import { type ContextFile, readContextFiles, updateContextFiles } from './context-file';
 import { findClashingIds } from './duplicate-ids';
 import type { ProjectPaths } from './project-directory';

@@ -2,12 +2,13 @@
  * Sets up the merge driver. `.gitattributes` selects the driver, and the repository's local config holds the command for
  * this machine. Without ctx, Git uses its normal text merge.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { quoteForPosixShell } from '../../base/shell-quote';
+import { saveMergeDriver } from '../../git/merge-driver';
 import { findGit } from '../../git/process';
 import { findGitCommonDir, findRepositoryRoot } from '../../git/repository';
-import { saveMergeDriver } from '../../git/merge-driver';
 import { getErrno } from '../../machine/files/file-errors';
 import type { ProjectPaths } from './project-directory';
 

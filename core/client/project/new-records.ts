@@ -1,8 +1,9 @@
 /** Finds the decision records that were added to a folder after it was imported. */
+
 import path from 'node:path';
+import { listDirectory } from '../../machine/files/regular-file';
 import { isImportable, isNumberedName } from '../../records/formats/source-locations';
 import { findHome, isDatedName } from '../../records/paths';
-import { listDirectory } from '../../machine/files/regular-file';
 
 /** Lists the numbered records that come after the last imported one. Earlier ones may have been left out on purpose. */
 export function listNewAdrs(root: string, folder: string, importedSources: readonly string[]): readonly string[] {

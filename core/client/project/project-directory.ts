@@ -1,8 +1,9 @@
 /** Finds a project and computes the paths of its files, without reading or writing them. */
+
 import path from 'node:path';
-import { mapEntryTypes, getTypeInfo } from '../../entry/entry-types';
-import { toProjectName, type EntryType } from '../../entry/entry';
 import { HubError } from '../../base/errors';
+import { toProjectName, type EntryType } from '../../entry/entry';
+import { mapEntryTypes, getTypeInfo } from '../../entry/entry-types';
 import { findNamingRoot, findRepositoryRoot, isRepositoryRoot } from '../../git/repository';
 import { isDirectory, walkUp } from '../../machine/files/folders';
 import { transliterate } from '../../machine/lookup/typed-names';

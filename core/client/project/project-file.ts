@@ -2,21 +2,22 @@
  * `.context/project.yml`, which records the project's name for other clones. The file is committed, so anyone can copy
  * or edit it: it suggests a name, and grants nothing.
  */
+
 import path from 'node:path';
 import { stringify } from 'yaml';
 import { HubError, onHubError } from '../../base/errors';
 import { isProjectName } from '../../entry/entry';
-import { readFolderPrefix } from '../../git/file-history';
+import { isFileCommitted } from '../../git/committed-files';
 import { listMainRemoteUrls } from '../../git/default-branch';
+import { readFolderPrefix } from '../../git/file-history';
 import { MAX_PROJECT_FILE_BYTES, parseProjectFile, PROJECT_FILE } from '../../git/project-settings';
 import { isSameRepository, normalizeRemoteUrl } from '../../git/remote-url';
 import { requireCheckedOut } from '../../git/sparse-checkout';
-import { isFileCommitted } from '../../git/committed-files';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { readRegularFile } from '../../machine/files/regular-file';
-import type { ProjectPaths } from './project-directory';
 import { normalizeProjectName } from '../../machine/lookup/typed-names';
 import { OPTION_KEYS, updateSettings } from '../../records/settings';
+import type { ProjectPaths } from './project-directory';
 
 const HEADER = "# The project's name on the hub. Commit this file, so that every clone uses the same name.\n";
 

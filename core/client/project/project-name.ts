@@ -1,12 +1,13 @@
 /** Derives the name that the hub knows a project by. */
+
 import path from 'node:path';
-import { isProjectName, toProjectName } from '../../entry/entry';
 import { HubError } from '../../base/errors';
-import { readFolderPrefix } from '../../git/file-history';
+import { isProjectName, toProjectName } from '../../entry/entry';
 import { readMainRemoteUrl } from '../../git/default-branch';
+import { readFolderPrefix } from '../../git/file-history';
 import { findNamingRoot } from '../../git/repository';
-import { getDefaultProjectName } from './project-directory';
 import { normalizeProjectName } from '../../machine/lookup/typed-names';
+import { getDefaultProjectName } from './project-directory';
 
 /** Suggests a project name prefixed with the repository's owner, such as `acme-api`. */
 export async function suggestProjectName(root: string, takenName: string): Promise<string> {
@@ -20,7 +21,10 @@ export async function suggestProjectName(root: string, takenName: string): Promi
   return toProjectName(`${owner ?? getDefaultProjectName(path.dirname(mainRoot))}-${takenName}`);
 }
 
-/** Like {@link normalizeProjectName}. @throws HubError `usage` if the result isn't a valid name */
+/**
+ * Like {@link normalizeProjectName}.
+ * @throws HubError `usage` if the result isn't a valid name
+ */
 export function requireProjectName(text: string): string {
   const name = normalizeProjectName(text);
   if (isProjectName(name)) return name;

@@ -1,9 +1,10 @@
 /** Lists the files in which ctx looks for a project's decision records and guidelines. */
+
 import fsp from 'node:fs/promises';
 import path from 'node:path';
+import { listGitFiles } from '../../git/file-history';
 import { getErrno, toFileError } from '../../machine/files/file-errors';
 import { compareStrings } from '../../markdown/fields';
-import { listGitFiles } from '../../git/file-history';
 
 /** The maximum search depth in projects that don't use Git. */
 const MAX_DEPTH = 6;

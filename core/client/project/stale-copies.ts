@@ -2,6 +2,7 @@
  * Tells whether the few imported entries that a reader is about to see are behind their sources. It reads the import
  * history and those sources, and parses a source only if its text has changed.
  */
+
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { onHubError } from '../../base/errors';

@@ -1,4 +1,5 @@
 /** Recognizes the copies that an earlier import made of the same text. No I/O. */
+
 import { groupBy } from '../../base/group-by';
 import type { DraftFromSource } from '../../import/convert-sources';
 import { listContentVariants } from '../../import/match-entries';

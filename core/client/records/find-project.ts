@@ -1,11 +1,12 @@
 /** Finds the project to read from. A repository that has decision records is one without any setup. */
+
 import path from 'node:path';
 import { findRepositoryRoot } from '../../git/repository';
 import { type Env, userHome } from '../../machine/files/platform';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { findProject, projectPaths, type ProjectPaths } from '../project/project-directory';
-import { checkRecords, type RecordSet } from './load-records';
 import { isInsideFolder } from '../rules/rule-projects';
+import { checkRecords, type RecordSet } from './load-records';
 
 const lookupChecks = new WeakMap<ProjectPaths, RecordSet>();
 

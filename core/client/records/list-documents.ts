@@ -2,23 +2,24 @@
  * Lists the files of a working tree that may be decision records or guides, or settings about them. A folder's time changes when
  * a file is added or removed, so the saved list is checked with one `lstat` for each folder, and without Git.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
+import { onHubError } from '../../base/errors';
+import { lazy } from '../../base/lazy';
+import { readExcludesFile } from '../../git/config';
 import { listIgnoredPaths } from '../../git/file-history';
+import { isGitEnabled } from '../../git/process';
 import { findGitCommonDir, findGitDir, findRepositoryRoot } from '../../git/repository';
+import { isPage } from '../../guides/page-names';
 import { walkUp, isDirectory } from '../../machine/files/folders';
 import { type Env, userHome } from '../../machine/files/platform';
+import { readRegularFile } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
-import { isPage } from '../../guides/page-names';
+import { isRecordSetting, isRecordCandidate, isUnreadableDocument } from '../../records/paths';
 import { CONTEXT_DIR, type ProjectPaths } from '../project/project-directory';
 import { IndexPart } from '../state/index-folder';
 import { digestFile, readStamp, refreshStamps, type WatchedPath } from './watched-paths';
-import { isRecordSetting, isRecordCandidate, isUnreadableDocument } from '../../records/paths';
-import { lazy } from '../../base/lazy';
-import { readRegularFile } from '../../machine/files/regular-file';
-import { onHubError } from '../../base/errors';
-import { isGitEnabled } from '../../git/process';
-import { readExcludesFile } from '../../git/config';
 
 export interface DocumentList {
   /** Relative to the project, with `/` separators. Ignored files and nested projects are left out. */
@@ -48,7 +49,10 @@ const MIN_SLOW_FOLDERS = 50;
 
 const isListed = (name: string): boolean => isPage(name) || isUnreadableDocument(name) || isRecordSetting(name);
 
-/** Lists the names that matter, with a slash after a folder's. @returns undefined if the folder can't be read */
+/**
+ * Lists the names that matter, with a slash after a folder's.
+ * @returns undefined if the folder can't be read
+ */
 function readNames(dir: string): string[] | undefined {
   try {
     return fs
@@ -78,7 +82,8 @@ async function listOuterIgnoreFiles(root: string, repository: string, env: Env):
   return [
     ...parents.map((dir) => path.join(dir, '.gitignore')),
     ...['config', 'info/exclude'].map((name) => path.join(findGitCommonDir(repository), name)),
-    ...[path.join(userHome(env), '.gitconfig'), path.join(configDir, 'config')],
+    path.join(userHome(env), '.gitconfig'),
+    path.join(configDir, 'config'),
     userFile ? path.resolve(repository, userFile) : path.join(configDir, 'ignore'),
   ];
 }

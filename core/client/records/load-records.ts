@@ -1,4 +1,5 @@
 /** Reads a working tree's decision records where they are. It writes only to the user's ctx folder. */
+
 import { lazy } from '../../base/lazy';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';

@@ -1,4 +1,5 @@
 /** Matches a checkout's records with shared entries as a mirror does, following the renames that Git shows. */
+
 import type { Env } from '../../machine/files/platform';
 import { sha256 } from '../../machine/files/sha256';
 import { type KnownEntry, matchRecords } from '../../records/identity';

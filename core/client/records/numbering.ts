@@ -1,4 +1,5 @@
 /** Finds the latest records of a series, and its next free numbers, for a new record and for the log's checks. */
+
 import path from 'node:path';
 import { type HubError, onHubError } from '../../base/errors';
 import { listBranchFiles } from '../../git/committed-files';

@@ -1,10 +1,12 @@
 /** Gives `readRecords` a working tree, and notes everything that its result depends on. */
+
 import { onHubError } from '../../base/errors';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
 import { listRecordContents } from '../../records/content';
 import type { CachedFile, FactsCache } from '../../records/file-reader';
 import { isDecisionsName } from '../../records/formats/source-locations';
+import { getName, isUnreadableDocument } from '../../records/paths';
 import { readRecords } from '../../records/read-records';
 import type { FileTree, RecordCollection, RecordFiles, RecordNote } from '../../records/record';
 import { readVersions } from '../outbox/entry-versions';
@@ -13,11 +15,10 @@ import type { ProjectPaths } from '../project/project-directory';
 import { findHubFolder } from '../state/hub-folder';
 import { IndexPart } from '../state/index-folder';
 import { createPathTest, type DocumentList } from './list-documents';
+import { readOnDemand, readRecordBytes } from './record-bytes';
 import { findOrigins, readHistoryHead } from './record-history';
 import { getRecordId } from './record-text';
 import { digestProjectFile, readStamp, type WatchedPath } from './watched-paths';
-import { readOnDemand, readRecordBytes } from './record-bytes';
-import { getName, isUnreadableDocument } from '../../records/paths';
 
 export interface TreeSummary {
   readonly count: number;
@@ -94,7 +95,10 @@ class WorkingTree implements FileTree, FactsCache {
     this.hasNewFacts = true;
   }
 
-  /** Call this before reading the file, so that a change in between is noticed next time. @returns its digest */
+  /**
+   * Call this before reading the file, so that a change in between is noticed next time.
+   * @returns its digest
+   */
   private watch(name: string): string {
     const file = `${this.project.root}/${name}`;
     const watched = this.watched.get(name) ?? [name, readStamp(file), digestProjectFile(file)];
@@ -145,9 +149,13 @@ export async function readTree(paths: ProjectPaths, env: Env, documents: Documen
   const { length: count } = collection.records;
   if (tree.hasNewFacts || facts.length < tree.facts.size) await SAVED_FACTS.write(paths, env, facts, count > 0);
   const summary = {
-    ...{ count, recordFiles: collection.files, ...listProblems(collection, documents) },
+    count,
+    recordFiles: collection.files,
+    ...listProblems(collection, documents),
     stamp: sha256Hex(collection.records.map((record) => sha256Hex(JSON.stringify(record))).join()),
-    ...{ files: [...tree.watched.values()], lookups: [...tree.lookups], head: tree.head },
+    files: [...tree.watched.values()],
+    lookups: [...tree.lookups],
+    head: tree.head,
   };
   return { collection, summary, retractedPaths };
 }

@@ -1,4 +1,5 @@
 /** `FileTree.read` for a working tree, so that reading, writing and importing records refuse the same files. */
+
 import { HubError } from '../../base/errors';
 import { readWorkingTreeFile } from '../rules/working-tree';
 

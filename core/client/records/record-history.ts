@@ -1,19 +1,20 @@
 /** What Git's history says about a checkout's records. Walking it is slow, so the answers are saved. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
+import { keepCommittedFiles } from '../../git/committed-files';
 import { createHistoryReader } from '../../git/document-history';
+import { findAddedAndRemovedFiles } from '../../git/file-changes';
 import { readFolderPrefix, readRepositoryId } from '../../git/file-history';
+import { isGitEnabled } from '../../git/process';
 import { findRepositoryRoot, findGitCommonDir, findGitDir } from '../../git/repository';
+import { findHead } from '../../git/revisions';
 import type { Env } from '../../machine/files/platform';
+import { readSmallFile } from '../../machine/files/regular-file';
 import type { FileOrigin } from '../../records/record';
 import type { ProjectPaths } from '../project/project-directory';
 import { IndexPart } from '../state/index-folder';
-import { readSmallFile } from '../../machine/files/regular-file';
-import { isGitEnabled } from '../../git/process';
-import { keepCommittedFiles } from '../../git/committed-files';
-import { findAddedAndRemovedFiles } from '../../git/file-changes';
-import { findHead } from '../../git/revisions';
 
 interface SavedOrigins {
   readonly head: string;

@@ -1,4 +1,5 @@
 /** The ID and the text that a record in the working tree has as an entry. */
+
 import { sha256 } from '../../machine/files/sha256';
 import { formatRecordContent } from '../../records/content';
 import { deriveRecordId } from '../../records/identity';

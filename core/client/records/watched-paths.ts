@@ -1,8 +1,9 @@
 /** Detects changes to the files and folders that a cached result depends on. */
+
+import { NO_FOLLOW } from '../../machine/files/platform';
 import { readChecked } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
 import { readTrustedStamp } from '../../machine/files/trusted-stamp';
-import { NO_FOLLOW } from '../../machine/files/platform';
 
 /** A stamp is quick to read, but also changes when a file is only saved again. The digest then decides. */
 export type WatchedPath = readonly [name: string, stamp: string, digest: string];

@@ -1,4 +1,5 @@
 /** Finds the project's decisions that a change touches, for reviewers and for agents. */
+
 import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
@@ -13,8 +14,8 @@ import {
 } from '../../code-links/file-links';
 import { overlaps } from '../../code-links/follow-lines';
 import { type ChangedFile, readChangedLines, type DiffLine } from '../../git/changed-lines';
-import { findRepositoryRoot } from '../../git/repository';
 import { findMatchingLines } from '../../git/grep';
+import { findRepositoryRoot } from '../../git/repository';
 import type { EntryView } from '../../view/entry-view';
 import type { Catalog } from '../catalog/catalog';
 import { CodeLinks } from '../catalog/code-links';

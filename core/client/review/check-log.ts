@@ -1,4 +1,5 @@
 /** Checks a checkout's decision log, as a whole or for what a change adds. It needs no rule and no `.context`. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { overlaps } from '../../code-links/follow-lines';

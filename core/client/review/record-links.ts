@@ -1,4 +1,5 @@
 /** Finds the links to decision records that lead nowhere, in other records and in code. */
+
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
@@ -72,7 +73,10 @@ export async function listRecordLinks(catalog: Catalog, records: readonly LocalR
   return [...inRecords, ...inCode.filter(({ candidates }) => candidates.length > 0)];
 }
 
-/** Creates a function that describes a broken link. @param files the records, of which one may be meant */
+/**
+ * Creates a function that describes a broken link.
+ * @param files the records, of which one may be meant
+ */
 export function createLinkReporter(root: string, files: readonly string[]): (link: RecordLink) => LogFinding {
   const getWords = (file: string): string => toNameWords(getName(file).replace(/^\D*[\d-]+/, ''));
   const getDigits = (file: string): string | undefined => /^\D*\d[\d-]*\d/.exec(getName(file))?.[0];

@@ -1,14 +1,15 @@
 /** Determines when each local entry was written or last confirmed, from its text and from Git. */
+
 import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
-import { getField } from '../../text/parse';
-import { listFileVersions } from '../../git/file-history';
-import { type CommittedLine, readCommittedLines } from '../../git/blame';
-import type { ProjectPaths } from '../project/project-directory';
 import { getEntryTime } from '../../entry/entry-time';
+import { type CommittedLine, readCommittedLines } from '../../git/blame';
+import { listFileVersions } from '../../git/file-history';
 import { toRelativePath } from '../../machine/files/relative-path';
-import type { EntryView } from '../../view/entry-view';
 import { readLabelKey } from '../../text/labels';
+import { getField } from '../../text/parse';
+import type { EntryView } from '../../view/entry-view';
+import type { ProjectPaths } from '../project/project-directory';
 
 /**
  * Returns the time when a line was written. If the date has no time of day, this function uses the end of that day or

@@ -1,21 +1,22 @@
 /** Collects evidence about a project's entries and identifies the entries that need review. */
-import { formatLocalDay } from '../../markdown/draft';
+
 import { onHubError } from '../../base/errors';
-import { findRelatedEntries, extractDiffTopic } from '../../review/diff-relevance';
-import { extractCodeNames, findMissingFiles, TEXT_FILE_PATTERN } from '../../review/missing-files';
-import { type ReviewFinding, computeFindings } from '../../review/findings';
+import { getShareNote } from '../../entry/share-notes';
 import { getStage } from '../../entry/stage';
+import { formatFlag } from '../../entry/untrusted-text';
+import { readCommitMessages } from '../../git/commit-log';
 import { listDiffFiles, sampleDiffLines } from '../../git/diff';
 import { readFileHistory, findRemovedFiles, listGitFiles } from '../../git/file-history';
-import { readCommitMessages } from '../../git/commit-log';
 import { listFilesWithWord } from '../../git/grep';
-import { getShareNote } from '../../entry/share-notes';
-import { formatFlag } from '../../entry/untrusted-text';
-import { readReviewDates } from './review-dates';
+import { formatLocalDay } from '../../markdown/draft';
+import { findRelatedEntries, extractDiffTopic } from '../../review/diff-relevance';
+import { type ReviewFinding, computeFindings } from '../../review/findings';
+import { extractCodeNames, findMissingFiles, TEXT_FILE_PATTERN } from '../../review/missing-files';
+import { findBestLine } from '../../search/snippet';
 import type { EntryView } from '../../view/entry-view';
 import type { Catalog } from '../catalog/catalog';
+import { readReviewDates } from './review-dates';
 import { GENERATED_FILES, keepUnchangedEntries } from './unchanged-entries';
-import { findBestLine } from '../../search/snippet';
 
 /** Ignores Git errors. Without Git, the checks that rely on history are skipped, but the other checks still run. */
 const ignoreGitError = <T>(gitQuery: Promise<T>): Promise<T | undefined> => gitQuery.catch(onHubError(() => undefined));

@@ -1,16 +1,17 @@
 /** Tells a reviewer where the hub and the default branch disagree, and whose branch explains that. */
+
+import { onHubError } from '../../base/errors';
 import { shellCommand } from '../../base/shell-quote';
 import { getPersonName, type StoredEntry } from '../../entry/entry';
 import { getShareNote } from '../../entry/share-notes';
 import { getStageNotes } from '../../entry/stage-notes';
 import { toSafeName } from '../../entry/untrusted-text';
+import { listBranches } from '../../git/revisions';
 import type { ReviewFinding } from '../../review/findings';
-import { getProvenance } from '../history/provenance';
-import { readConnection } from '../state/connection-file';
-import { onHubError } from '../../base/errors';
 import { type EntryView, getNewestSequence } from '../../view/entry-view';
 import type { Catalog } from '../catalog/catalog';
-import { listBranches } from '../../git/revisions';
+import { getProvenance } from '../history/provenance';
+import { readConnection } from '../state/connection-file';
 
 type Finding = ReviewFinding<EntryView>;
 

@@ -1,11 +1,12 @@
 /** Reads what the rules about changes and commits need from Git. Paths are relative to the repository. */
+
 import { HubError, onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import { isPartialClone } from '../../git/baselines';
-import { type FileSelection, listSelection, type SelectionOptions } from './project-changes';
-import { findCheckBase } from '../../git/default-branch';
 import { type LoggedCommit, readCommitLog } from '../../git/commit-log';
+import { findCheckBase } from '../../git/default-branch';
 import { findMergeBase, listRefsAtHead } from '../../git/revisions';
+import { type FileSelection, listSelection, type SelectionOptions } from './project-changes';
 
 interface Branch {
   readonly selection: FileSelection;

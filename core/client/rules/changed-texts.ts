@@ -1,20 +1,21 @@
 /** Reads the text of changed files and of their previous versions, or finds the reason why that isn't possible. */
+
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import { sha256Hex } from '../../machine/files/sha256';
-import { hasBinaryExtension, isLfsPointer, readLfsHash } from '../../rules/base/lfs';
-import { MAX_CHECKED_FILE_BYTES } from '../../rules/base/limits';
-import type { RuleSeverity } from '../../rules/formats/model';
-import { looksBinary } from '../../rules/base/source-text';
-import { getLanguageName } from '../../syntax/lexer';
-import { decodeCheckedContent, isGeneratedFile } from './checked-files';
-import { type ChangedFile, type FileContent, readGitBlobs } from '../../git/changes';
 import {
   type AttributesByPath,
   type FileAttributes,
   readAttributes,
   readCommittedAttributes,
 } from '../../git/attributes';
+import { type ChangedFile, type FileContent, readGitBlobs } from '../../git/changes';
+import { sha256Hex } from '../../machine/files/sha256';
+import { hasBinaryExtension, isLfsPointer, readLfsHash } from '../../rules/base/lfs';
+import { MAX_CHECKED_FILE_BYTES } from '../../rules/base/limits';
+import { looksBinary } from '../../rules/base/source-text';
+import type { RuleSeverity } from '../../rules/formats/model';
+import { getLanguageName } from '../../syntax/lexer';
+import { decodeCheckedContent, isGeneratedFile } from './checked-files';
 import type { ProjectChanges } from './project-changes';
 import { readWorkingTreeFile } from './working-tree';
 
@@ -60,7 +61,10 @@ function describeLfsPointer(root: string, file: string): ChangedText {
   return createWarning('Its content is in Git LFS. Check a downloaded copy with --all, or exclude it from the rules.');
 }
 
-/** @param newVersion the content, unless it is to be read from the working tree @throws HubError if the file is unreadable */
+/**
+ * @param newVersion the content, unless it is to be read from the working tree
+ * @throws HubError if the file is unreadable
+ */
 function decodeChange(root: string, newVersion: StoredVersion, storedVersions: readonly StoredVersion[]): ChangedText {
   const { path: file, attributes } = newVersion;
   const { filter } = attributes;

@@ -1,5 +1,8 @@
 /** Applies the rules about changes and commits to a project. `evaluateChange` decides, and this file feeds it. */
+
 import { groupBy } from '../../base/group-by';
+import type { ChangedFile } from '../../git/changes';
+import { checkText } from '../../rules/check';
 import type { PathChange } from '../../rules/checks/change-check';
 import {
   acceptsCommitIgnore,
@@ -12,11 +15,9 @@ import {
 } from '../../rules/evaluate-change';
 import type { RuleSet } from '../../rules/rule-set';
 import type { BranchEvidence } from './branch-evidence';
-import { isUpdateFile } from './checked-files';
-import type { ChangedFile } from '../../git/changes';
-import { createRelativizer, type ProjectChanges, toProjectChanges } from './project-changes';
-import { checkText } from '../../rules/check';
 import { readChangedTexts } from './changed-texts';
+import { isUpdateFile } from './checked-files';
+import { createRelativizer, type ProjectChanges, toProjectChanges } from './project-changes';
 
 export interface BranchCheckOptions extends Pick<
   ChangeEvidence,

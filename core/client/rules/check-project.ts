@@ -1,17 +1,18 @@
 /** Checks a project's files against its rules. */
+
 import fs from 'node:fs';
 import { HubError } from '../../base/errors';
 import { type ChangeSelection, explainPartialClone } from '../../git/baselines';
 import type { ChangedFile } from '../../git/changes';
 import { readAuthorIdentity } from '../../git/config';
 import { MAIN_INSTRUCTION_FILE } from '../../rules/base/agent-block';
+import { MAX_VIOLATIONS } from '../../rules/base/limits';
 import { checkText, type RuleIgnore, type RuleViolation } from '../../rules/check';
 import type { AuthoredFiles } from '../../rules/checks/exempt-authors';
 import type { ChangeFindings, FileViolation } from '../../rules/evaluate-change';
-import { MAX_VIOLATIONS } from '../../rules/base/limits';
 import { hasPatterns, type Rule, type RuleProblem, type RuleSeverity, isNamedRule } from '../../rules/formats/model';
-import { getRulesForPath, type RuleSet } from '../../rules/rule-set';
 import { addSkipCounts, type SkipCounts } from '../../rules/patterns/skip';
+import { getRulesForPath, type RuleSet } from '../../rules/rule-set';
 import { type BranchEvidence, createBranchHistory } from './branch-evidence';
 import { readChangedTexts } from './changed-texts';
 import { checkBranch } from './check-branch';

@@ -1,4 +1,5 @@
 /** Checks a folder against the rules of all projects in it and around it. Git lists the changes only once. */
+
 import { createBranchHistory } from './branch-evidence';
 import type { ProjectCheck } from './check-project';
 import { type ChangeCheckOptions, checkProjectChange, type WeakenedRule } from './check-rule-changes';

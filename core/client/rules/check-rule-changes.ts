@@ -2,8 +2,10 @@
  * Checks a change, and reports how it weakens the rules that judge it. The rules from before the change are run on it
  * too, which finds the hidden violations for any kind of check.
  */
+
 import fs from 'node:fs';
 import { groupBy } from '../../base/group-by';
+import { explainPartialClone } from '../../git/baselines';
 import { decodeTextFile } from '../../rules/base/decode';
 import { MAX_FOLLOWED_FILE_BYTES } from '../../rules/base/limits';
 import { getBaseKind } from '../../rules/checks/check-kinds';
@@ -14,7 +16,6 @@ import { createSuccessorLookup, findWeakenings, type Weakening } from '../../rul
 import { checkProject, type ProjectCheck, type ProjectCheckOptions } from './check-project';
 import { isUpdateFile } from './checked-files';
 import { areRulesCommitted, type CommittedRules, listRuleFolders, loadCommittedRules } from './committed-rules';
-import { explainPartialClone } from '../../git/baselines';
 import type { ProjectRules } from './load-rules';
 import { createPathFilter, listSelection, type ProjectChanges, toProjectChanges } from './project-changes';
 import { readWorkingTreeFile } from './working-tree';

@@ -1,12 +1,13 @@
 /** Decides which files a rule check reads, for both `ctx check` and the language server. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
+import type { FileContent } from '../../git/changes';
+import { toRelativePath } from '../../machine/files/relative-path';
 import { isInstructionFile, MAIN_INSTRUCTION_FILE, ROOT_INSTRUCTION_FILES } from '../../rules/base/agent-block';
 import { MAX_CHECKED_FILE_BYTES } from '../../rules/base/limits';
 import { decodeSourceText, looksBinary } from '../../rules/base/source-text';
-import type { FileContent } from '../../git/changes';
-import { toRelativePath } from '../../machine/files/relative-path';
 
 const FOLLOWED_FILE = /(?:^|\/)\.context\/followed\/[^/]+\.md$/;
 

@@ -1,19 +1,20 @@
 /** Loads a project's rules as they are in a commit. */
+
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
+import { CommittedTree, listTreeEntries, type TreeEntry } from '../../git/committed-tree';
 import { sha256Hex } from '../../machine/files/sha256';
 import { formatLocalDay } from '../../markdown/draft';
-import { EMPTY_RULES_CONFIG, parseRulesConfig } from '../../rules/formats/config';
 import { decodeTextFile } from '../../rules/base/decode';
-import { getFollowedFile, parseFollowedFile } from '../../rules/formats/followed-file';
 import { MAX_FOLLOWED_FILE_BYTES, MAX_RULE_FILE_BYTES, MAX_TOTAL_RULE_SIZE } from '../../rules/base/limits';
+import { EMPTY_RULES_CONFIG, parseRulesConfig } from '../../rules/formats/config';
+import { getFollowedFile, parseFollowedFile } from '../../rules/formats/followed-file';
 import { FOLLOWED_RULES_DIR, type Rule, RULES_CONFIG_FILE, RULES_DIR } from '../../rules/formats/model';
 import { getRuleNameFromPath } from '../../rules/formats/rule-file';
 import { parseRuleFolders, type RuleFolderFile } from '../../rules/formats/rule-folder';
 import { createRuleSet, measureRules } from '../../rules/rule-set';
-import { CommittedTree, listTreeEntries, type TreeEntry } from '../../git/committed-tree';
 import type { ProjectRules } from './load-rules';
 import { readWorkingTreeFile } from './working-tree';
 

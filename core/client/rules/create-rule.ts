@@ -1,15 +1,16 @@
 /** Creates a rule file in `.context/rules`. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
+import { requireCheckedOut } from '../../git/sparse-checkout';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { withFileErrors } from '../../machine/files/file-errors';
-import { findExampleWarnings, findWrongExamples } from '../../rules/rule-examples';
 import { formatRuleFile, type RuleDefinition } from '../../rules/formats/format-rule';
 import { type Rule, RULES_DIR } from '../../rules/formats/model';
 import { parseRuleFolders } from '../../rules/formats/rule-folder';
+import { findExampleWarnings, findWrongExamples } from '../../rules/rule-examples';
 import type { ProjectRules } from './load-rules';
-import { requireCheckedOut } from '../../git/sparse-checkout';
 
 /** Builds the rule file's text and parses the result, so that an invalid rule is never written. */
 export function buildRuleFile(
@@ -29,7 +30,10 @@ export function buildRuleFile(
   return { rule, text, warnings: [...problems, ...findExampleWarnings(rule)].map(({ message }) => message) };
 }
 
-/** Writes the rule file. @returns false if the file already has this text */
+/**
+ * Writes the rule file.
+ * @returns false if the file already has this text
+ */
 export async function writeRuleFile(
   root: string,
   rule: Rule,

@@ -1,10 +1,11 @@
 /** Reads what Git knows about the files that are about to be fixed. */
+
 import { lazy } from '../../base/lazy';
+import { type FileAttributes, readAttributes } from '../../git/attributes';
+import { listUnmergedFiles } from '../../git/working-files';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { createBranchHistory } from './branch-evidence';
 import { listSelection } from './project-changes';
-import { type FileAttributes, readAttributes } from '../../git/attributes';
-import { listUnmergedFiles } from '../../git/working-files';
 
 export interface FileGitState {
   readonly attributes: FileAttributes;

@@ -1,4 +1,5 @@
 /** Writes the fixes for the violations that a check found. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
@@ -39,7 +40,10 @@ async function fixFile(request: Omit<FixRequest<FileViolation>, 'content'>): Pro
   return fixedViolations;
 }
 
-/** Fixes each file completely or not at all. @param violations violations that have a fix, with paths relative to `folder` */
+/**
+ * Fixes each file completely or not at all.
+ * @param violations violations that have a fix, with paths relative to `folder`
+ */
 export async function fixFiles(
   folder: string,
   violations: readonly FileViolation[],

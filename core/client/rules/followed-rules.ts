@@ -1,19 +1,20 @@
 /** Reads the pinned rules in `.context/followed`, and checks that the generated files match `rules.yml`. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { listDirectory } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
 import { findAgentBlock, MAIN_INSTRUCTION_FILE } from '../../rules/base/agent-block';
-import type { RulesConfig } from '../../rules/formats/config';
 import { decodeTextFile } from '../../rules/base/decode';
+import { MAX_FOLLOWED_FILE_BYTES, MAX_TOTAL_RULE_SIZE } from '../../rules/base/limits';
+import type { RulesConfig } from '../../rules/formats/config';
 import {
   describeSourceSettings,
   getFollowedFile,
   type ParsedFollowedFile,
   parseFollowedFile,
 } from '../../rules/formats/followed-file';
-import { MAX_FOLLOWED_FILE_BYTES, MAX_TOTAL_RULE_SIZE } from '../../rules/base/limits';
 import {
   FOLLOWED_RULES_DIR,
   isRuleName,

@@ -2,6 +2,7 @@
  * Finds the file that should hold the ctx block in place of an instruction file such as `AGENTS.md`. The instruction
  * file itself must not be edited if another tool generates it, or if it is a symlink that Git checked out as text.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { listDirectory, readSmallFile } from '../../machine/files/regular-file';

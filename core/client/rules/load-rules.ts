@@ -1,4 +1,5 @@
 /** Loads the rules that are in effect in a project. This reads only the working tree, so it works offline. */
+
 import { formatLocalDay } from '../../markdown/draft';
 import type { RulesConfig } from '../../rules/formats/config';
 import { getFollowedFile } from '../../rules/formats/followed-file';

@@ -1,4 +1,5 @@
 /** Combines the checks of several projects whose files overlap. */
+
 import { groupBy } from '../../base/group-by';
 import type { RuleIgnore } from '../../rules/check';
 import { compareLocations, type FileViolation } from '../../rules/evaluate-change';

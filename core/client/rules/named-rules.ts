@@ -1,4 +1,5 @@
 /** Limits a check to the rules that the user named. */
+
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { refersToRule } from '../../rules/formats/model';
@@ -7,7 +8,10 @@ import type { ProjectRules } from './load-rules';
 
 const MAX_REASON_LENGTH = 500;
 
-/** A misspelled name would select no rule, and the check would pass. @throws HubError `usage` */
+/**
+ * A misspelled name would select no rule, and the check would pass.
+ * @throws HubError `usage`
+ */
 export function assertRulesExist(names: readonly string[], projects: readonly ProjectRules[]): void {
   const rules = projects.flatMap(({ set }) => set.rules);
   const unknownName = names.find((name) => !rules.some((rule) => refersToRule(name, rule)));

@@ -1,4 +1,5 @@
 /** Decides whether a file's fixes are safe, and what they change. `ctx check --fix` and the quick fix both ask here. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
@@ -6,14 +7,14 @@ import { toSingleLine } from '../../entry/untrusted-text';
 import { readSmallFile } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { applyFixes, isFixable, type TextFix } from '../../rules/apply-fixes';
+import { hasBinaryExtension, isLfsPointer } from '../../rules/base/lfs';
+import { decodeSourceText, isUnicodeEncoding, mayBeBinary } from '../../rules/base/source-text';
 import { checkText, type RuleViolation } from '../../rules/check';
 import { encodeFix } from '../../rules/encode-fix';
-import { hasBinaryExtension, isLfsPointer } from '../../rules/base/lfs';
 import type { Rule } from '../../rules/formats/model';
 import { compileGlobs } from '../../rules/patterns/globs';
 import { findWrongExamples } from '../../rules/rule-examples';
 import { getRulesForPath } from '../../rules/rule-set';
-import { decodeSourceText, isUnicodeEncoding, mayBeBinary } from '../../rules/base/source-text';
 import { resolveExistingPart } from './checked-files';
 import type { FileGitState } from './file-git-state';
 import type { ProjectRules } from './load-rules';

@@ -1,8 +1,9 @@
 /** A past commit can't be blamed for leaving out a file that didn't exist yet. */
+
 import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
-import { listTreeEntries } from '../../git/committed-tree';
 import { type LoggedCommit, readDeletingCommits } from '../../git/commit-log';
+import { listTreeEntries } from '../../git/committed-tree';
 import type { FileViolation } from '../../rules/evaluate-change';
 
 interface CommitResult {

@@ -1,12 +1,8 @@
 /** Selects the files that a check looks at, and converts their paths from the repository's view to a project's. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import { withFileErrors } from '../../machine/files/file-errors';
-import { toRelativePath } from '../../machine/files/relative-path';
-import type { RuleProblem } from '../../rules/formats/model';
-import { CONTEXT_DIR } from '../project/project-directory';
-import { findRepositoryRoot } from '../../git/repository';
 import type { ChangeSelection } from '../../git/baselines';
 import {
   type ChangedFile,
@@ -15,6 +11,11 @@ import {
   listChangedFiles,
   listRepositoryFiles,
 } from '../../git/changes';
+import { findRepositoryRoot } from '../../git/repository';
+import { withFileErrors } from '../../machine/files/file-errors';
+import { toRelativePath } from '../../machine/files/relative-path';
+import type { RuleProblem } from '../../rules/formats/model';
+import { CONTEXT_DIR } from '../project/project-directory';
 import { collectParentFolders } from './parent-folders';
 import { listFilesWithoutGit } from './working-tree';
 

@@ -1,4 +1,5 @@
 /** Reads the input of the adoption report directly from the hub, regardless of the project's subscription or cache. */
+
 import { ENTRY_TYPES, entryKey, type StoredEntry } from '../../entry/entry';
 import { isRuleVersion } from '../../entry/rule-id';
 import { parseAdoptionEntry } from '../../rules/adoption/adoption-entry';

@@ -1,12 +1,13 @@
 /** Checks past commits against today's rules, to show how often a rule would have interrupted the team. */
+
 import fs from 'node:fs';
 import { onHubError } from '../../base/errors';
-import type { CommitViolation, FileViolation } from '../../rules/evaluate-change';
-import { findRepositoryRoot } from '../../git/repository';
 import { isShallowRepository } from '../../git/baselines';
 import { type LoggedCommit, readCommitLog, readListedCommits } from '../../git/commit-log';
+import { findRepositoryRoot } from '../../git/repository';
 import { findHead, listFolderCommits } from '../../git/revisions';
 import { toRelativePath } from '../../machine/files/relative-path';
+import type { CommitViolation, FileViolation } from '../../rules/evaluate-change';
 import { checkProject } from './check-project';
 import type { CheckedRules } from './match-rules';
 import { findPrematureViolations, type PrematureViolations } from './premature-violations';

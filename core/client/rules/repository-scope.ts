@@ -1,14 +1,15 @@
 /** Finds the selected files in a folder, and the projects in and around it whose rules apply to them. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { isPartialClone } from '../../git/baselines';
+import { isFolderIgnored } from '../../git/changes';
 import { findRepositoryRoot } from '../../git/repository';
 import { createSparseError, listOmittedFiles } from '../../git/sparse-checkout';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { type RuleProblem, RULES_CONFIG_FILE, RULES_DIR, isNamedRule } from '../../rules/formats/model';
-import { checkRuleExamples } from '../../rules/rule-examples';
 import { listSkippedFileProblems } from '../../rules/formats/rule-folder';
-import { isFolderIgnored } from '../../git/changes';
+import { checkRuleExamples } from '../../rules/rule-examples';
 import { listRulePaths, loadCommittedRules } from './committed-rules';
 import { hasRuleFiles } from './has-rule-files';
 import { loadProjectRules, type ProjectRules } from './load-rules';

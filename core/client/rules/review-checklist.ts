@@ -1,4 +1,5 @@
 /** Lists the rules that a reviewer must apply to a change by hand. It runs no check, and reads no changed file. */
+
 import type { Rule, RuleProblem } from '../../rules/formats/model';
 import { findUncheckedRules } from './match-rules';
 import { toProjectChanges } from './project-changes';

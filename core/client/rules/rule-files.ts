@@ -1,16 +1,17 @@
 /** Reads a project's own rule files and its `rules.yml`. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
+import { findRepositoryRoot } from '../../git/repository';
 import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
 import { isReachableDirectory } from '../../machine/files/folders';
 import { readChecked } from '../../machine/files/regular-file';
-import { EMPTY_RULES_CONFIG, parseRulesConfig, type RulesConfig } from '../../rules/formats/config';
 import { decodeTextFile } from '../../rules/base/decode';
 import { MAX_RULE_FILE_BYTES, MAX_RULE_FOLDER_ENTRIES } from '../../rules/base/limits';
+import { EMPTY_RULES_CONFIG, parseRulesConfig, type RulesConfig } from '../../rules/formats/config';
 import { type RuleProblem, RULES_CONFIG_FILE, RULES_DIR } from '../../rules/formats/model';
 import { parseRuleFolders, type RuleFolderFile } from '../../rules/formats/rule-folder';
-import { findRepositoryRoot } from '../../git/repository';
 
 /**
  * Resolves symbolic links, which projects use to share rules between agents. Never follows a link out of the
@@ -23,7 +24,10 @@ function resolveInsideRepository(root: string, file: string): string {
   throw new HubError('bad_data', `${file} links to a location outside the repository. Replace it with a copy.`);
 }
 
-/** @param file a project-relative path @throws HubError if the file is missing, too large or not a regular file */
+/**
+ * @param file a project-relative path
+ * @throws HubError if the file is missing, too large or not a regular file
+ */
 export function readRuleBytes(root: string, file: string, maxBytes = MAX_RULE_FILE_BYTES): Buffer {
   const validate = (stats: fs.Stats): void => {
     if (!stats.isFile()) throw new HubError('bad_data', 'This is not a regular file.');

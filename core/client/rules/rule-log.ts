@@ -1,4 +1,5 @@
 /** Reads shared rules directly from the hub, regardless of the project's subscription or cache. */
+
 import { HubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
 import { ENTRY_TYPES, type StoredEntry } from '../../entry/entry';

@@ -1,4 +1,5 @@
 /** Finds the mistakes in a project's rules that may have cost a file its exception or its protection from a fix. */
+
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { readSmallFileBytes } from '../../machine/files/regular-file';

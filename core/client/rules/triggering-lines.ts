@@ -1,4 +1,5 @@
 /** Reads the changed files for the rules about changes that depend on a changed line. */
+
 import type { ChangedFile } from '../../git/changes';
 import type { TriggeringLines } from '../../rules/checks/change-check';
 import {

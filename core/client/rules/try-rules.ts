@@ -1,11 +1,12 @@
 /** Tries rules against today's code and recent history, without changing anything. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { groupBy } from '../../base/group-by';
-import type { SkipCounts } from '../../rules/patterns/skip';
-import { findExampleWarnings, findWrongExamples } from '../../rules/rule-examples';
 import type { FileViolation } from '../../rules/evaluate-change';
 import { getFileChecks, hasChecks, hasPatterns, type Rule, type RuleProblem } from '../../rules/formats/model';
+import type { SkipCounts } from '../../rules/patterns/skip';
+import { findExampleWarnings, findWrongExamples } from '../../rules/rule-examples';
 import { getLanguageName } from '../../syntax/lexer';
 import { checkProject } from './check-project';
 import { type CheckedRules, groupFilesByRule, matchFilesToRules } from './match-rules';

@@ -1,12 +1,13 @@
 /** Lists and reads working tree files for a rule check. Never follows symbolic links. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
+import type { FileContent } from '../../git/changes';
 import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
 import { NO_FOLLOW, NO_WAIT } from '../../machine/files/platform';
 import { BINARY_PROBE_BYTES } from '../../rules/base/decode';
 import { looksBinary } from '../../rules/base/source-text';
-import type { FileContent } from '../../git/changes';
 
 /** Enough for nearly any source file, and for telling that a larger file is binary. */
 const FIRST_READ_BYTES = 256 * 1024;

@@ -2,28 +2,29 @@
  * Joins a hub by signing in with the company's OpenID provider, using the authorization code flow with PKCE. The ID
  * token takes the place of an invitation, and the machine still generates its own secret.
  */
+
 import { once } from 'node:events';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import * as openid from 'openid-client';
 import { getErrorMessage, HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
+import { shellQuote } from '../../base/shell-quote';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
+import { getMachineName } from '../../machine/machine-name';
 import { mintToken } from '../../machine/mint-token';
 import { describeProviderError, discoverProvider, isSecureUrl, selectScopes } from '../../machine/openid-provider';
 import { deriveNonce, formatPublicAddress, type PublicAddress } from '../../protocol/public-address';
 import { type ProviderSettings, SIGN_IN_PATH, signedInSchema, type SignInSettings } from '../../protocol/sign-in';
 import { CERTIFICATE_AUTHORITY, parseToken } from '../../protocol/token';
 import { startReadMarks } from '../cache/read-marks';
-import { getMachineName } from '../../machine/machine-name';
 import { type JoinedHub, type KnownHub, readJoinedHubs, updateKnownHubs } from '../state/joined-hubs';
 import { filterUsableAddresses, openFirstReachable } from '../transport/address-failover';
 import { withSession } from '../transport/hub-session';
 import { scheduleRenewal, withRenewalLock } from '../transport/sign-in-renewal';
 import { sendSignInRequest, SIGN_IN_RETRY_MS } from '../transport/sign-in-request';
-import { shellQuote } from '../../base/shell-quote';
 
 /** Shorter than the time that the hub allows for a whole sign-in. */
 const BROWSER_TIMEOUT_MS = 10 * 60_000;
@@ -37,7 +38,10 @@ interface RedirectListener {
   readonly uri: string;
   /** Resolves with the redirect address and the provider's parameters. */
   readonly redirect: Promise<URL>;
-  /** Takes an address that the user copied from the browser. @returns false if it isn't from this sign-in */
+  /**
+   * Takes an address that the user copied from the browser.
+   * @returns false if it isn't from this sign-in
+   */
   readonly acceptPasted: (text: string) => boolean;
   readonly close: () => void;
 }
@@ -176,7 +180,10 @@ const isSameHub = (knownHub: KnownHub, { trust, addresses }: PublicAddress): boo
   knownHub.trust === trust &&
   (trust !== CERTIFICATE_AUTHORITY || addresses.every((address) => knownHub.addresses.includes(address)));
 
-/** Signs in. A machine that has joined the hub before keeps its name and its projects' tokens. @throws HubError */
+/**
+ * Signs in. A machine that has joined the hub before keeps its name and its projects' tokens.
+ * @throws HubError
+ */
 export async function signInWithBrowser(
   hub: PublicAddress,
   settings: SignInSettings,

@@ -3,6 +3,7 @@
  * history, where it would look like an entry that was never shared. So each retracted ID is taken in the new project by
  * a placeholder, which is retracted too. That way every clone and CI job learns of it, whatever its version of ctx.
  */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../base/errors';
 import { isAdoptionEntry } from '../../entry/adoption-id';
@@ -10,16 +11,16 @@ import { type EntryType, isMark } from '../../entry/entry';
 import { getRuleEntryId } from '../../entry/rule-id';
 import { sha256Hex } from '../../machine/files/sha256';
 import { isDerivedId, isRevisionId } from '../../markdown/model';
-import { getTextForms, listForms } from '../project/legacy-text';
 import { fromWireError } from '../../protocol/responses';
-import { createPlaceholder, PLACEHOLDER_TEXT } from '../outbox/retraction-placeholder';
+import { deriveVersionId } from '../outbox/build-version';
 import type { VersionIndex } from '../outbox/entry-versions';
+import { createPlaceholder, PLACEHOLDER_TEXT } from '../outbox/retraction-placeholder';
 import { wasRetracted, createWithheldRecord, type SharedRecord } from '../outbox/share-ledger';
+import { getTextForms, listForms } from '../project/legacy-text';
 import { getLocalId, readLocalEntries } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 import type { HubSession } from '../transport/hub-session';
 import { readSyncPages } from '../transport/sync-pages';
-import { deriveVersionId } from '../outbox/build-version';
 
 export interface ProjectIds {
   /** The IDs of the readable entries, and of the versions that they supersede. */

@@ -1,4 +1,5 @@
 /** Decides which project on the hub a folder connects to, and records the name for other clones. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
@@ -7,6 +8,7 @@ import { toSingleLine } from '../../entry/untrusted-text';
 import { PROJECT_FILE } from '../../git/project-settings';
 import { isSameRepository } from '../../git/remote-url';
 import type { Env } from '../../machine/files/platform';
+import { normalizeProjectName } from '../../machine/lookup/typed-names';
 import { getDefaultProjectName, type ProjectPaths } from '../project/project-directory';
 import {
   type ProjectLocation,
@@ -16,7 +18,6 @@ import {
   writeProjectFile,
 } from '../project/project-file';
 import { suggestProjectName } from '../project/project-name';
-import { normalizeProjectName } from '../../machine/lookup/typed-names';
 import { findPreviousFolder, readConnection, readFolderConnection } from '../state/connection-file';
 import { findMainProject } from '../state/worktree-link';
 import type { FindProjectUse } from './project-use';
@@ -174,7 +175,10 @@ export async function chooseProject(request: ChoiceRequest): Promise<ProjectChoi
     : confirmRecordedName(record, request, location, previousFolder?.realRoot);
 }
 
-/** Writes the project file if it should change. @returns whether it did */
+/**
+ * Writes the project file if it should change.
+ * @returns whether it did
+ */
 export async function recordChoice(paths: ProjectPaths, { record }: ProjectChoice): Promise<boolean> {
   if (record === undefined) return false;
   const currentRecord = await readProjectFile(paths).catch(onHubError(() => undefined));

@@ -1,4 +1,5 @@
 /** Finds out which of this machine's hubs is at a new address. Sends no token, because the server could be anyone's. */
+
 import { createPublicKey, randomBytes, verify } from 'node:crypto';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';

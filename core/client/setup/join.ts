@@ -2,24 +2,25 @@
  * Joins a hub with an invitation. The machine generates its own secret, verifies the hub's identity, and sends only a
  * digest of the secret.
  */
+
 import { HubError, onHubError } from '../../base/errors';
-import { shellQuote } from '../../base/shell-quote';
-import { type AccessString, type Invitation, deriveInvitationToken } from '../../protocol/invitation';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
-import { CERTIFICATE_AUTHORITY, formatToken, requireToken, type Token } from '../../protocol/token';
+import { shellQuote } from '../../base/shell-quote';
 import { type Env, userHome } from '../../machine/files/platform';
-import { writeConnection } from '../state/connection-file';
-import { getMoveStamp } from '../state/hub-moves';
+import { sha256Hex } from '../../machine/files/sha256';
+import { getMachineName } from '../../machine/machine-name';
+import { mintToken } from '../../machine/mint-token';
+import { type AccessString, type Invitation, deriveInvitationToken } from '../../protocol/invitation';
+import { formatPublicAddress } from '../../protocol/public-address';
+import { CERTIFICATE_AUTHORITY, formatToken, requireToken, type Token } from '../../protocol/token';
 import { startReadMarks } from '../cache/read-marks';
 import { requireProject } from '../project/project-directory';
-import { sha256Hex } from '../../machine/files/sha256';
-import { mintToken } from '../../machine/mint-token';
-import { getMachineName } from '../../machine/machine-name';
-import { type HubSession, withSession } from '../transport/hub-session';
+import { writeConnection } from '../state/connection-file';
+import { getMoveStamp } from '../state/hub-moves';
 import { type JoinedHub, readJoinedHubs, type KnownHub, updateKnownHubs } from '../state/joined-hubs';
 import { openFirstReachable, filterUsableAddresses } from '../transport/address-failover';
+import { type HubSession, withSession } from '../transport/hub-session';
 import { openWithRenewal } from '../transport/sign-in-renewal';
-import { formatPublicAddress } from '../../protocol/public-address';
 
 interface JoinContext {
   readonly env: Env;

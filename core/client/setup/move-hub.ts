@@ -1,4 +1,5 @@
 /** Switches this machine and all its projects to a hub's new address. */
+
 import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -14,8 +15,8 @@ import { pruneCaches } from '../cache/cache-lifecycle';
 import { catchUp } from '../cache/catch-up';
 import type { ConnectedProject } from '../state/connected-projects';
 import { readFolderConnection, writeConnection } from '../state/connection-file';
-import { isMoveOf, listHubNames, readHubMoves, saveHubMove } from '../state/hub-moves';
 import type { HubFolder } from '../state/hub-folder';
+import { isMoveOf, listHubNames, readHubMoves, saveHubMove } from '../state/hub-moves';
 import { updateKnownHubs } from '../state/joined-hubs';
 import { filterUsableAddresses } from '../transport/address-failover';
 import { openSession } from '../transport/hub-session';

@@ -2,12 +2,15 @@
  * Recovers a project's previous hub folders after the project was moved or the user's key was lost, as happens when a
  * container is rebuilt.
  */
+
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { parseEntryLines } from '../../entry/entry';
 import { HubError } from '../../base/errors';
+import { parseEntryLines } from '../../entry/entry';
 import type { Env } from '../../machine/files/platform';
 import { readRegularFile } from '../../machine/files/regular-file';
+import { Outbox } from '../outbox/outbox';
+import { readLedger } from '../outbox/share-ledger';
 import {
   type Connection,
   readFolderConnection,
@@ -15,8 +18,6 @@ import {
   writeConnection,
 } from '../state/connection-file';
 import { type HubFolder, ensureHubFolder, OUTBOX_FILE, listOtherFolders } from '../state/hub-folder';
-import { Outbox } from '../outbox/outbox';
-import { readLedger } from '../outbox/share-ledger';
 
 /** Migrates the previous hub folder after a project was moved or copied. Received entries are synced again. */
 export async function migrateMovedProject(previousFolder: HubFolder, env: Env): Promise<Connection> {

@@ -1,7 +1,10 @@
 /** Lets a user who has joined a hub read its entries from any folder, through a read-only project in `~/.ctx`. */
+
 import fs from 'node:fs';
 import { HubError } from '../../base/errors';
 import { ctxHome, type Env, PRIVATE_DIR_MODE, userHome } from '../../machine/files/platform';
+import { findProject, projectPaths, type ProjectPaths } from '../project/project-directory';
+import { findReadableProject, findRepository } from '../records/find-project';
 import {
   createNotConnectedError,
   readConnection,
@@ -9,8 +12,6 @@ import {
   writeConnection,
 } from '../state/connection-file';
 import { readJoinedHubs } from '../state/joined-hubs';
-import { findProject, projectPaths, type ProjectPaths } from '../project/project-directory';
-import { findReadableProject, findRepository } from '../records/find-project';
 
 const getReadOnlyRoot = (env: Env): string => ctxHome(env, 'anywhere');
 

@@ -1,11 +1,23 @@
 /** Connects a project to a hub: requests a token, verifies it, and saves the signed connection. */
+
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Subscription } from '../../protocol/read-access';
 import { HubError, onHubError } from '../../base/errors';
+import { REQUEST_TIMEOUT_MS } from '../../base/limits';
+import { pluralize } from '../../base/units';
 import { toUserAndMachine } from '../../entry/entry';
+import { readRepositoryId } from '../../git/file-history';
+import { PROJECT_FILE } from '../../git/project-settings';
 import type { Env } from '../../machine/files/platform';
+import type { Subscription } from '../../protocol/read-access';
+import { CERTIFICATE_AUTHORITY, splitTrust, type Trust } from '../../protocol/token';
 import { replaceConnection } from '../cache/cache-lifecycle';
 import { startReadMarks } from '../cache/read-marks';
+import { readVersions } from '../outbox/entry-versions';
+import { Outbox } from '../outbox/outbox';
+import type { SharedRecord } from '../outbox/share-ledger';
+import type { ProjectPaths } from '../project/project-directory';
+import { isProjectFileCommitted } from '../project/project-file';
+import { suggestProjectName } from '../project/project-name';
 import {
   buildFolderClientName,
   getClientId,
@@ -16,24 +28,13 @@ import {
   type Connection,
 } from '../state/connection-file';
 import { archiveLedger, ensureHubFolder } from '../state/hub-folder';
-import { type HubSession, withSession, openSession } from '../transport/hub-session';
-import { openJoinedSession } from './join';
 import type { JoinedHub } from '../state/joined-hubs';
-import type { ProjectPaths } from '../project/project-directory';
-import { readRepositoryId } from '../../git/file-history';
-import { suggestProjectName } from '../project/project-name';
-import { PROJECT_FILE } from '../../git/project-settings';
-import type { SharedRecord } from '../outbox/share-ledger';
-import { REQUEST_TIMEOUT_MS } from '../../base/limits';
-import { pluralize } from '../../base/units';
-import { readVersions } from '../outbox/entry-versions';
-import { Outbox } from '../outbox/outbox';
 import { openProjectSession } from '../transport/address-failover';
+import { type HubSession, withSession, openSession } from '../transport/hub-session';
 import { carryRetractions, readProjectIds } from './carry-retractions';
 import { chooseProject, type ProjectChoice, recordChoice } from './choose-project';
+import { openJoinedSession } from './join';
 import { type FindProjectUse, findUseByClients, findUseByEntries } from './project-use';
-import { CERTIFICATE_AUTHORITY, splitTrust, type Trust } from '../../protocol/token';
-import { isProjectFileCommitted } from '../project/project-file';
 
 interface RegistrationOptions {
   /** The name that the user chose. For the default, see {@link chooseProject}. */
@@ -115,7 +116,10 @@ async function verifyToken({ address, token, trust }: IssuedToken, signal: Abort
 export const readPreviousConnection = (paths: ProjectPaths, env: Env): Promise<Connection | undefined> =>
   readOwnConnection(paths, env).catch(onHubError(() => undefined, 'config'));
 
-/** Carries retractions over from the former project. @returns records for the new ledger */
+/**
+ * Carries retractions over from the former project.
+ * @returns records for the new ledger
+ */
 async function protectRetractedText(
   paths: ProjectPaths,
   env: Env,

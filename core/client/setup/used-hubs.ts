@@ -1,4 +1,5 @@
 /** Lists the hubs that this machine uses, whether it joined them or connected projects with the admin token. */
+
 import type { Env } from '../../machine/files/platform';
 import type { PublicAddress } from '../../protocol/public-address';
 import { type ConnectedProject, listConnectedProjects } from '../state/connected-projects';

@@ -1,19 +1,20 @@
 /**
  * Creates a sign-in link for the web UI. Browsers can't verify a pinned hub key, so a local relay forwards requests.
  */
+
 import { once } from 'node:events';
 import net from 'node:net';
 import { pipeline } from 'node:stream';
-import { type HubAddress, parseHubAddress } from '../../protocol/hub-address';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
-import { getLocalWebUiAddress } from '../../protocol/web-api';
-import { CERTIFICATE_AUTHORITY, type Trust } from '../../protocol/token';
 import type { Env } from '../../machine/files/platform';
+import { type HubAddress, parseHubAddress } from '../../protocol/hub-address';
+import { CERTIFICATE_AUTHORITY, type Trust } from '../../protocol/token';
+import { getLocalWebUiAddress } from '../../protocol/web-api';
+import type { ProjectPaths } from '../project/project-directory';
 import { requireConnection } from '../state/connection-file';
+import { openProjectSession } from '../transport/address-failover';
 import { dialHub } from '../transport/connect';
 import { withSession } from '../transport/hub-session';
-import { openProjectSession } from '../transport/address-failover';
-import type { ProjectPaths } from '../project/project-directory';
 
 /** The hosts that a browser can reach directly. A hub on another local address, such as 127.0.0.2, needs the relay. */
 const DIRECT_HOSTS: readonly string[] = ['localhost', '127.0.0.1', '::1'];

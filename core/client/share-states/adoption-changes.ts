@@ -2,31 +2,32 @@
  * Determines which adoption entries a checkout publishes. The default branch speaks for the project: through the
  * repository token if there is one, and otherwise through the working copy whose rule files changed last.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
+import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
 import { getAdoptionKey, isAdoptionIdOf, toAdoptionId, toAdoptionKey } from '../../entry/adoption-id';
 import type { PublishedEntry, StoredEntry } from '../../entry/entry';
+import { getUtcTimestamp } from '../../entry/entry-time';
+import { isOnDefaultBranch } from '../../git/default-branch';
+import { readLastCommit } from '../../git/file-history';
+import { findRepositoryRoot } from '../../git/repository';
 import { sha256Hex } from '../../machine/files/sha256';
 import { formatAdoptionEntry, formatEndedAdoptionEntry } from '../../rules/adoption/adoption-entry';
 import { describeAdoption } from '../../rules/adoption/adoption-facts';
-import { describeSourceSettings, getFollowedFile } from '../../rules/formats/followed-file';
 import { isReviewedVersion } from '../../rules/following/hub-rules';
+import { describeSourceSettings, getFollowedFile } from '../../rules/formats/followed-file';
 import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/formats/model';
-import { findRepositoryRoot } from '../../git/repository';
-import { isOnDefaultBranch } from '../../git/default-branch';
 import {
   type CheckoutCommit,
   isOutdatedCheckout,
   parseCheckoutCommit,
   readCheckoutCommit,
 } from '../history/checkout-commit';
-import { onHubError } from '../../base/errors';
-import { readLastCommit } from '../../git/file-history';
 import { readFollowedFile } from '../rules/followed-rules';
 import { loadLocalRules } from '../rules/rule-files';
 import type { ProjectLog } from '../rules/rule-log';
-import { getUtcTimestamp } from '../../entry/entry-time';
 
 export interface AdoptionReporter {
   readonly root: string;

@@ -1,7 +1,7 @@
 /** Reads a shared decision record's committed texts, as `entry-history.ts` does for the entries in `.context`. */
+
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
-import { parseRecordContent } from '../../text/record-content';
 import { readGitBlobs } from '../../git/changes';
 import { listTreeEntries } from '../../git/committed-tree';
 import { listFileVersions } from '../../git/file-history';
@@ -9,6 +9,7 @@ import { sha256, sha256Hex } from '../../machine/files/sha256';
 import { deriveRecordId } from '../../records/identity';
 import { readRecords } from '../../records/read-records';
 import type { DecisionRecord, FileTree } from '../../records/record';
+import { parseRecordContent } from '../../text/record-content';
 import type { CommittedText } from '../history/entry-history';
 import { toSharedForm } from './record-items';
 

@@ -1,8 +1,12 @@
 /** Finds a shared version among an item's committed texts. No I/O. */
+
 import type { CommittedText } from '../history/entry-history';
 import type { EntryVersion } from '../outbox/entry-versions';
 
-/** Whether any of the commits contains the newest version. @param commits the commits to search, newest first */
+/**
+ * Whether any of the commits contains the newest version.
+ * @param commits the commits to search, newest first
+ */
 export function containsNewestVersion(
   commits: readonly Pick<CommittedText, 'sha256'>[],
   chain: readonly EntryVersion[],

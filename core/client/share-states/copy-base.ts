@@ -2,14 +2,12 @@
  * Determines whether the imported copy of a decision record is based on the newest shared version. That version may be
  * the record as it was written, or a copy that was never committed, so only the record's own history can tell.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import { MAX_CONTENT_BYTES } from '../../base/limits';
 import type { PublishedEntry } from '../../entry/entry';
-import { parseRecordContent } from '../../text/record-content';
-import { getField } from '../../text/parse';
-import { removeField } from '../../text/edit';
 import { getDeclaredStage } from '../../entry/status';
 import { readGitBlobs } from '../../git/changes';
 import { listFileVersions } from '../../git/file-history';
@@ -19,18 +17,21 @@ import { isRemoval } from '../../lifecycle/verdicts';
 import { sha256 } from '../../machine/files/sha256';
 import { formatLocalDate } from '../../markdown/draft';
 import { removeFormatting } from '../../markdown/formatting';
+import { removeFrontMatterComments } from '../../markdown/front-matter-comments';
 import { formatRecordContent } from '../../records/content';
 import { readRecords } from '../../records/read-records';
 import type { FileTree } from '../../records/record';
 import { decodeTextFile } from '../../rules/base/decode';
+import { removeField } from '../../text/edit';
+import { getField } from '../../text/parse';
+import { parseRecordContent } from '../../text/record-content';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { formatSourceLine, matchesImportRecord, readImportHistoryText } from '../project/import-history';
 import type { ProjectPaths } from '../project/project-directory';
 import { findImportRecord, readImportSource } from '../project/stale-copies';
 import { MAX_COMMITS } from './committed-records';
-import type { SharedTexts } from './shared-texts';
 import { containsNewestVersion } from './committed-version';
-import { removeFrontMatterComments } from '../../markdown/front-matter-comments';
+import type { SharedTexts } from './shared-texts';
 
 type Copy = Pick<PublishedEntry, 'id' | 'content'>;
 

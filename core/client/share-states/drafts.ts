@@ -1,8 +1,11 @@
 /** Compares a project's drafts with its default branch, which decides what counts. */
+
 import { onHubError } from '../../base/errors';
 import { type EntryType, getTitle } from '../../entry/entry';
 import { findDefaultBranch } from '../../git/default-branch';
 import { readCommitTime } from '../../git/file-history';
+import { type Versions, type Version, listOpenDrafts } from '../../lifecycle/lifecycle';
+import { isRemoval } from '../../lifecycle/verdicts';
 import { CachedVersions } from '../../machine/cache-db/version-source';
 import { removeFormatting } from '../../markdown/formatting';
 import { findProjectCache } from '../cache/project-cache';
@@ -13,8 +16,6 @@ import type { HubFolder } from '../state/hub-folder';
 import type { ItemFacts } from './project-item';
 import { SharedTexts } from './shared-texts';
 import { listVersionIds, VersionHistory } from './version-base';
-import { type Versions, type Version, listOpenDrafts } from '../../lifecycle/lifecycle';
-import { isRemoval } from '../../lifecycle/verdicts';
 
 type VersionedItem = Pick<ItemFacts, 'id' | 'type' | 'versions'>;
 type TipReader = (type: EntryType) => Promise<ReadonlyMap<string, TextForms> | undefined>;

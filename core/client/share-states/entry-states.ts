@@ -1,26 +1,27 @@
 /** Determines the share state of a project's entries. Edits are only detected here, never shared automatically. */
+
 import { lazy } from '../../base/lazy';
 import { type EntryType, getTitle } from '../../entry/entry';
 import { getDeclaredStage } from '../../entry/status';
+import { isRemoval } from '../../lifecycle/verdicts';
 import { removeFormatting } from '../../markdown/formatting';
 import { isDerivedId, type TaskState } from '../../markdown/model';
 import { getSharedContent } from '../../markdown/parse';
-import { isRemoval } from '../../lifecycle/verdicts';
 import { computeSimilarity } from '../../search/query';
+import { parseRecordContent } from '../../text/record-content';
 import { isDeletedInCommits, readBranchIds, readBranchTip } from '../history/entry-history';
 import { getProvenance } from '../history/provenance';
+import { isWithheldText } from '../outbox/build-version';
 import { comesFromRuleFiles, listUnseenIds, type VersionIndex } from '../outbox/entry-versions';
 import { getTextAsShared, getTextForms } from '../project/legacy-text';
 import { readLocalEntries } from '../project/local-entries';
 import { projectPaths } from '../project/project-directory';
+import { isMirrored } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
+import type { ProjectItem, ItemFacts } from './project-item';
 import { SharedTexts } from './shared-texts';
 import { isUnchanged, type ItemComparer, StateResolver } from './state-resolver';
-import type { ProjectItem, ItemFacts } from './project-item';
 import { listVersionIds, VersionHistory } from './version-base';
-import { isWithheldText } from '../outbox/build-version';
-import { parseRecordContent } from '../../text/record-content';
-import { isMirrored } from '../state/connection-file';
 
 export interface ComparedEntry {
   readonly id: string;

@@ -2,6 +2,7 @@
  * Remembers what Git has shown about each entry, until a ref changes. Reading the history takes far longer than a
  * search, and an entry can differ from its shared version for weeks. The file holds no text of any entry.
  */
+
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import type { Evidence } from '../../entry/share-state';

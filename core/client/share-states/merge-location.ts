@@ -2,29 +2,33 @@
  * Finds out whether a shared version has reached the default branch. It answers only when Git leaves no doubt, because
  * the answer can lead a user to retire an entry.
  */
+
 import path from 'node:path';
-import { lazy } from '../../base/lazy';
 import { onHubError } from '../../base/errors';
+import { lazy } from '../../base/lazy';
 import { isRuleEntryId } from '../../entry/rule-id';
 import type { Evidence } from '../../entry/share-state';
+import { hasCommittedPath } from '../../git/committed-files';
 import { type DefaultBranch, findDefaultBranch, readLastFetchTime } from '../../git/default-branch';
 import { hasShallowHistory, readCommitTime } from '../../git/file-history';
 import { findRepositoryRoot } from '../../git/repository';
-import { listOtherWorktrees } from '../../git/worktrees';
-import { hasCommittedPath } from '../../git/committed-files';
 import { listStashCommits } from '../../git/revisions';
-import { repositoryClientName } from '../../protocol/roles';
+import { listOtherWorktrees } from '../../git/worktrees';
 import { isRemoval } from '../../lifecycle/verdicts';
 import { isDerivedId } from '../../markdown/model';
+import { repositoryClientName } from '../../protocol/roles';
 import { getProvenance, readCachedRepositoryId } from '../history/provenance';
 import type { HubFolder } from '../state/hub-folder';
-import type { SharedTexts } from './shared-texts';
 import type { ItemFacts } from './project-item';
+import type { SharedTexts } from './shared-texts';
 import { isFromOwnFile, isRestoredAfter, removeStaleWarning } from './version-base';
 
 /** Reads an entry's or rule's text from Git. Each function returns text in the form that would be shared. */
 export interface ItemHistory {
-  /** @param refs revisions in `git log` syntax @returns the committed texts, or undefined if Git fails */
+  /**
+   * @param refs revisions in `git log` syntax
+   * @returns the committed texts, or undefined if Git fails
+   */
   readonly listTexts: (item: ItemFacts, refs: readonly string[]) => Promise<readonly string[] | undefined>;
   /** Like `listTexts`, with each text's commit. */
   readonly listCommits: (

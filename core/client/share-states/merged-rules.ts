@@ -3,6 +3,7 @@
  * repository token, so the CI job publishes a rule from the main branch even if a user has already shared the same
  * text.
  */
+
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { PublishedEntry, StoredEntry } from '../../entry/entry';
 import { groupRuleVersions } from '../../entry/rule-id';
@@ -10,6 +11,7 @@ import { repositoryClientName } from '../../protocol/roles';
 import { isReviewedVersion, type ProjectRuleLog } from '../../rules/following/hub-rules';
 import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
 import { isOutdatedCheckout, parseCheckoutCommit, readCheckoutCommit } from '../history/checkout-commit';
+import { buildVersion, deriveVersionId } from '../outbox/build-version';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { createPlaceholder } from '../outbox/retraction-placeholder';
 import { readRuleLog } from '../rules/rule-log';
@@ -18,12 +20,11 @@ import type { HubFolder } from '../state/hub-folder';
 import { openProjectSession } from '../transport/address-failover';
 import { type HubSession, withSession } from '../transport/hub-session';
 import { planAdoption } from './adoption-changes';
+import type { ProjectItem } from './project-item';
 import type { ProjectStates } from './project-states';
 import { readRuleHistory } from './rule-history';
 import { readRuleStates } from './rule-states';
 import { isWithheldRule, readRuleVersions, toRuleText } from './rule-versions';
-import { buildVersion, deriveVersionId } from '../outbox/build-version';
-import type { ProjectItem } from './project-item';
 
 export interface MergedRules {
   /** Rule versions, followed by adoption entries. */

@@ -1,16 +1,17 @@
 /** Tells moved entries from deleted ones. Only a deleted entry may be retired for its readers. */
+
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import type { EntryType } from '../../entry/entry';
 import { getDeclaredStage } from '../../entry/status';
+import { findFilesWithText } from '../../git/grep';
+import { findGit } from '../../git/process';
+import { findRepositoryRoot } from '../../git/repository';
 import { rethrowFileError } from '../../machine/files/file-errors';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { isDerivedId } from '../../markdown/model';
 import { hasHeadingEntries, parseContext } from '../../markdown/parse';
-import { findGit } from '../../git/process';
-import { findRepositoryRoot } from '../../git/repository';
-import { findFilesWithText } from '../../git/grep';
 import { getLocalId } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 
@@ -32,7 +33,10 @@ async function findFilesContaining(root: string, texts: readonly string[]): Prom
   return files.map((file) => path.resolve(root, file));
 }
 
-/** Searches the working tree for the entries. @returns a message for each entry that still exists elsewhere */
+/**
+ * Searches the working tree for the entries.
+ * @returns a message for each entry that still exists elsewhere
+ */
 export async function findMovedEntries<E extends MissingEntry>(
   paths: ProjectPaths,
   project: string,

@@ -1,10 +1,11 @@
 /** Finds the entries that 0.4.0 or earlier has shared along with text that isn't part of them. */
-import type { EntryType } from '../../entry/entry';
+
 import { scanBlocks } from '../../base/blocks';
+import type { EntryType } from '../../entry/entry';
+import { sha256Hex } from '../../machine/files/sha256';
 import { findCommentedOutEntries, findCommentedOutItems } from '../../markdown/entry-bounds';
 import { hasHeadingEntries } from '../../markdown/parse';
 import { removeReferenceTitles } from '../../text/reference-titles';
-import { sha256Hex } from '../../machine/files/sha256';
 import type { IndexedEntry } from '../local-index/indexed-entry';
 import type { VersionIndex } from '../outbox/entry-versions';
 import { getTextForms } from '../project/legacy-text';

@@ -1,8 +1,8 @@
 import type { EntryType } from '../../entry/entry';
 import type { NewerVersion, ShareState } from '../../entry/share-state';
+import type { DecisionRecord } from '../../records/record';
 import type { DeclaredStage } from '../../text/status';
 import type { EntryVersion } from '../outbox/entry-versions';
-import type { DecisionRecord } from '../../records/record';
 import { getTextAsShared } from '../project/legacy-text';
 
 /** What the files and the ledger say about an entry or rule, before they are compared. */

@@ -2,11 +2,14 @@
  * Determines the share state of all of a project's entries and rules, and what keeps any of them from being shared. The
  * rule engine is loaded only if the project uses rules.
  */
+
 import { ENTRY_TYPES } from '../../entry/entry';
 import { getDeclaredStage } from '../../entry/status';
 import { findSuccessorReference, findUntitledReferences, isSupersededBy } from '../../lifecycle/references';
 import { sha256Hex } from '../../machine/files/sha256';
+import { isDerivedId } from '../../markdown/model';
 import { comesFromRuleFiles, readVersions, type VersionIndex } from '../outbox/entry-versions';
+import { wasRetracted } from '../outbox/share-ledger';
 import { readImportHistory } from '../project/import-history';
 import { type LocalEntry, readLocalEntries } from '../project/local-entries';
 import { hasRuleFiles } from '../rules/has-rule-files';
@@ -16,8 +19,6 @@ import { findMovedEntries } from './moved-entries';
 import { findOversharedEntries, type OversharedEntry } from './overshared-text';
 import { getComparedText, type ProjectItem } from './project-item';
 import { listVersionIds } from './version-base';
-import { wasRetracted } from '../outbox/share-ledger';
-import { isDerivedId } from '../../markdown/model';
 
 export interface ProjectStates {
   readonly items: readonly ProjectItem[];
@@ -77,7 +78,10 @@ async function findNewSuccessorRecords(
     .map((record) => ({ ...records.toFacts(record), state: 'local', hasUnsharedEdit: false }));
 }
 
-/** Adds what only the files show. @param states the state of each of the entries, in order, and then of missing ones */
+/**
+ * Adds what only the files show.
+ * @param states the state of each of the entries, in order, and then of missing ones
+ */
 function addFileFacts(
   states: readonly ProjectItem[],
   entries: readonly EntryFacts[],
@@ -124,7 +128,10 @@ export async function compareEntries(
   };
 }
 
-/** Like {@link readProjectStates}, but without the rules. @param known what the caller has already read */
+/**
+ * Like {@link readProjectStates}, but without the rules.
+ * @param known what the caller has already read
+ */
 export async function readProjectEntryStates(
   folder: HubFolder,
   project: string,

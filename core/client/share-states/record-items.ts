@@ -1,7 +1,7 @@
 /** Matches the working tree's decision records with the versions that the project has shared. */
+
 import path from 'node:path';
 import { getTitle } from '../../entry/entry';
-import { parseRecordContent } from '../../text/record-content';
 import { findRecordPath } from '../../entry/record-source';
 import { getDeclaredStage } from '../../entry/status';
 import { isRemoval } from '../../lifecycle/verdicts';
@@ -9,19 +9,20 @@ import type { Env } from '../../machine/files/platform';
 import { readSmallFileBytes } from '../../machine/files/regular-file';
 import { sha256, sha256Hex } from '../../machine/files/sha256';
 import { removeFormatting } from '../../markdown/formatting';
+import { removeFrontMatterComments } from '../../markdown/front-matter-comments';
 import { formatRecordContent, listRecordContents } from '../../records/content';
 import { deriveRecordId, type KnownEntry } from '../../records/identity';
 import type { DecisionRecord, RecordCollection, RecordLocation } from '../../records/record';
 import { decodeTextFile } from '../../rules/base/decode';
+import { parseRecordContent } from '../../text/record-content';
 import type { EntryVersion, VersionIndex } from '../outbox/entry-versions';
+import { wasRetracted } from '../outbox/share-ledger';
 import type { ProjectPaths } from '../project/project-directory';
 import { loadRecords } from '../records/load-records';
+import { matchRenamedRecords } from '../records/match-renamed';
 import { findHubFolder, type HubFolder } from '../state/hub-folder';
 import type { ItemFacts, ProjectItem } from './project-item';
 import { SharedTexts } from './shared-texts';
-import { wasRetracted } from '../outbox/share-ledger';
-import { removeFrontMatterComments } from '../../markdown/front-matter-comments';
-import { matchRenamedRecords } from '../records/match-renamed';
 
 interface SharedChain extends KnownEntry {
   readonly versions: readonly EntryVersion[];

@@ -2,20 +2,21 @@
  * Reads earlier versions of a project's rules from Git. ctx uses this history to tell an edit from an outdated
  * checkout.
  */
+
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import { toRuleEntryId } from '../../entry/rule-id';
+import { readGitBlobs } from '../../git/changes';
+import { listCommittedFiles } from '../../git/committed-files';
+import { type FileChange, listFileChanges } from '../../git/file-changes';
+import { listMissingBlobs } from '../../git/missing-history';
+import { findRepositoryRoot } from '../../git/repository';
 import { sha256Hex } from '../../machine/files/sha256';
 import { MAX_RULE_FILE_BYTES } from '../../rules/base/limits';
 import type { Rule } from '../../rules/formats/model';
 import { formatDeletedRuleEntry, formatRuleEntry } from '../../rules/formats/rule-entry';
 import { getRuleNameFromPath } from '../../rules/formats/rule-file';
 import { parseRuleFolders } from '../../rules/formats/rule-folder';
-import { findRepositoryRoot } from '../../git/repository';
-import { readGitBlobs } from '../../git/changes';
-import { listCommittedFiles } from '../../git/committed-files';
-import { type FileChange, listFileChanges } from '../../git/file-changes';
-import { listMissingBlobs } from '../../git/missing-history';
 
 const MAX_COMMITS = 200;
 

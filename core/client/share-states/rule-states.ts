@@ -1,24 +1,25 @@
 /** Determines the share state of a project's rules, by comparing its rule files with the versions that followers get. */
+
 import { getTitle } from '../../entry/entry';
 import { getPreviewText } from '../../entry/entry-kind';
 import { toRuleEntryId } from '../../entry/rule-id';
+import { listStashCommits } from '../../git/revisions';
 import { sha256Hex } from '../../machine/files/sha256';
 import { removeFormatting } from '../../markdown/formatting';
+import { isRenameOf } from '../../rules/following/source-update';
 import type { Rule } from '../../rules/formats/model';
 import { formatDeletedRuleEntry, formatRuleEntry, parseRuleEntry } from '../../rules/formats/rule-entry';
 import { parseRuleFile } from '../../rules/formats/rule-file';
-import { isRenameOf } from '../../rules/following/source-update';
 import { type EntryVersion, listUnseenIds } from '../outbox/entry-versions';
 import { loadLocalRules } from '../rules/rule-files';
 import type { HubFolder } from '../state/hub-folder';
+import { containsNewestVersion } from './committed-version';
+import type { ProjectItem, ItemFacts } from './project-item';
 import { type CommittedRule, readRuleHistory } from './rule-history';
 import { isWithheldRule, locateRule, readRuleVersions, type RuleVersions } from './rule-versions';
 import { SharedTexts } from './shared-texts';
 import { isUnchanged, type ItemComparer, StateResolver } from './state-resolver';
-import type { ProjectItem, ItemFacts } from './project-item';
-import { containsNewestVersion } from './committed-version';
 import { containsReformatted, isFromOwnFile, listThroughUndoneVersion } from './version-base';
-import { listStashCommits } from '../../git/revisions';
 
 const dropRepeatedVersions = (chain: readonly EntryVersion[]): EntryVersion[] =>
   chain.filter(({ sha256 }, index) => sha256 !== chain[index - 1]?.sha256);

@@ -1,15 +1,16 @@
 /** Reads a project's rule files and the rules' shared versions, and builds the next version to share. */
+
+import path from 'node:path';
 import { groupRuleVersions, toRuleEntryId } from '../../entry/rule-id';
 import { sha256Hex } from '../../machine/files/sha256';
+import { decodeTextFile } from '../../rules/base/decode';
 import { type Rule, RULES_DIR } from '../../rules/formats/model';
 import { formatDeletedRuleEntry, formatRuleEntry } from '../../rules/formats/rule-entry';
+import { isWithheldText } from '../outbox/build-version';
 import { type EntryVersion, readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { loadLocalRules, readRuleBytes } from '../rules/rule-files';
 import type { HubFolder } from '../state/hub-folder';
 import type { ItemFacts, ItemLocation } from './project-item';
-import { isWithheldText } from '../outbox/build-version';
-import path from 'node:path';
-import { decodeTextFile } from '../../rules/base/decode';
 
 interface ShareableRule {
   readonly rule: Rule;

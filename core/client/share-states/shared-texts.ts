@@ -1,14 +1,15 @@
 /** Looks up the text and author of a project's shared versions. The ledger has only a hash of a teammate's text. */
-import { parseRecordContent } from '../../text/record-content';
-import { findMirroredRecord } from '../../entry/record-source';
+
 import { onHubError } from '../../base/errors';
 import type { PublishedEntry, StoredEntry } from '../../entry/entry';
+import { findMirroredRecord } from '../../entry/record-source';
+import { findDraftEnds } from '../../lifecycle/draft-ends';
 import { selectLines } from '../../machine/cache-db/queries';
+import { parseStoredEntry } from '../../machine/cache-db/stored-line';
+import { parseRecordContent } from '../../text/record-content';
 import { findProjectCache } from '../cache/project-cache';
 import type { EntryVersion } from '../outbox/entry-versions';
 import type { HubFolder } from '../state/hub-folder';
-import { parseStoredEntry } from '../../machine/cache-db/stored-line';
-import { findDraftEnds } from '../../lifecycle/draft-ends';
 
 /** A version that this folder has just sent isn't in the cache yet, so it lacks the hub's fields. */
 export type SharedText = PublishedEntry & Partial<Pick<StoredEntry, 'client' | 'received_at'>>;

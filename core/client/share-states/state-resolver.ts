@@ -2,25 +2,26 @@
  * Gathers the facts that decide the share state of an entry or rule. Only text that differs from the newest shared
  * version needs the cache of received entries, or Git.
  */
+
 import { onHubError } from '../../base/errors';
+import { lazy } from '../../base/lazy';
 import { getPersonName, getTitle, type PublishedEntry, type StoredEntry } from '../../entry/entry';
 import { type Evidence, getShareState, MERGE_WAIT_MS, type NewerVersion } from '../../entry/share-state';
 import { getDeclaredStage } from '../../entry/status';
+import { isOnDefaultBranch } from '../../git/default-branch';
 import { sha256Hex } from '../../machine/files/sha256';
+import { deriveVersionId } from '../outbox/build-version';
 import type { EntryVersion } from '../outbox/entry-versions';
-import { listForms } from '../project/legacy-text';
 import { Outbox } from '../outbox/outbox';
+import { wasRetracted } from '../outbox/share-ledger';
+import { listForms } from '../project/legacy-text';
 import { isMirrored } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import { EvidenceCache } from './evidence-cache';
 import { type ItemHistory, MergeLocator } from './merge-location';
-import { SharedTexts } from './shared-texts';
 import { type ItemFacts, type ProjectItem, getComparedText } from './project-item';
+import { SharedTexts } from './shared-texts';
 import { isFromOwnFile, removeStaleWarning } from './version-base';
-import { deriveVersionId } from '../outbox/build-version';
-import { wasRetracted } from '../outbox/share-ledger';
-import { lazy } from '../../base/lazy';
-import { isOnDefaultBranch } from '../../git/default-branch';
 
 /** The part of the comparison that differs between entries and rules. */
 export interface ItemComparer extends ItemHistory {

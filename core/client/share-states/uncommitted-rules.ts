@@ -1,6 +1,7 @@
 /** Finds the rules whose files have never been committed on this branch. */
-import { findRepositoryRoot } from '../../git/repository';
+
 import { listCommittedPaths } from '../../git/committed-files';
+import { findRepositoryRoot } from '../../git/repository';
 import type { HubFolder } from '../state/hub-folder';
 import { readRuleVersions } from './rule-versions';
 

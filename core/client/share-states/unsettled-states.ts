@@ -1,4 +1,5 @@
 /** Reads the share states that `ctx status` reports from the local index, so that unchanged files aren't parsed. */
+
 import { type IndexedEntry, toFileEntry } from '../local-index/indexed-entry';
 import { isSettled, LocalIndex } from '../local-index/local-index';
 import { readVersions, type VersionIndex } from '../outbox/entry-versions';

@@ -3,14 +3,22 @@
  * older version would undo a correction for all readers. `outdated-versions.ts` repeats the check against the hub when
  * the text is sent.
  */
+
+import { onHubError } from '../../base/errors';
+import { lazy } from '../../base/lazy';
+import { type EntryType, getTitle, type PublishedEntry } from '../../entry/entry';
+import { findRecordPath } from '../../entry/record-source';
+import { isMergeTool } from '../../entry/stage';
+import { readCurrentBranch } from '../../git/default-branch';
+import { listStashCommits } from '../../git/revisions';
+import { isWithdrawal } from '../../lifecycle/draft-ends';
+import { isRemoval } from '../../lifecycle/verdicts';
+import { sha256Hex } from '../../machine/files/sha256';
 import { removeFormatting } from '../../markdown/formatting';
+import { type ContextEntry, isDerivedId } from '../../markdown/model';
+import { includesChange } from '../../sync/text-changes';
 import { removeField } from '../../text/edit';
 import { parseRecordContent } from '../../text/record-content';
-import { type EntryType, getTitle, type PublishedEntry } from '../../entry/entry';
-import { onHubError } from '../../base/errors';
-import { sha256Hex } from '../../machine/files/sha256';
-import { isRemoval } from '../../lifecycle/verdicts';
-import { includesChange } from '../../sync/text-changes';
 import {
   type BranchHistory,
   type CommittedText,
@@ -18,21 +26,14 @@ import {
   readBranchHistory,
   readRestoreTime,
 } from '../history/entry-history';
-import { isMergeTool } from '../../entry/stage';
 import { VIA_NO_FILE } from '../history/provenance';
-import type { HubFolder } from '../state/hub-folder';
 import type { EntryVersion } from '../outbox/entry-versions';
-import { getTextAsShared, getTextForms, listForms } from '../project/legacy-text';
 import { readContextFiles } from '../project/context-file';
+import { getTextAsShared, getTextForms, listForms } from '../project/legacy-text';
 import { getLocalId } from '../project/local-entries';
+import type { HubFolder } from '../state/hub-folder';
 import { containsNewestVersion } from './committed-version';
 import { SharedTexts } from './shared-texts';
-import { type ContextEntry, isDerivedId } from '../../markdown/model';
-import { lazy } from '../../base/lazy';
-import { findRecordPath } from '../../entry/record-source';
-import { listStashCommits } from '../../git/revisions';
-import { isWithdrawal } from '../../lifecycle/draft-ends';
-import { readCurrentBranch } from '../../git/default-branch';
 
 /** Which shared version the local text is based on. */
 type VersionBase = 'newest' | 'older';
@@ -42,7 +43,10 @@ type LocalText = Pick<PublishedEntry, 'id' | 'type' | 'content'>;
 /** Git records commit times in whole seconds. */
 const SECOND_MS = 1_000;
 
-/** Whether a commit was made after another machine shared this version. @param commitMs epoch milliseconds */
+/**
+ * Whether a commit was made after another machine shared this version.
+ * @param commitMs epoch milliseconds
+ */
 export const isCommittedAfter = ({ received_at: sharedAt }: EntryVersion, commitMs: number | undefined): boolean =>
   commitMs !== undefined && (sharedAt === undefined || Date.parse(sharedAt) < commitMs + SECOND_MS);
 
@@ -158,7 +162,10 @@ export class VersionHistory {
     return forms?.content === content ? forms.legacyContent : undefined;
   }
 
-  /** Determines which version the local text is based on. @param originalText the original text, if ctx made the edit */
+  /**
+   * Determines which version the local text is based on.
+   * @param originalText the original text, if ctx made the edit
+   */
   async findBase(localText: LocalText, chain: readonly EntryVersion[], originalText?: string): Promise<VersionBase> {
     const newestVersion = chain.at(-1);
     if (newestVersion === undefined || (originalText !== undefined && sha256Hex(originalText) === newestVersion.sha256))

@@ -1,16 +1,17 @@
 /**
  * Finds the projects that this user has connected on this machine by looking for their backups in `~/.ctx/projects`.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { readValues } from '../../machine/files/append-file';
-import { listDirectory } from '../../machine/files/regular-file';
 import { ctxHome, type Env } from '../../machine/files/platform';
+import { listDirectory } from '../../machine/files/regular-file';
+import { projectPaths } from '../project/project-directory';
 import { type Connection, readFolderConnection } from './connection-file';
 import { CONNECTION_FILE, buildHubFolder, type HubFolder, WORKTREE_FILE } from './hub-folder';
 import { readUserKey } from './signed-file';
 import { isSameTarget, readWorktreeLink, type WorktreeLink } from './worktree-link';
-import { projectPaths } from '../project/project-directory';
 
 export interface ConnectedProject {
   readonly connection: Connection;

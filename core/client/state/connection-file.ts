@@ -2,20 +2,25 @@
  * Reads and writes a project's hub connection, signed for this user and location
  * (docs/reference/protocol/client-files.md#connection).
  */
+
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import type { ClientAccess, Subscription } from '../../protocol/read-access';
-import { isClientName, toProjectName, toUserAndMachine } from '../../entry/entry';
 import { HubError, onHubError } from '../../base/errors';
-import { getPersonName, repositoryClientName } from '../../protocol/roles';
-import { CERTIFICATE_AUTHORITY, parseToken, type Trust } from '../../protocol/token';
+import { isClientName, toProjectName, toUserAndMachine } from '../../entry/entry';
+import { readGitUserName } from '../../git/config';
+import { findNamingRoot } from '../../git/repository';
 import { readValues } from '../../machine/files/append-file';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
-import { type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { getErrno, toFileError } from '../../machine/files/file-errors';
 import { ABSOLUTE_HOME_ADVICE, describeRelativeHome } from '../../machine/files/home-warning';
+import { type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
+import type { ClientAccess, Subscription } from '../../protocol/read-access';
+import { getPersonName, repositoryClientName } from '../../protocol/roles';
+import { CERTIFICATE_AUTHORITY, parseToken, type Trust } from '../../protocol/token';
+import { getDefaultClientName } from '../project/client-name';
+import { getDefaultProjectName, type ProjectPaths, projectPaths } from '../project/project-directory';
 import {
   CONNECTION_FILE,
   findHubFolder,
@@ -29,10 +34,6 @@ import {
 } from './hub-folder';
 import { applyMove, getMoveStamp, type MoveStamp } from './hub-moves';
 import { readJoinedHubs } from './joined-hubs';
-import { getDefaultClientName } from '../project/client-name';
-import { getDefaultProjectName, type ProjectPaths, projectPaths } from '../project/project-directory';
-import { findNamingRoot } from '../../git/repository';
-import { readGitUserName } from '../../git/config';
 import { readUserKey } from './signed-file';
 import { findMainFolder, linkWorktree } from './worktree-link';
 
@@ -269,7 +270,10 @@ export async function writeConnection(paths: ProjectPaths, env: Env, connection:
   backUpFolderFiles(folder);
 }
 
-/** Updates the connection, unless another process has replaced it. @returns the updated connection */
+/**
+ * Updates the connection, unless another process has replaced it.
+ * @returns the updated connection
+ */
 export async function updateConnection(
   paths: ProjectPaths,
   env: Env,

@@ -1,4 +1,5 @@
 /** Recognizes a data directory that holds an old copy of a hub that has moved. */
+
 import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
 import { getErrno, toFileError } from '../../machine/files/file-errors';

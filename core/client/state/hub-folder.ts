@@ -3,10 +3,11 @@
  * combination of user key and project location, because a host and a container may share a working tree but have
  * different keys.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
-import { ctxHome, type Env, joinNormalized, PRIVATE_DIR_MODE } from '../../machine/files/platform';
 import { withFileErrors } from '../../machine/files/file-errors';
+import { ctxHome, type Env, joinNormalized, PRIVATE_DIR_MODE } from '../../machine/files/platform';
 import { createIgnoredDir } from '../project/hub-directory';
 import type { ProjectPaths } from '../project/project-directory';
 import { ensureUserKey, readUserKey, Signer, SignedFile } from './signed-file';

@@ -2,6 +2,7 @@
  * Remembers where a hub went after `ctx join <new-address>`. A move is applied whenever a connection is read, so it also
  * reaches projects that were on an unmounted disk at the time.
  */
+
 import { HubError } from '../../base/errors';
 import { arrayOf, isString, objectOf, optional } from '../../base/shape';
 import { tryParseJson } from '../../base/try-parse-json';

@@ -1,4 +1,5 @@
 /** `~/.ctx/index`, which holds what is slow to work out from a project's files. Deleting it never changes an answer. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { DAY_MS } from '../../base/units';
@@ -36,7 +37,10 @@ function isOwnFolder(dir: string): boolean {
   return uid === (process.getuid?.() ?? uid);
 }
 
-/** Never fails. @param createsHome whether to save the file even if this user has no ctx folder yet */
+/**
+ * Never fails.
+ * @param createsHome whether to save the file even if this user has no ctx folder yet
+ */
 export async function saveInIndexFolder(
   file: string,
   encode: () => Buffer | string,
@@ -80,7 +84,10 @@ export class IndexPart<T> {
   }
 }
 
-/** Deletes the indexes of all of the user's projects. @throws HubError if one remains */
+/**
+ * Deletes the indexes of all of the user's projects.
+ * @throws HubError if one remains
+ */
 export const removeIndexFiles = (env: Env): Promise<void> =>
   fs.promises
     .rm(getIndexDir(env), { recursive: true, force: true })

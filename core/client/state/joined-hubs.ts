@@ -2,14 +2,15 @@
  * Stores the hubs that this user has joined from this machine. Projects can connect to these hubs without another
  * invitation or token.
  */
+
 import { HubError } from '../../base/errors';
 import { arrayOf, isNumber, isString, objectOf, optional } from '../../base/shape';
+import { writeFileAtomic } from '../../machine/files/atomic-file';
+import { withLock } from '../../machine/files/file-lock';
+import { ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
+import { readRegularFile } from '../../machine/files/regular-file';
 import { parseHubAddress } from '../../protocol/hub-address';
 import { isTrust, type Trust } from '../../protocol/token';
-import { writeFileAtomic } from '../../machine/files/atomic-file';
-import { ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
-import { withLock } from '../../machine/files/file-lock';
-import { readRegularFile } from '../../machine/files/regular-file';
 import { ensureUserKey, Signer } from './signed-file';
 
 /** What a machine needs to renew its sign-in. Times in milliseconds are by this machine's clock. */

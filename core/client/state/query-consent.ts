@@ -1,4 +1,5 @@
 /** Stores whether this user lets a hub see their queries. The CLI and the editor share it. */
+
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { tryParseJson } from '../../base/try-parse-json';

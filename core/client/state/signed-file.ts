@@ -1,11 +1,11 @@
 /** A JSON Lines file in which each line is signed with this user's key. Writers must hold the file's lock. */
+
 import { createCipheriv, createDecipheriv, createHmac, randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { appendLines, splitCompleteLines } from '../../machine/files/append-file';
 import { createOnce, writeFileAtomic } from '../../machine/files/atomic-file';
 import { withFileErrors } from '../../machine/files/file-errors';
-import { createParseCache, type ParsedBytes, readRegularFile } from '../../machine/files/regular-file';
 import {
   ctxHome,
   type Env,
@@ -14,6 +14,7 @@ import {
   PRIVATE_FILE_MODE,
   syncDirectorySync,
 } from '../../machine/files/platform';
+import { createParseCache, type ParsedBytes, readRegularFile } from '../../machine/files/regular-file';
 
 export interface SignedLines {
   readonly values: readonly object[];

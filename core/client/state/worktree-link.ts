@@ -2,6 +2,7 @@
  * Records that a folder is a linked worktree of a connected project. The record is backed up in `~/.ctx` along with the
  * worktree's outbox, so the main checkout finds both after the worktree has been removed.
  */
+
 import fs from 'node:fs';
 import type { PublishedEntry } from '../../entry/entry';
 import { findWorktreeLayout, listOtherWorktrees } from '../../git/worktrees';
@@ -77,7 +78,10 @@ async function seedLedger(folder: HubFolder, mainFolder: HubFolder): Promise<voi
   await folder.ledger.append(records.map((record) => ({ received_at: getTime(record), ...record, entry: undefined })));
 }
 
-/** Creates or updates the record. @param isBorrowing whether the worktree uses the main checkout's connection */
+/**
+ * Creates or updates the record.
+ * @param isBorrowing whether the worktree uses the main checkout's connection
+ */
 export async function linkWorktree(
   folder: HubFolder,
   mainFolder: HubFolder,

@@ -1,12 +1,13 @@
 /** Opens a session using the first of a hub's addresses that responds, within one overall timeout. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, onHubError } from '../../base/errors';
-import { parseHubAddress } from '../../protocol/hub-address';
 import { asHubError } from '../../machine/files/file-errors';
 import type { Env } from '../../machine/files/platform';
+import { parseHubAddress } from '../../protocol/hub-address';
+import type { ProjectPaths } from '../project/project-directory';
 import { updateConnection, type Connection } from '../state/connection-file';
 import { type HubSession, openSession } from './hub-session';
-import type { ProjectPaths } from '../project/project-directory';
 import { openWithRenewal } from './sign-in-renewal';
 
 export const listAddresses = ({ hub_addr, peers = [] }: Pick<Connection, 'hub_addr' | 'peers'>) => [

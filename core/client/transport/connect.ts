@@ -2,24 +2,25 @@
  * Opens a WebSocket to a hub in separate steps, so that an error can say which step failed. The hub's identity is
  * verified before the token is sent.
  */
+
 import type { IncomingMessage } from 'node:http';
 import net from 'node:net';
 import { WebSocket } from 'ws';
 import * as z from 'zod';
 import { type ConnectStep, HubError, type HubErrorOptions } from '../../base/errors';
-import { escapeLine } from '../../entry/untrusted-text';
-import { type HubAddress, isLoopbackHost, parseHubAddress } from '../../protocol/hub-address';
 import { DEFAULT_PORT, MAX_FRAME_BYTES } from '../../base/limits';
 import { formatSeconds } from '../../base/program-io';
-import { CERTIFICATE_AUTHORITY, parseToken, type Trust } from '../../protocol/token';
-import { SUBPROTOCOL } from '../../protocol/responses';
+import { shellQuote } from '../../base/shell-quote';
+import { escapeLine } from '../../entry/untrusted-text';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import { getErrno } from '../../machine/files/file-errors';
-import { DUMMY_SOCKET_PATH, openTls } from '../../machine/tls-pinning';
 import { describeSocketError, NoRouteError, openConnection } from '../../machine/outgoing-connection';
 import { findProxy, mayNeedSystemProxy } from '../../machine/proxy-settings';
+import { DUMMY_SOCKET_PATH, openTls } from '../../machine/tls-pinning';
+import { type HubAddress, isLoopbackHost, parseHubAddress } from '../../protocol/hub-address';
 import { formatPublicAddress } from '../../protocol/public-address';
-import { shellQuote } from '../../base/shell-quote';
+import { SUBPROTOCOL } from '../../protocol/responses';
+import { CERTIFICATE_AUTHORITY, parseToken, type Trust } from '../../protocol/token';
 
 interface DialOptions {
   readonly address: HubAddress;

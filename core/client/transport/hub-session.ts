@@ -2,15 +2,18 @@
  * A single session with a hub. A session supports requests with timeouts, one `listen` call and a heartbeat check. It
  * never reconnects.
  */
+
 import { WebSocket } from 'ws';
-import type { PublishedEntry } from '../../entry/entry';
 import { type ConnectStep, HubError, getErrorMessage } from '../../base/errors';
-import { escapeLine } from '../../entry/untrusted-text';
-import { parseHubAddress } from '../../protocol/hub-address';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
-import type { Cursor } from '../../protocol/log-line';
 import { formatSeconds } from '../../base/program-io';
-import { CERTIFICATE_AUTHORITY, parseToken, splitTrust, type Trust } from '../../protocol/token';
+import type { PublishedEntry } from '../../entry/entry';
+import { escapeLine } from '../../entry/untrusted-text';
+import type { MirrorLabels } from '../../machine/cache-db/entry-cache';
+import { raceAbort, withTimeout } from '../../machine/deadline';
+import { asHubError } from '../../machine/files/file-errors';
+import { parseHubAddress } from '../../protocol/hub-address';
+import type { Cursor } from '../../protocol/log-line';
 import type { MarkRequest, Request } from '../../protocol/requests';
 import {
   type HubResponse,
@@ -26,12 +29,10 @@ import {
   type ServerMessage,
   type StatusInfo,
 } from '../../protocol/responses';
-import { raceAbort, withTimeout } from '../../machine/deadline';
-import { asHubError } from '../../machine/files/file-errors';
-import { addMoveAdvice, createConnectError, createConnectTimeoutError, connectToHub } from './connect';
+import { CERTIFICATE_AUTHORITY, parseToken, splitTrust, type Trust } from '../../protocol/token';
 import type { MoveStamp } from '../state/hub-moves';
+import { addMoveAdvice, createConnectError, createConnectTimeoutError, connectToHub } from './connect';
 import { createCloseError, watchHubHeartbeat } from './session-close';
-import type { MirrorLabels } from '../../machine/cache-db/entry-cache';
 
 interface SessionOptions {
   readonly address: string;
@@ -70,7 +71,10 @@ type EntriesHandler = (push: EntriesPush) => void | Promise<void>;
 
 const CLOSE_GRACE_MS = 1_000;
 
-/** Opens a session. @throws HubError, including the failed `step` if the hub couldn't be reached */
+/**
+ * Opens a session.
+ * @throws HubError, including the failed `step` if the hub couldn't be reached
+ */
 export async function openSession(options: SessionOptions): Promise<HubSession> {
   const address = parseHubAddress(options.address);
   const { token, trust = CERTIFICATE_AUTHORITY } = splitTrust(options.token);
@@ -277,7 +281,10 @@ export class HubSession {
     throw new HubError('unsupported_version', message, { outcome: 'unknown' });
   }
 
-  /** Publishes entries. Per-entry errors are in the results. @throws HubError if the whole request fails */
+  /**
+   * Publishes entries. Per-entry errors are in the results.
+   * @throws HubError if the whole request fails
+   */
   async publish(entries: readonly PublishedEntry[]): Promise<readonly PublishResult[]> {
     return (await this.request({ kind: 'publish', entries }, 'published')).results;
   }
@@ -334,7 +341,10 @@ export class HubSession {
     this.ws.terminate();
   }
 
-  /** Closes the session and resolves when the socket is closed. @param graceMs how long to wait for the handshake */
+  /**
+   * Closes the session and resolves when the socket is closed.
+   * @param graceMs how long to wait for the handshake
+   */
   async close(graceMs = CLOSE_GRACE_MS): Promise<void> {
     this.recordClientClose();
     this.ws.resume();

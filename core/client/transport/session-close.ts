@@ -1,8 +1,9 @@
 /** Converts a WebSocket close event into an error, and detects when a hub stops responding. */
+
 import type { WebSocket } from 'ws';
 import { ERROR_CODE_INFO, HubError, WIRE_CODES, type WireCode } from '../../base/errors';
-import { escapeLine } from '../../entry/untrusted-text';
 import { HEARTBEAT_TIMEOUT_MS } from '../../base/limits';
+import { escapeLine } from '../../entry/untrusted-text';
 import { STEP_ADVICE } from './connect';
 
 /**

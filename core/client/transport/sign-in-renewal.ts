@@ -2,14 +2,16 @@
  * Keeps a machine signed in. The refresh token never leaves this machine and its provider: the hub gets only the new ID
  * token, together with the machine's own token.
  */
+
 import { HubError, onHubError } from '../../base/errors';
+import { shellQuote } from '../../base/shell-quote';
 import { DAY_MS, formatUtcTime } from '../../base/units';
 import { escapeLine } from '../../entry/untrusted-text';
 import { raceAbort } from '../../machine/deadline';
-import { guardFromExit } from '../../machine/terminal/exit-guard';
 import { withLock } from '../../machine/files/file-lock';
 import type { Env } from '../../machine/files/platform';
 import { describeProviderError, discoverProvider } from '../../machine/openid-provider';
+import { guardFromExit } from '../../machine/terminal/exit-guard';
 import { formatPublicAddress } from '../../protocol/public-address';
 import type { SignedInMachine } from '../../protocol/sign-in';
 import {
@@ -20,7 +22,6 @@ import {
   updateKnownHubs,
 } from '../state/joined-hubs';
 import type { HubSession } from './hub-session';
-import { shellQuote } from '../../base/shell-quote';
 
 /** How long to wait after an attempt, so that an outage at the provider doesn't slow down every command. */
 const RETRY_DELAY_MS = 60_000;

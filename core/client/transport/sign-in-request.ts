@@ -2,6 +2,7 @@
  * Sends the HTTP requests that come before a session, such as signing a machine or a CI job in. The server's key or
  * certificate is verified before anything is sent.
  */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { type ErrorCode, ERROR_CODE_INFO, HubError } from '../../base/errors';
@@ -83,7 +84,10 @@ async function sendToAddress<T>(addressText: string, { trust }: PublicAddress, c
 /** Another node may not have the problem, for example if this one hasn't been upgraded. */
 const mayWorkElsewhere = ({ code, codeInfo }: HubError): boolean => codeInfo.retry || code === 'unsupported_version';
 
-/** Tries each of the hub's addresses. @returns the response, and the address that gave it */
+/**
+ * Tries each of the hub's addresses.
+ * @returns the response, and the address that gave it
+ */
 export async function sendSignInRequest<T>(
   hub: PublicAddress,
   call: SignInCall<T>,

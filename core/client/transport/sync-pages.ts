@@ -1,4 +1,5 @@
 /** Reads a range of the hub's log, one page at a time. */
+
 import { HubError } from '../../base/errors';
 import type { HubSession } from './hub-session';
 

@@ -1,4 +1,5 @@
 /** Looks up what an unfinished or mistyped word may stand for among the terms of the full-text index. */
+
 import type { QueryWord } from '../../search/query';
 import { listRespelledTerms, listShorterTerms } from '../../search/spelling';
 import type { Sqlite } from '../database/sqlite';
@@ -11,7 +12,10 @@ export interface AlternativeTerms {
   readonly counts: ReadonlyMap<string, number>;
 }
 
-/** Call `lookUpTerms` first, which creates the table of terms. @returns `undefined` if the index has no such terms */
+/**
+ * Call `lookUpTerms` first, which creates the table of terms.
+ * @returns `undefined` if the index has no such terms
+ */
 export function lookUpAlternatives(sql: Sqlite, word: QueryWord, isKnown: boolean): AlternativeTerms | undefined {
   const terms = new Set([...listShorterTerms(word), ...(isKnown ? [] : listRespelledTerms(word))]);
   terms.delete(word.term);

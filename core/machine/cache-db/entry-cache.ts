@@ -3,12 +3,16 @@
  * processes can write to that file. The cache can always be rebuilt from the hub, so a corrupt file only requires a
  * resync.
  */
+
 import fs from 'node:fs';
 import { groupBy } from '../../base/group-by';
 import { changesFlag, entryKey, type StoredEntry, getTitle } from '../../entry/entry';
-import type { Cursor } from '../../protocol/log-line';
-import { buildVersionChains, selectFairShare } from '../../entry/version-chains';
+import { getUtcTimestamp } from '../../entry/entry-time';
+import type { HeldFiles } from '../../entry/held-files';
+import { toStanding } from '../../entry/standing';
 import { getDeclaredStage } from '../../entry/status';
+import { buildVersionChains, selectFairShare } from '../../entry/version-chains';
+import type { Cursor } from '../../protocol/log-line';
 import { markToFlag, type EntryFlags, replacesFlag } from '../../sync/entry-flags';
 import type { SequencedMark } from '../../sync/validate-incoming';
 import { Database } from '../database/database';
@@ -16,11 +20,8 @@ import type { Sqlite } from '../database/sqlite';
 import { saveMarkPosition, selectFlags } from './flag-queries';
 import { addToIndex, markStatusChecked, removeFromIndex, updateIndex, updateIndexUnlessReadOnly } from './index-writer';
 import { CLEAR_STATEMENTS, CACHE_SCHEMA } from './schema';
-import { getUtcTimestamp } from '../../entry/entry-time';
 import { parseStoredEntry, serializeEntry } from './stored-line';
 import { updateTermCounts } from './term-counts';
-import type { HeldFiles } from '../../entry/held-files';
-import { toStanding } from '../../entry/standing';
 
 /** The cache's position in the hub's log, and the range that was requested. */
 export interface SyncProgress {
@@ -230,7 +231,8 @@ function removeEntry(sql: Sqlite, origin: string, id: string): boolean {
 function relinkVersions(sql: Sqlite, origin: string): void {
   const versionRows = sql.all(
     'select id, supersedes from entries where origin = ? and supersedes > ? order by sequence',
-    ...[origin, ''],
+    origin,
+    '',
   );
   const chains = buildVersionChains(
     versionRows as unknown as readonly { readonly id: string; readonly supersedes: string }[],
@@ -314,7 +316,10 @@ export class EntryCache {
     });
   }
 
-  /** Runs `work` on a consistent snapshot. @returns `undefined` if nothing has been received yet */
+  /**
+   * Runs `work` on a consistent snapshot.
+   * @returns `undefined` if nothing has been received yet
+   */
   read<T>(work: (sql: Sqlite) => T): Promise<T | undefined> {
     return retryWhileReindexing(() =>
       this.database.read((sql) => (updateIndexUnlessReadOnly(sql) ? work(sql) : REINDEXING)),
@@ -479,7 +484,10 @@ export class EntryCache {
     await this.write((sql) => saveProgress(sql, createProgress({ cursor, at: syncedAt, archived, held })));
   }
 
-  /** Copies entries with their flags. @returns the last entry that was included */
+  /**
+   * Copies entries with their flags.
+   * @returns the last entry that was included
+   */
   private async copyFrom(source: EntryCache, isIncluded: EntryPredicate): Promise<StoredEntry | undefined> {
     const flags = (await source.read(selectFlags)) ?? {};
     const batchQuery = 'select line from entries where sequence > ? order by sequence limit ?';

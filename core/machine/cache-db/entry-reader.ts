@@ -1,6 +1,8 @@
 /** Gathers the facts for `buildEntryView` from a cache or from the hub's index. */
+
 import { lazy } from '../../base/lazy';
 import { type StoredEntry, entryKey } from '../../entry/entry';
+import type { HeldFiles, HeldState } from '../../entry/held-files';
 import {
   type Lifecycle,
   type Version,
@@ -28,7 +30,6 @@ import { selectVersion } from './feed-queries';
 import { selectFlags, type FlagAnswer, selectFlagAnswers } from './flag-queries';
 import type { CachedEntry } from './queries';
 import { type CheckoutEntries, CachedVersions } from './version-source';
-import type { HeldFiles, HeldState } from '../../entry/held-files';
 
 /** What a checkout adds to the cache. */
 export interface CheckoutFacts extends CheckoutEntries {
@@ -154,7 +155,10 @@ export class EntryReader {
     const { shown, versions } = lifecycle;
     const [replaced] = findReplacedReferences(shown.content);
     return {
-      ...{ entry: this.describe(row), newest: row.entry, shown, versions },
+      entry: this.describe(row),
+      newest: row.entry,
+      shown,
+      versions,
       changes: buildVersionHistory(lifecycles, lifecycle),
       predecessor: replaced && lifecycles.find({ origin: replaced.origin ?? name.origin, id: replaced.id })?.shown,
     };
@@ -165,7 +169,10 @@ export class EntryReader {
     return buildVersionHistory(this.shared.lifecycles, this.findLifecycle(this.findRow(entry), this.shared));
   }
 
-  /** Lists the entries that have a flag, including obsolete ones. @param origin limits them to one project */
+  /**
+   * Lists the entries that have a flag, including obsolete ones.
+   * @param origin limits them to one project
+   */
   listFlagged(origin?: string): FlaggedView[] {
     const names = Object.keys(this.getFlags()).map((key) => key.split('/'));
     const entries = names.flatMap(([project = '', id = '']) => {

@@ -1,13 +1,14 @@
 /** Queries the local cache in the order in which the hub received the entries. */
+
 import { DAY_MS } from '../../base/units';
+import { BACKLOG_AGE_MS, BACKLOG_TOOL_SUFFIX, NEWS_TOOL_SUFFIX, REPEAT_TOOL_SUFFIX } from '../../entry/backlog';
 import { entryKey, type EntryType, type StoredEntry } from '../../entry/entry';
 import { WITHDRAW_TOOL } from '../../entry/stage';
+import { NOT_A_RECORD_STATUS } from '../../lifecycle/verdicts';
+import { REPLACES_MARKER, STATUS_MARKER } from '../../text/markers';
 import type { Sqlite } from '../database/sqlite';
 import { type CachedEntry, CACHED_ENTRY_COLUMNS, toCachedEntry } from './queries';
 import { parseStoredEntry } from './stored-line';
-import { BACKLOG_AGE_MS, BACKLOG_TOOL_SUFFIX, NEWS_TOOL_SUFFIX, REPEAT_TOOL_SUFFIX } from '../../entry/backlog';
-import { NOT_A_RECORD_STATUS } from '../../lifecycle/verdicts';
-import { REPLACES_MARKER, STATUS_MARKER } from '../../text/markers';
 
 const PAGE_SIZE = 100;
 const LAST = Number.MAX_SAFE_INTEGER - 1;

@@ -1,16 +1,17 @@
 /** Reads the current flags from the cache. Marks are stored per version, and combined per entry here. */
+
 import { groupBy } from '../../base/group-by';
 import { entryKey, type Flag, type StoredEntry } from '../../entry/entry';
 import { getDeclaredStage } from '../../entry/status';
-import { removeField } from '../../text/edit';
-import { getPersonName } from '../../protocol/roles';
-import type { EntryFlags } from '../../sync/entry-flags';
-import type { SequencedMark } from '../../sync/validate-incoming';
-import type { SqlRow, Sqlite } from '../database/sqlite';
 import { type FlagMark, resolveFlag } from '../../lifecycle/flags';
 import { isDraft } from '../../lifecycle/lifecycle';
 import { findSuccessorReference } from '../../lifecycle/references';
+import { getPersonName } from '../../protocol/roles';
+import type { EntryFlags } from '../../sync/entry-flags';
+import type { SequencedMark } from '../../sync/validate-incoming';
+import { removeField } from '../../text/edit';
 import type { ReceivedView } from '../../view/entry-view';
+import type { SqlRow, Sqlite } from '../database/sqlite';
 import { CachedVersions } from './version-source';
 
 /** A flag without its reason, and where in the log it was set. */
@@ -161,7 +162,10 @@ function findAnswer(
   return { entry, flag: kind, answer, client: event.client ?? '', sequence: event.sequence, at: event.at ?? '' };
 }
 
-/** Selects what other users did about a person's flags, newest first. @param currentFlags see {@link selectFlags} */
+/**
+ * Selects what other users did about a person's flags, newest first.
+ * @param currentFlags see {@link selectFlags}
+ */
 export function selectFlagAnswers(sql: Sqlite, client: string, currentFlags: EntryFlags): FlagAnswer<StoredEntry>[] {
   const person = getPersonName(client);
   const answers = sql

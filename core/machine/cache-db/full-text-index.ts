@@ -1,4 +1,5 @@
 /** Builds documents and queries for the full-text index, using space-separated terms from `core/search`. */
+
 import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../../entry/entry';
 import { findGermanLines, toCompoundNeedle, toCompoundSuffixes, toGermanStem } from '../../search/german';
 import { type SearchFilter, splitSearchFields } from '../../search/search';
@@ -64,7 +65,10 @@ export const quoteTerm = (term: string): string => `"${term}"`;
 export const joinWithOr = (expressions: readonly string[]): string => `(${expressions.join(' OR ')})`;
 const matchAnyLabel = (terms: readonly string[]): string => joinWithOr(terms.map(quoteTerm));
 
-/** Builds an FTS5 match expression. @param excludedProjects the projects to exclude */
+/**
+ * Builds an FTS5 match expression.
+ * @param excludedProjects the projects to exclude
+ */
 export function buildMatchExpression(
   termExpression: string,
   { types, project, origins }: SearchFilter,

@@ -1,10 +1,11 @@
 /** Keeps the full-text index and the statuses in step with the cached entries, whichever version of ctx stored them. */
+
 import type { StoredEntry } from '../../entry/entry';
+import { toStanding } from '../../entry/standing';
 import { getDeclaredStage } from '../../entry/status';
 import type { Sqlite, SqlRow } from '../database/sqlite';
 import { buildBasicIndexText, buildExtraIndexText } from './full-text-index';
 import { CHECKED_COUNT_SCHEMA, CHECKED_STATUSES_SCHEMA, EXTRA_TERMS_SCHEMA } from './schema';
-import { toStanding } from '../../entry/standing';
 
 /** Increase this number when the extra terms, the term counts or the rules for statuses change, to reindex caches. */
 export const INDEX_VERSION = 5;
@@ -51,7 +52,10 @@ function selectStaleBatch(sql: Sqlite, table: 'extra_terms' | 'checked_statuses'
   return batch.length > 0 ? batch : selectAfter(0);
 }
 
-/** Recomputes a batch of the statuses that an older version of ctx stored. @returns whether none were left */
+/**
+ * Recomputes a batch of the statuses that an older version of ctx stored.
+ * @returns whether none were left
+ */
 function updateStatuses(sql: Sqlite, totalCount: number): boolean {
   const areAllChecked = (): boolean =>
     Number(sql.all('select entries from checked_count')[0]?.['entries']) >= totalCount;

@@ -1,4 +1,5 @@
 /** Resolves the paths and links in an entry or a guide to the project's records, its guides and its code host. */
+
 import { groupBy } from '../../base/group-by';
 import { lazy } from '../../base/lazy';
 import { tryParseJson } from '../../base/try-parse-json';

@@ -1,11 +1,12 @@
 /** Counts and lists the cached entries and rules of each project, without parsing them. */
+
 import type { EntryType } from '../../entry/entry';
+import { parseStanding } from '../../entry/standing';
 import type { DeclaredStage } from '../../text/status';
 import type { Sqlite } from '../database/sqlite';
 import { selectSyncProgress } from './entry-cache';
-import { RULE_SEQUENCES } from './queries';
 import { WAS_NEVER_RECORD } from './feed-queries';
-import { parseStanding } from '../../entry/standing';
+import { RULE_SEQUENCES } from './queries';
 
 export interface ProjectTotals {
   readonly name: string;

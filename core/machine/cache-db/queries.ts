@@ -1,24 +1,25 @@
 /** Queries the local cache by number, ID, recency or search terms. */
+
+import { lazy } from '../../base/lazy';
 import { type EntryType, type StoredEntry, getTitle } from '../../entry/entry';
 import type { EntryKind } from '../../entry/entry-kind';
+import { mapEntryTypes } from '../../entry/entry-types';
+import { parseStanding } from '../../entry/standing';
 import type { Cursor } from '../../protocol/log-line';
-import type { DeclaredStage } from '../../text/status';
-import { containsPhrases, STANDARD_LABELS } from '../../search/field-labels';
 import { hasRecordNumber, listPaddings } from '../../records/number';
+import { containsPhrases, STANDARD_LABELS } from '../../search/field-labels';
+import { toTitleKey } from '../../search/query';
+import { MAX_PROJECT_SHARE } from '../../search/rank';
 import type { SearchFilter, CorpusStats, Query } from '../../search/search';
 import { MAX_CORRECTED_WORDS } from '../../search/spelling';
 import { toWordTerm } from '../../search/terms';
 import { splitWords } from '../../search/words';
+import type { DeclaredStage } from '../../text/status';
 import type { SqlRow, Sqlite, SqlValue } from '../database/sqlite';
 import { lookUpAlternatives } from './alternative-terms';
 import { joinWithOr, buildMatchExpression, lookUpTerms, quoteTerm, type TermLookup } from './full-text-index';
 import { REPLACING_CONDITION } from './schema';
-import { lazy } from '../../base/lazy';
-import { mapEntryTypes } from '../../entry/entry-types';
 import { parseStoredEntry } from './stored-line';
-import { toTitleKey } from '../../search/query';
-import { MAX_PROJECT_SHARE } from '../../search/rank';
-import { parseStanding } from '../../entry/standing';
 
 export interface CachedEntry {
   readonly entry: StoredEntry;

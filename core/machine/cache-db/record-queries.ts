@@ -1,4 +1,5 @@
 /** Finds the cached entries that come from decision records. */
+
 import { groupBy } from '../../base/group-by';
 import type { StoredEntry } from '../../entry/entry';
 import { parseFileVia } from '../../entry/file-via';

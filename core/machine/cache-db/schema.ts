@@ -1,4 +1,5 @@
 /** The cache database's schema and migrations. */
+
 import { REPLACES_MARKER } from '../../text/markers';
 
 /** Clears the cache, so that the next sync downloads all entries. */

@@ -1,4 +1,5 @@
 /** Adds the entries that the hub's model found to a search's candidates. */
+
 import type { SimilarEntries } from '../../protocol/semantic-search';
 import type { Sqlite } from '../database/sqlite';
 import { CACHED_ENTRY_COLUMNS, type CachedEntry, type CacheView, toCachedEntry } from './queries';

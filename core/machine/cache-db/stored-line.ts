@@ -1,4 +1,5 @@
 /** The form in which the cache and the export store an entry. */
+
 import type { StoredEntry } from '../../entry/entry';
 
 export const serializeEntry = (entry: StoredEntry): string => JSON.stringify({ ...entry, content_sha256: undefined });

@@ -2,6 +2,7 @@
  * Stores how often a long entry has each term, so that a search can score it without splitting it into words again. An
  * entry without counts gets the same score from its text.
  */
+
 import { lazy } from '../../base/lazy';
 import { countEntryTerms, createCountReader, formatTermCounts } from '../../search/term-table';
 import type { Sqlite } from '../database/sqlite';
@@ -19,7 +20,10 @@ function selectVersion(sql: Sqlite): number | undefined {
   return Number(sql.all('select version from term_counts_state')[0]?.['version']);
 }
 
-/** Counts the terms of the next entries in log order. @param addedCount how many entries this transaction received */
+/**
+ * Counts the terms of the next entries in log order.
+ * @param addedCount how many entries this transaction received
+ */
 export function updateTermCounts(sql: Sqlite, addedCount: number): void {
   const version = selectVersion(sql);
   if (version === undefined) sql.exec(TERM_COUNTS_SCHEMA);

@@ -1,6 +1,9 @@
 /** Reads the versions and replacements of cached entries for `Lifecycles`, only as far as it asks for them. */
+
 import { lazy } from '../../base/lazy';
 import { entryKey, type StoredEntry } from '../../entry/entry';
+import { getUtcTimestamp } from '../../entry/entry-time';
+import { MIRROR_TOOL_PREFIX } from '../../entry/mirror-meta';
 import {
   isDraft,
   Lifecycles,
@@ -10,14 +13,12 @@ import {
   type VersionSource,
 } from '../../lifecycle/lifecycle';
 import { findReplacedReferences } from '../../lifecycle/references';
+import { repositoryClientName } from '../../protocol/roles';
+import { REPLACES_MARKER } from '../../text/markers';
 import type { Sqlite, SqlValue } from '../database/sqlite';
 import { selectVersion } from './feed-queries';
 import { CACHED_ENTRY_COLUMNS, type CachedEntry, toCachedEntry } from './queries';
 import { REPLACING_CONDITION } from './schema';
-import { getUtcTimestamp } from '../../entry/entry-time';
-import { MIRROR_TOOL_PREFIX } from '../../entry/mirror-meta';
-import { repositoryClientName } from '../../protocol/roles';
-import { REPLACES_MARKER } from '../../text/markers';
 
 /** The entries in the reader's own checkout, which take the place of their shared versions. */
 export interface CheckoutEntries {

@@ -7,6 +7,7 @@
  *     await notes.write((sql) => sql.run('insert into notes values (?)', 'hello'));
  *     await notes.read((sql) => sql.all('select text from notes'));
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -14,9 +15,9 @@ import { HubError } from '../../base/errors';
 import { SerialQueue } from '../../base/serial-queue';
 import { rethrowFileError, getErrno, toFileError, withFileErrors } from '../files/file-errors';
 import { withLock } from '../files/file-lock';
+import { loadInstalledFile } from '../files/installed-files';
 import { createPrivateDir, nowMs, PRIVATE_FILE_MODE } from '../files/platform';
 import { type SqliteDriver, loadSqlite, openSqlite, type Sqlite } from './sqlite';
-import { loadInstalledFile } from '../files/installed-files';
 
 export interface DatabaseOptions {
   readonly file: string;
@@ -104,7 +105,11 @@ export class Database {
     return this.enqueue(() => this.withLock(() => this.runTransaction(work)));
   }
 
-  /** Runs a query. @returns `undefined` if the file doesn't exist yet @throws HubError, like {@link write} */
+  /**
+   * Runs a query.
+   * @returns `undefined` if the file doesn't exist yet
+   * @throws HubError, like {@link write}
+   */
   async read<T>(work: (sql: Sqlite) => T): Promise<T | undefined> {
     const { file } = this.options;
     if (!fs.existsSync(file)) return undefined;

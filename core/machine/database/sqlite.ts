@@ -45,7 +45,10 @@ interface SqliteBuild {
   readonly toArguments: (values: readonly SqlValue[]) => readonly unknown[];
 }
 
-/** Tests the full-text search features that our schema uses, then closes the handle. @throws if a feature is missing */
+/**
+ * Tests the full-text search features that our schema uses, then closes the handle.
+ * @throws if a feature is missing
+ */
 function probeFeatures(handle: DatabaseHandle): void {
   try {
     handle.exec(`begin; create virtual table a using fts5(b); insert into a (a, rank) values ('secure-delete', 1);

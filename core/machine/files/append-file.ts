@@ -2,14 +2,15 @@
  * An append-only JSON Lines file. Lines are appended and fsynced under the caller's lock. A crash or power loss may
  * leave a partial last line. That write was never acknowledged, so the next append removes the partial line.
  */
+
+import fs from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import path from 'node:path';
-import fs from 'node:fs';
-import { LF } from '../../protocol/log-line';
 import { tryParseJson } from '../../base/try-parse-json';
+import { LF } from '../../protocol/log-line';
 import { toFileError } from './file-errors';
-import { openRegularFile, readRegularFile } from './regular-file';
 import { PRIVATE_FILE_MODE, syncDirectory } from './platform';
+import { openRegularFile, readRegularFile } from './regular-file';
 
 const TAIL_BYTES = 64 * 1024;
 

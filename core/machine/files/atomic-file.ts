@@ -2,6 +2,7 @@
  * Writes files atomically, even if the machine loses power. Each write creates a temporary file, fsyncs it, renames it,
  * then fsyncs the directory. A write never follows a symbolic link or replaces a read-only file.
  */
+
 import { randomBytes } from 'node:crypto';
 import fs, { type Stats } from 'node:fs';
 import fsp from 'node:fs/promises';
@@ -26,7 +27,10 @@ interface AtomicWriteOptions {
   readonly expected?: { readonly stats: Stats | undefined };
 }
 
-/** Returns the existing file's stats, if any. @throws HubError `cannot_create` if the file must not be replaced */
+/**
+ * Returns the existing file's stats, if any.
+ * @throws HubError `cannot_create` if the file must not be replaced
+ */
 async function statReplaceableFile(file: string): Promise<Stats | undefined> {
   const stats = fs.lstatSync(file, { throwIfNoEntry: false });
   if (stats === undefined) return undefined;

@@ -1,6 +1,7 @@
 /**
  * Converts file system errors to a {@link HubError} that states what failed, which file was affected, and what to do.
  */
+
 import os from 'node:os';
 import { type ErrorCode, HubError, getErrorMessage } from '../../base/errors';
 

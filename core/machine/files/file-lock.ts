@@ -7,6 +7,7 @@
  * H's nonce, which only one process can do. If that claimant dies too, the next process creates a claim named after the
  * claimant's nonce, and so on. Nonces are never reused, so a late claim has no effect.
  */
+
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
@@ -78,7 +79,10 @@ const MAX_HOLDER_BYTES = 4_096;
 
 let currentProcessStart: string | undefined;
 
-/** Atomically creates the lock file with this process as the holder. @returns false if the file exists */
+/**
+ * Atomically creates the lock file with this process as the holder.
+ * @returns false if the file exists
+ */
 function createExclusive(file: string, nonce: string, shouldFlush = false): boolean {
   const { pid } = process;
   currentProcessStart ??= processStartTime(pid);
@@ -213,7 +217,10 @@ function createHeartbeatWatcher(watchMs: number): (holder: Holder) => number {
   };
 }
 
-/** Removes a dead holder's lock file, if this process wins the claim. @returns whether the file is gone */
+/**
+ * Removes a dead holder's lock file, if this process wins the claim.
+ * @returns whether the file is gone
+ */
 async function removeDeadLock(file: string, deadHolder: Holder, readFileClock: FileClock): Promise<boolean> {
   const claimFiles: string[] = [];
   for (let lastHolder = deadHolder; claimFiles.length < MAX_CLAIM_CHAIN;) {

@@ -1,4 +1,5 @@
 /** Watches files for changes by other processes. Also polls, because the OS doesn't report every change. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 

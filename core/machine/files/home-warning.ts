@@ -1,4 +1,5 @@
 /** Checks `$CTX_HOME`. A relative path is accepted, but it names a different folder in every working directory. */
+
 import path from 'node:path';
 import type { ProgramIo } from '../../base/program-io';
 import { escapeLine } from '../../entry/untrusted-text';

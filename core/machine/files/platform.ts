@@ -1,4 +1,5 @@
 /** Handles differences between operating systems, and locates the user's ctx folder. */
+
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import os from 'node:os';

@@ -2,6 +2,7 @@
  * Opens regular files only. A repository could replace a file with a device, a pipe that never closes, or a link that
  * points outside the project. Such files are rejected without being followed or read.
  */
+
 import fs, { type Stats } from 'node:fs';
 import fsp from 'node:fs/promises';
 import { HubError } from '../../base/errors';
@@ -17,7 +18,10 @@ function createNotAFileError(file: string, stats: Stats): HubError {
     : new HubError('cannot_create', `${file} is not a regular file. Move or delete it.`);
 }
 
-/** Opens a file and checks its type before any read or write. @param flags the flags to pass to open(2) */
+/**
+ * Opens a file and checks its type before any read or write.
+ * @param flags the flags to pass to open(2)
+ */
 export async function openRegularFile(
   file: string,
   flags: number,
@@ -49,7 +53,10 @@ export function readChecked(file: string, flags = 0, validateStats?: (stats: Sta
   }
 }
 
-/** Returns `undefined` if the file is missing. @throws HubError `cannot_create`, `too_large` or `io_failed` */
+/**
+ * Returns `undefined` if the file is missing.
+ * @throws HubError `cannot_create`, `too_large` or `io_failed`
+ */
 export function readRegularFile(file: string) {
   const validateStats = (stats: Stats): void => {
     if (!stats.isFile()) throw createNotAFileError(file, stats);

@@ -2,6 +2,7 @@
  * Computes SHA-256 with Node's one-shot `hash` function, which is three times as fast as a Hash object for short
  * strings.
  */
+
 import { hash } from 'node:crypto';
 import type { Sha256 } from '../../protocol/log-line';
 

@@ -1,4 +1,5 @@
 /** Tells whether a file has changed, without reading it. */
+
 import fs from 'node:fs';
 import { withFileErrors } from './file-errors';
 

@@ -2,24 +2,25 @@
  * Uses `hub.json` to find the hub that is running in a data directory, and sends control requests to that hub. This
  * module never sends process signals.
  */
+
 import fs from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { type ErrorCode, HubError } from '../../base/errors';
-import { createHubAddress, parseHubAddress } from '../../protocol/hub-address';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { formatSeconds } from '../../base/program-io';
-import type { Trust } from '../../protocol/token';
+import { shellCommand } from '../../base/shell-quote';
+import { tryParseJson } from '../../base/try-parse-json';
+import { createHubAddress, parseHubAddress } from '../../protocol/hub-address';
 import { fromWireError, type WireError } from '../../protocol/responses';
+import type { Trust } from '../../protocol/token';
 import { raceAbort, withTimeout } from '../deadline';
-import { exchangeHttp, type HttpResponse } from '../http-exchange';
-import { openTls } from '../tls-pinning';
 import { getErrno } from '../files/file-errors';
 import { findOriginalLockPath } from '../files/file-lock';
 import { ctxHome, type Env, isProcessAlive, processStartTime } from '../files/platform';
-import { tryParseJson } from '../../base/try-parse-json';
+import { exchangeHttp, type HttpResponse } from '../http-exchange';
+import { openTls } from '../tls-pinning';
 import { type HubFile, hubLockPath, deriveInstanceId, readHubFile } from './hub-file';
-import { shellCommand } from '../../base/shell-quote';
 
 /** Returns the default data directory for this user's hub. */
 export const defaultDataDir = (env: Env): string => env['CTX_HUB_DATA_DIR'] ?? ctxHome(env, 'hub-data');

@@ -1,4 +1,5 @@
 /** Detects hub data that a rebuild of a dev container would delete. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Env } from '../files/platform';

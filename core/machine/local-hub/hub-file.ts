@@ -1,14 +1,15 @@
 /** `hub.json` tells local commands how to reach the hub. The file is private because it contains the control secret. */
+
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
+import { tryParseJson } from '../../base/try-parse-json';
 import { isTrust } from '../../protocol/token';
 import { writeFileAtomic } from '../files/atomic-file';
 import { getErrno, toFileError } from '../files/file-errors';
 import { PRIVATE_FILE_MODE } from '../files/platform';
 import { readChecked } from '../files/regular-file';
-import { tryParseJson } from '../../base/try-parse-json';
 
 const hubFileSchema = z.object({
   pid: z.int().min(1),

@@ -1,4 +1,5 @@
 /** Reads what a hub's audit log says about its past starts and registrations, whether or not the hub is running. */
+
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import * as z from 'zod';

@@ -1,11 +1,14 @@
 /** A private hub accepts connections only from this machine. Explains who that locks out, and how to open the hub. */
+
 import { shellCommand } from '../../base/shell-quote';
 import { isLoopbackHost, parseHubAddress } from '../../protocol/hub-address';
 import { parsePublicAddress } from '../../protocol/public-address';
 import { parseStatus, type StatusInfo } from '../../protocol/responses';
 import { CERTIFICATE_AUTHORITY } from '../../protocol/token';
+import { type Env } from '../files/platform';
 import { requestLocalHub, sendStatusRequest } from './control-client';
 import type { HubFile } from './hub-file';
+import { readHubHistory } from './hub-history';
 import {
   flagToEnvName,
   type SavedStart,
@@ -16,8 +19,6 @@ import {
   ONE_TIME_FLAGS,
 } from './saved-start';
 import { hasTeammates, loadRemoteUsers, readMembers } from './teammates';
-import { readHubHistory } from './hub-history';
-import { type Env } from '../files/platform';
 
 export const LOCKOUT_ALERT = 'loopback_only';
 
@@ -43,7 +44,9 @@ export const mayInheritHost = async (dataDir: string): Promise<boolean> =>
   (await readSavedStart(dataDir))?.not_saved.includes('--host') === true && (await isTeamHub(dataDir));
 
 const buildStartArguments = (dataDir: string, port: number, options: SavedStart['options']): readonly string[] => [
-  ...['hub', 'start', '--daemon'],
+  'hub',
+  'start',
+  '--daemon',
   ...toArguments({ ...options, '--port': String(port), '--data-dir': dataDir }),
 ];
 

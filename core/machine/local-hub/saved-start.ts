@@ -1,4 +1,5 @@
 /** `hub.start.json` records how a background hub was last started, so that it comes back the same after a reboot. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';

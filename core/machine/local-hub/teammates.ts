@@ -1,4 +1,5 @@
 /** Finds out who else relies on the hub on this machine. */
+
 import path from 'node:path';
 import * as z from 'zod';
 import { tryParseJson } from '../../base/try-parse-json';
@@ -56,7 +57,10 @@ export const hasTeammates = (members: Members): boolean =>
       invitations.some(({ used, expires_at }) => used === undefined && Date.parse(expires_at) > Date.now()),
   );
 
-/** Reads the hub's history. @returns a function that names the current users who came from other machines */
+/**
+ * Reads the hub's history.
+ * @returns a function that names the current users who came from other machines
+ */
 export async function loadRemoteUsers(dataDir: string): Promise<(members: Members) => readonly string[]> {
   // The hub doesn't record where a registration came from, but one from another machine needed an open hub.
   const registeredWhileOpen = new Set<string>();

@@ -1,4 +1,5 @@
 /** Reads the arguments of `search_team_knowledge`, for `ctx mcp` and the hub. */
+
 import type * as z from 'zod';
 import type { SEARCH_INPUT } from '../../agent/tool-definitions';
 import type { MixedQuery } from '../../view/entry-query';

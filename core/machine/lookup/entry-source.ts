@@ -1,4 +1,5 @@
 /** Where the resolver looks for entries: a client's files and cache, or the hub's index. */
+
 import type { EntryView } from '../../view/entry-view';
 import type { RecordReference } from '../../view/record-reference';
 

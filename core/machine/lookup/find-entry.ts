@@ -1,12 +1,13 @@
 /** Finds the entry or rule that a user or an agent means, by any identifier that ctx prints. */
+
 import { HubError } from '../../base/errors';
 import { getRuleEntryId, getRuleKey, RULE_ID_PREFIX, toRuleEntryId } from '../../entry/rule-id';
 import { escapeLine } from '../../entry/untrusted-text';
-import { sha256Hex } from '../files/sha256';
 import { isRuleName } from '../../rules/formats/model';
 import type { EntryView } from '../../view/entry-view';
-import { findRecord } from './find-record';
+import { sha256Hex } from '../files/sha256';
 import type { EntrySource, LocalVersions, RuleFiles } from './entry-source';
+import { findRecord } from './find-record';
 
 interface EntryIdentifier {
   /** A project, or the name of a followed source. */

@@ -1,4 +1,5 @@
 /** Finds a decision record by what its team calls it, or by its path. */
+
 import { HubError } from '../../base/errors';
 import { escapeLine } from '../../entry/untrusted-text';
 import type { EntryView } from '../../view/entry-view';

@@ -1,4 +1,5 @@
 /** Finds the entry that a search's query identifies, for a catalog and the hub. */
+
 import { onHubError } from '../../base/errors';
 import { parseLabel } from '../../records/number';
 import type { EntryView } from '../../view/entry-view';

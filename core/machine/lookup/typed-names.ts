@@ -1,4 +1,5 @@
 /** Reads a project's name as a user or an agent types it. */
+
 import { MAX_PROJECT_LENGTH } from '../../base/limits';
 import { isProjectName, sanitizeName } from '../../entry/entry';
 import { loadInstalledFile } from '../files/installed-files';

@@ -1,4 +1,5 @@
 /** Opens a secret link in the user's browser, or prints instructions if no browser is available. */
+
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';

@@ -1,4 +1,5 @@
 /** Shows text that doesn't fit the terminal in the user's pager, as Git does. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { ProgramIo } from '../../base/program-io';

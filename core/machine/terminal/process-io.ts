@@ -1,10 +1,11 @@
 /** Implements {@link ProgramIo} for the current process, along with progress output and prompts. */
+
 import type readline from 'node:readline';
 import { Writable } from 'node:stream';
 import { HubError } from '../../base/errors';
 import type { ProgramIo, StdinWait } from '../../base/program-io';
-import { exitWhenSafe } from './exit-guard';
 import { toFileError, withFileErrors } from '../files/file-errors';
+import { exitWhenSafe } from './exit-guard';
 
 async function readStdin(waitOptions?: StdinWait): Promise<string> {
   const chunks: Buffer[] = [];

@@ -1,4 +1,5 @@
 /** Asks questions on standard error, so that standard output contains only data. */
+
 import { EventEmitter, once } from 'node:events';
 import type readline from 'node:readline';
 

@@ -1,8 +1,9 @@
 /** Decides whether a command may ask questions. */
+
 import type { ProgramIo } from '../../base/program-io';
+import type { JsonFlag } from '../../command-line/program';
 import { isInBackground } from '../files/platform';
 import { Prompter } from './prompter';
-import type { JsonFlag } from '../../command-line/program';
 
 export interface InputFlags extends JsonFlag {
   /** False with `--no-input`. */

@@ -1,4 +1,5 @@
 /** Opens a file in the user's text editor and waits for it, as Git does. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';

@@ -2,6 +2,7 @@
  * Converts AsciiDoc's inline markup, such as links and passthroughs, to Markdown. `*` and `_` stay as they are, because
  * they mark emphasis in both. No I/O.
  */
+
 import { protectWord, writeCodeSpan, writeImage, writeLink } from './markdown-writer';
 
 const LABEL = String.raw`\[(?<label>(?:[^[\]\\]|\\.|\[[^[\]]*\]){0,1000})\]`;

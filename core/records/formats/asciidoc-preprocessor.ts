@@ -1,4 +1,5 @@
 /** Applies AsciiDoc's comments, conditionals and attributes, which decide what text a reader gets to see. No I/O. */
+
 import { HubError } from '../../base/errors';
 import { classifyFieldName } from './field-names';
 import { createExpansionLimit, toSkippedText } from './markdown-writer';
@@ -18,10 +19,34 @@ const TITLE_UNDERLINES = '=-~^+';
 
 /** The text is read as a code host shows it. */
 const BUILT_IN_ATTRIBUTES = {
-  ...{ 'env-github': '', env: 'github', 'backend-html5': '', backend: 'html5', outfilesuffix: '.adoc' },
-  ...{ empty: '', blank: '', zwsp: '', wj: '', sp: ' ', nbsp: ' ', amp: '&', lt: '<', gt: '>', plus: '+', deg: '°' },
-  ...{ vbar: '\\|', startsb: '[', endsb: ']', caret: '^', asterisk: '*', tilde: '~', backslash: '\\', cpp: 'C++' },
-  ...{ apos: "'", quot: '"', 'two-colons': '::', 'two-semicolons': ';;' },
+  'env-github': '',
+  env: 'github',
+  'backend-html5': '',
+  backend: 'html5',
+  outfilesuffix: '.adoc',
+  empty: '',
+  blank: '',
+  zwsp: '',
+  wj: '',
+  sp: ' ',
+  nbsp: ' ',
+  amp: '&',
+  lt: '<',
+  gt: '>',
+  plus: '+',
+  deg: '°',
+  vbar: '\\|',
+  startsb: '[',
+  endsb: ']',
+  caret: '^',
+  asterisk: '*',
+  tilde: '~',
+  backslash: '\\',
+  cpp: 'C++',
+  apos: "'",
+  quot: '"',
+  'two-colons': '::',
+  'two-semicolons': ';;',
 };
 
 /** These say something about the record, so they are kept even though the page may not show them. */

@@ -1,4 +1,5 @@
 /** Splits an AsciiDoc table into rows and cells. No I/O. */
+
 import { getNamedAttribute } from './asciidoc-inline';
 import { checkTableSize, parseCsvRows } from './markdown-writer';
 

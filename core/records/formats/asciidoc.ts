@@ -1,4 +1,5 @@
 /** Converts AsciiDoc to the Markdown that shows the same text. No I/O. */
+
 import { convertAsciiDocInline, convertImage, getFirstAttribute } from './asciidoc-inline';
 import {
   BLOCK_ATTRIBUTES,

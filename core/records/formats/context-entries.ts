@@ -1,4 +1,5 @@
 /** Reads a file outside `.context` that is in ctx's own format. No I/O. */
+
 import type { EntryType } from '../../entry/entry';
 import { removeHtmlComments } from '../../markdown/comments';
 import { splitContent } from '../../markdown/draft';

@@ -1,15 +1,10 @@
 /** Parses a decision log: one file with many decisions, as sections, table rows or dated list items. No I/O. */
+
 import { scanBlocks } from '../../base/blocks';
-import { findDate, type FoundDate } from '../../markdown/dates';
-import { isAboutFile } from '../../markdown/outline';
-import { findContentEnd } from '../../markdown/entry-bounds';
 import { groupBy } from '../../base/group-by';
-import { isStandardFieldName, classifyFieldName } from './field-names';
-import type { ParsedEntries, ParsedEntry, SkippedText } from './parsed-entries';
-import { findLabeledParts } from './labels';
-import { findParallelSections, groupDecisionParts, findDecisionSections } from './decision-sections';
-import { LINK_TO_FILE, addDecisionHeadings } from './inferred-headings';
-import { isDecisionsTitle, isLogTitle } from './source-locations';
+import { findDate, type FoundDate } from '../../markdown/dates';
+import { findContentEnd } from '../../markdown/entry-bounds';
+import { isAboutFile } from '../../markdown/outline';
 import {
   convertRecordToDecision,
   isTemplate,
@@ -17,7 +12,13 @@ import {
   splitRecord,
   type RecordParts,
 } from './decision-record';
+import { findParallelSections, groupDecisionParts, findDecisionSections } from './decision-sections';
+import { isStandardFieldName, classifyFieldName } from './field-names';
+import { LINK_TO_FILE, addDecisionHeadings } from './inferred-headings';
+import { findLabeledParts } from './labels';
+import type { ParsedEntries, ParsedEntry, SkippedText } from './parsed-entries';
 import { type Section, buildSectionTree } from './section-tree';
+import { isDecisionsTitle, isLogTitle } from './source-locations';
 import { isLogTable, readLogTable, findTables } from './tables';
 import { isOnlyNumber, extractLeadingPhrase, removeTitleNumber } from './titles';
 
@@ -133,7 +134,10 @@ class DecisionLogReader {
     for (const subsection of sections) this.readSection(subsection, date, hasDecisionChild);
   }
 
-  /** Reads the decisions in a section's text, excluding its subsections. @returns the remaining text */
+  /**
+   * Reads the decisions in a section's text, excluding its subsections.
+   * @returns the remaining text
+   */
   private readText(section: Section, date: FoundDate | undefined, hasDecisionSibling: boolean): string {
     const { title, text, sections } = section;
     const { tables, remainingText } = findTables(text);

@@ -2,11 +2,12 @@
  * Maps one decision record (ADR, MADR, Nygard, Y-statement) to ctx fields. Sections with no matching ctx field keep
  * their original names. No I/O.
  */
-import { classifyStatusText } from '../../text/status';
-import { capitalize } from '../../text/labels';
+
 import type { HeadingBlock } from '../../base/blocks';
 import { parseDatedText, findDate, isOnlyDate } from '../../markdown/dates';
 import { toDraftFieldName, isPlaceholder } from '../../markdown/fields';
+import { capitalize } from '../../text/labels';
+import { classifyStatusText } from '../../text/status';
 import {
   isKindOfConsequence,
   isStandardFieldName,
@@ -15,10 +16,10 @@ import {
   classifyFieldName,
   normalizeFieldName,
 } from './field-names';
-import type { ParsedEntry } from './parsed-entries';
 import { findEmbeddedStatus, findLabeledParts, type LabeledPart } from './labels';
-import { isLogTitle, isNumberedName } from './source-locations';
+import type { ParsedEntry } from './parsed-entries';
 import { findHeadings } from './section-tree';
+import { isLogTitle, isNumberedName } from './source-locations';
 import {
   findTitleNumber,
   isOnlyNumber,

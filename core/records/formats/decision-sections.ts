@@ -1,8 +1,9 @@
 /** Finds the sections that each contain one decision, at any heading level. No I/O. */
+
 import { isStandardFieldName, classifyFieldName, normalizeFieldName } from './field-names';
 import { findLabeledParts } from './labels';
-import { isLogTitle } from './source-locations';
 import type { Section } from './section-tree';
+import { isLogTitle } from './source-locations';
 
 /** Returns the standard fields directly within a section, whether written as labels or subheadings. */
 function listStandardFields({ text, sections }: Section): ReadonlySet<string> {

@@ -1,6 +1,7 @@
 /** Maps common decision section names, in twelve languages, to ctx fields. No I/O. */
-import { getTypeInfo } from '../../entry/entry-types';
+
 import { lazy } from '../../base/lazy';
+import { getTypeInfo } from '../../entry/entry-types';
 
 /** Normalizes a name for comparison: lowercase, with no accents, punctuation or leading numbers. */
 export function normalizeFieldName(name: string): string {

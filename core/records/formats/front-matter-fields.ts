@@ -1,6 +1,8 @@
 /** Reads the front matter fields written for static site generators, MADR, Cursor and Copilot. No I/O. */
+
 import { visit } from 'yaml';
 import { getErrorMessage, HubError } from '../../base/errors';
+import { parseYaml } from '../../base/parse-yaml';
 import { splitFrontMatter, LEADING_COMMENTS } from '../../markdown/front-matter';
 import { expandIndentTabs } from '../../rules/base/decode';
 import {
@@ -12,7 +14,6 @@ import {
   restoreHashes,
 } from '../../rules/checks/rule-settings';
 import type { LabeledPart } from './labels';
-import { parseYaml } from '../../base/parse-yaml';
 
 /** Whether a front matter field specifies the files that the rules apply to. */
 export const isScopeField = ({ name }: Pick<LabeledPart, 'name'>): boolean =>

@@ -1,4 +1,5 @@
 /** Inserts implied headings into unstructured text so that it can be parsed into sections. No I/O. */
+
 import { parseDatedText, type DatedText, findDate } from '../../markdown/dates';
 import { classifyFieldName } from './field-names';
 import { splitTextLines } from './section-tree';

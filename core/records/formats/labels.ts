@@ -1,4 +1,5 @@
 /** Finds labeled values: `Date: 2016-02-12`, `- **Status**: accepted`, `| Status | accepted |`. No I/O. */
+
 import { classifyStatusText } from '../../text/status';
 import { classifyFieldName, isTranslatedFieldName, normalizeFieldName } from './field-names';
 import { splitTextLines } from './section-tree';

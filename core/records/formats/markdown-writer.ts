@@ -1,4 +1,5 @@
 /** Builds the Markdown that the AsciiDoc and reStructuredText converters write. No I/O. */
+
 import { CsvError, parse } from 'csv-parse/sync';
 import { findFencedCode } from '../../base/code-fence';
 import { HubError } from '../../base/errors';

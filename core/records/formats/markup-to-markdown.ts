@@ -1,4 +1,5 @@
 /** Converts an imported file to Markdown, according to its extension. No I/O. */
+
 import { convertAsciiDoc } from './asciidoc';
 import type { ConvertedText } from './markdown-writer';
 import { convertRst } from './rst';

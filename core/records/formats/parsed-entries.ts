@@ -1,4 +1,5 @@
 /** Types for the result of parsing an imported file: its entries and any skipped text. */
+
 import type { FoundDate } from '../../markdown/dates';
 import type { Draft } from '../../markdown/model';
 

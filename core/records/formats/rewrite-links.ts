@@ -1,13 +1,14 @@
 /** Rewrites relative links as repository paths, because they would break in `.context` and in other projects. */
+
 import path from 'node:path';
 import { unescape } from 'node:querystring';
 import { scanBlocks } from '../../base/blocks';
 import { blankFencedCode } from '../../base/code-fence';
 import { PATH_WORD } from '../../entry/path-words';
-import { writeLink } from './markdown-writer';
-import { findCodeSpans } from '../../text/code-spans';
 import { HTML_LINK, LINK_DESTINATION, unescapeDestination } from '../../markdown/linked-paths';
 import { isInside } from '../../markdown/outline';
+import { findCodeSpans } from '../../text/code-spans';
+import { writeLink } from './markdown-writer';
 
 export interface LinkResolver {
   /** Rewrites a text's links for the imported entry. */

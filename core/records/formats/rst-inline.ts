@@ -1,4 +1,5 @@
 /** Converts reStructuredText's inline markup, such as links, roles and substitutions, to Markdown. No I/O. */
+
 import { createExpansionLimit, findLine, protectWord, writeCodeSpan, writeImage, writeLink } from './markdown-writer';
 
 const normalizeName = (name: string): string => name.replaceAll('`', '').replaceAll(/\s+/g, ' ').trim().toLowerCase();

@@ -1,4 +1,5 @@
 /** Splits reStructuredText's grid tables and simple tables into cells. No I/O. */
+
 import { eastAsianWidth } from 'get-east-asian-width';
 import { checkTableSize, findLine, isBlank } from './markdown-writer';
 

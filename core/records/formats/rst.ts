@@ -1,4 +1,5 @@
 /** Converts reStructuredText, with Sphinx's common directives, to the Markdown that shows the same text. No I/O. */
+
 import { classifyFieldName } from './field-names';
 import {
   checkDepth,

@@ -1,4 +1,5 @@
 /** Splits Markdown into lines and a tree of sections, regardless of the heading levels used. Runs in linear time. */
+
 import { type MarkdownBlock, type HeadingBlock, findLineSpans, scanBlocks } from '../../base/blocks';
 import { findSectionEnds, isInside } from '../../markdown/outline';
 

@@ -1,4 +1,5 @@
 /** Recognizes decision records and instruction files by their file and folder names. No I/O. */
+
 import { normalizeFieldName } from './field-names';
 
 const INSTRUCTION_NAMES = 'agents?|claude|gemini|qwen|warp|copilot-instructions';

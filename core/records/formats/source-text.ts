@@ -1,4 +1,5 @@
 /** Decodes a document as editors save it. No I/O. */
+
 import { stripVTControlCharacters } from 'node:util';
 import { normalizeMarkerSpaces } from '../../base/blocks';
 import { HubError } from '../../base/errors';

@@ -1,10 +1,11 @@
 /** Finds Markdown tables and parses those in which each row is a decision. No I/O. */
+
 import { isPlaceholder } from '../../markdown/fields';
-import { classifyFieldName, normalizeFieldName } from './field-names';
-import type { ParsedEntries } from './parsed-entries';
 import { convertRecordToDecision } from './decision-record';
-import { splitTextLines } from './section-tree';
+import { classifyFieldName, normalizeFieldName } from './field-names';
 import { splitTableRow, isTableDelimiterRow } from './labels';
+import type { ParsedEntries } from './parsed-entries';
+import { splitTextLines } from './section-tree';
 
 interface Table {
   readonly columnNames: readonly string[];

@@ -1,4 +1,5 @@
 /** Derives decision titles from headings, file names or body text. No I/O. */
+
 import { startsWithFence } from '../../base/code-fence';
 import { capitalize } from '../../text/labels';
 

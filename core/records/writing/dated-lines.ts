@@ -1,4 +1,5 @@
 /** Writes a new record's status line and the first line of its history, in the form of its neighbors'. No I/O. */
+
 import { findDate } from '../../markdown/dates';
 import { classifyStatusText } from '../../text/status';
 import { classifyFieldName, normalizeFieldName } from '../formats/field-names';

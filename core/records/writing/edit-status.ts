@@ -1,6 +1,7 @@
 /** Changes a record's status in its own style, and no other line. No I/O. */
-import { classifyStatusText } from '../../text/status';
+
 import { detectLineEnding } from '../../markdown/insert';
+import { classifyStatusText } from '../../text/status';
 import {
   decodeValue,
   encodeValue,

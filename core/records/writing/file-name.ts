@@ -1,6 +1,7 @@
 /** Names a new record like the others in its folder. No I/O. */
-import { findMostCommon } from './status-style';
+
 import { getNameNumber } from '../number';
+import { findMostCommon } from './status-style';
 
 interface NameParts {
   /** The text before the number or date, such as `ADR-`. */

@@ -1,4 +1,5 @@
 /** Finds where a Markdown record states its title, status and other facts, so that ctx can write there. No I/O. */
+
 import { findLineSpans, type HeadingBlock, normalizeMarkerSpaces, scanBlocks } from '../../base/blocks';
 import { classifyFieldName, isSummaryHeading } from '../formats/field-names';
 
@@ -182,7 +183,10 @@ export const escapeInline = (text: string): string =>
     (match, code?: string) => code ?? `\\${match}`,
   );
 
-/** Whether a record has sections, but nobody has written anything yet. @param document has no title or comments */
+/**
+ * Whether a record has sections, but nobody has written anything yet.
+ * @param document has no title or comments
+ */
 export function isBlankRecord(document: string): boolean {
   const { title, sections } = outlineRecord(document);
   const isFact = (section: Section): boolean => holdsFields(section) || classifyFieldName(section.name) === 'date';

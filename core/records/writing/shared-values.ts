@@ -1,4 +1,5 @@
 /** Finds the values and lines that a new record takes from its neighbors, because they aren't facts about those. No I/O. */
+
 import { parseName } from './file-name';
 import type { Field, Line, Outline } from './outline';
 import { locateStatuses } from './status-style';

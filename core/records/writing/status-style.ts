@@ -1,4 +1,5 @@
 /** Finds a record's status statements, and words a new status as the folder's records do. No I/O. */
+
 import { groupBy } from '../../base/group-by';
 import { classifyStatusText } from '../../text/status';
 import { classifyFieldName } from '../formats/field-names';

@@ -1,4 +1,5 @@
 /** Works out what is usual among the records beside a new one. No I/O. */
+
 import { classifyFieldName, normalizeFieldName } from '../formats/field-names';
 import type { Outline } from './outline';
 import { findMostCommon } from './status-style';
@@ -40,7 +41,10 @@ export function findHabit<T>(values: readonly T[]): T | undefined {
   return values.filter((value) => value === common).length > values.length / 2 ? common : undefined;
 }
 
-/** Whether the neighbors usually pass the test. @returns undefined if there are too few to tell */
+/**
+ * Whether the neighbors usually pass the test.
+ * @returns undefined if there are too few to tell
+ */
 export const isUsual = (neighbors: readonly Outline[], test: (neighbor: Outline) => boolean): boolean | undefined =>
   neighbors.length < MIN_NEIGHBORS ? undefined : findHabit(neighbors.map(test)) === true;
 

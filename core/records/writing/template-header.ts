@@ -1,6 +1,10 @@
 /** Writes a new record's front matter, title and fields. It takes their form from a model, but none of its facts. */
+
+import { classifyStatusText } from '../../text/status';
 import { classifyFieldName, normalizeFieldName } from '../formats/field-names';
+import { fillHistoryColumn, formatStatusLine } from './dated-lines';
 import type { Mention } from './edit-status';
+import { formatDay } from './format-day';
 import {
   decodeValue,
   encodeValue,
@@ -12,11 +16,8 @@ import {
   replaceSpans,
   setField,
 } from './outline';
-import { findMostCommon, isStatusName, locateStatuses } from './status-style';
-import { fillHistoryColumn, formatStatusLine } from './dated-lines';
 import { findSharedValue, isSharedMarkup } from './shared-values';
-import { classifyStatusText } from '../../text/status';
-import { formatDay } from './format-day';
+import { findMostCommon, isStatusName, locateStatuses } from './status-style';
 import { findHabit, getNameKey, isUsual, MIN_NEIGHBORS, type RecordStyle } from './style';
 
 export interface RecordHeader {

@@ -1,11 +1,16 @@
 /** Writes a new record in the shape of its folder's template and latest records. No I/O. */
-import { detectLineEnding } from '../../markdown/insert';
+
 import { toLf } from '../../markdown/fields';
+import { detectLineEnding } from '../../markdown/insert';
 import { capitalize } from '../../text/labels';
 import { classifyStatusText } from '../../text/status';
 import { classifyFieldName, isKindOfConsequence, normalizeFieldName } from '../formats/field-names';
+import { formatHistory, formatStatusLine, isHistoryName } from './dated-lines';
 import { escapeInline, holdsFields, type Outline, outlineRecord, replaceSpans, type Section } from './outline';
+import { findMainSections, findSection } from './section-roles';
+import { findSharedLicense } from './shared-values';
 import { isStatusName, locateStatuses, wordStatus } from './status-style';
+import { findModel, getNameKey, isUsual, type Neighbor, RECENT_NEIGHBORS, type RecordStyle } from './style';
 import {
   fillValue,
   formatHeading,
@@ -14,10 +19,6 @@ import {
   type RecordHeader,
   renderLines,
 } from './template-header';
-import { findMainSections, findSection } from './section-roles';
-import { formatHistory, formatStatusLine, isHistoryName } from './dated-lines';
-import { findSharedLicense } from './shared-values';
-import { findModel, getNameKey, isUsual, type Neighbor, RECENT_NEIGHBORS, type RecordStyle } from './style';
 import { completeDocument, ensureStatus, readOwnTitle } from './whole-document';
 
 export interface NewRecord extends Omit<RecordHeader, 'status'> {
@@ -113,7 +114,10 @@ function toSentence(title: string, { model, neighbors }: RecordStyle): string {
   return text.replace(/^[#>~*+-]/, String.raw`\$&`).replace(/[\p{L}\d`)]$/u, '$&.');
 }
 
-/** Sorts the user's text into sections. @returns the paragraphs by section, or by name if the model has none for them */
+/**
+ * Sorts the user's text into sections.
+ * @returns the paragraphs by section, or by name if the model has none for them
+ */
 function sortTexts(
   { title, fields, body }: NewRecord,
   sections: readonly Section[],

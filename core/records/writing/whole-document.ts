@@ -1,4 +1,5 @@
 /** Numbers and links a record that its author wrote in full, and keeps everything else as it is. No I/O. */
+
 import { capitalize } from '../../text/labels';
 import { classifyFieldName } from '../formats/field-names';
 import type { Mention } from './edit-status';

@@ -2,14 +2,15 @@
  * The text of an adoption entry (docs/reference/protocol/entries.md#adoption): prose for older clients, which show the
  * entry as a convention, followed by the same data as JSON.
  */
+
 import { tryParseJson } from '../../base/try-parse-json';
 import { pluralize } from '../../base/units';
 import { toSingleLine } from '../../entry/untrusted-text';
 import type { ReportedException } from '../../protocol/adoption-api';
 import { ADOPTION_FORMAT_VERSION, adoptionSchema, MAX_ADOPTION_TEXT_LENGTH } from '../../protocol/adoption-schema';
-import { describeExceptionScope } from './adoption-wording';
-import { toCodeSpan } from '../base/inline-markdown';
 import { STATUS_MARKER } from '../../text/markers';
+import { toCodeSpan } from '../base/inline-markdown';
+import { describeExceptionScope } from './adoption-wording';
 
 /** What a project reports about one source. */
 export interface Adoption {

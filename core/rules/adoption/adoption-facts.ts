@@ -1,9 +1,10 @@
 /** Determines what a project reports about a source that it follows. */
+
 import type { ReportedException } from '../../protocol/adoption-api';
-import type { Adoption } from './adoption-entry';
 import type { RuleException, RuleSource } from '../formats/config';
 import type { PinnedSource } from '../formats/followed-file';
 import { refersToRule, type Rule } from '../formats/model';
+import type { Adoption } from './adoption-entry';
 
 const SHORT_COMMIT_LENGTH = 12;
 const REMOTE_ADDRESS = /^(?:[a-z]+:\/\/(?:[^/]*@)?([^/@]+?)(?::\d+)?\/|(?:[^@/:]*@)?([^/\\:]{2,}):)\/?(.*)$/i;

@@ -2,6 +2,7 @@
  * Compares each source's rules with the adoption entries of its followers, for `ctx rules adoption` and the web UI.
  * Callers pass only entries that the user may read, so the report can't mention or count any other project.
  */
+
 import { groupBy } from '../../base/group-by';
 import { getAdoptionKey } from '../../entry/adoption-id';
 import { getTitle, type StoredEntry } from '../../entry/entry';
@@ -17,10 +18,10 @@ import type {
   RuleStatus,
   SourceAdoption,
 } from '../../protocol/adoption-api';
-import type { Adoption } from './adoption-entry';
 import { isReviewedVersion, resolveHubRules } from '../following/hub-rules';
 import { isRuleName } from '../formats/model';
 import { parseRuleEntry } from '../formats/rule-entry';
+import type { Adoption } from './adoption-entry';
 
 export type AdoptionVersion = Pick<StoredEntry, 'id' | 'supersedes' | 'origin' | 'client' | 'sequence' | 'received_at'>;
 

@@ -1,4 +1,5 @@
 /** The wording of the adoption report, shared by the CLI, the web UI and the text of adoption entries. */
+
 import { pluralize } from '../../base/units';
 import type { AdoptionState, Follower, ReportedException } from '../../protocol/adoption-api';
 

@@ -2,6 +2,7 @@
  * The block that ctx manages in an agent's instruction file. The block contains general instructions followed by the
  * rule index.
  */
+
 import { HubError } from '../../base/errors';
 
 export const AGENT_BLOCK_BEGIN = '<!-- ctx:agent begin -->';

@@ -2,6 +2,7 @@
  * Escapes untrusted titles, globs and paths for the Markdown files that ctx generates for agents. Each escaped value
  * fits on one line.
  */
+
 import { escapeLine } from '../../entry/untrusted-text';
 
 /**

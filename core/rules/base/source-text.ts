@@ -2,6 +2,7 @@
  * Decodes the files being checked. Git calls every file with a NUL byte binary. That isn't good enough for a check,
  * because most compilers and interpreters accept such a file.
  */
+
 import { isUtf8 } from 'node:buffer';
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
@@ -97,7 +98,10 @@ export const mayBeBinary = (text: string): boolean =>
   // DOS programs end a text file with Ctrl+Z.
   BINARY_SIGNATURE.test(text) || text.includes('\0') || text.replace(/\x1A$/, '').search(CONTROL_CHARACTERS) !== -1;
 
-/** @param encoding a result of {@link detectSourceEncoding} that isn't Unicode @throws RangeError if it isn't supported */
+/**
+ * @param encoding a result of {@link detectSourceEncoding} that isn't Unicode
+ * @throws RangeError if it isn't supported
+ */
 export function createLegacyDecoder(encoding: string): (bytes: Uint8Array) => string {
   if (LATIN_1_NAME.test(encoding)) return (bytes) => toBuffer(bytes).toString('latin1');
   const decoder = new TextDecoder(ENCODING_ALIASES[encoding] ?? encoding);

@@ -1,6 +1,8 @@
 /** `alsoChange`: like `requireChange`, but only for some kinds of change, some lines or some authors. */
+
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
+import { describePatterns, joinTexts, type SummaryText } from '../patterns/pattern-summary';
 import { type ChangeCheck, type CheckedChange, describeChangedFiles, type PathChange } from './change-check';
 import type { LineCondition } from './changed-lines';
 import { isSubset, type SettingValue } from './check-base';
@@ -8,7 +10,6 @@ import type { CheckCompiler, CheckKind } from './check-kind';
 import { createAuthorTest, readAuthors } from './exempt-authors';
 import { CHANGE_TYPES, readChangeTypes, selectChanges } from './forbid-change-check';
 import { describeSkipTargets, listFieldValues, listSources } from './pattern-settings';
-import { describePatterns, joinTexts, type SummaryText } from '../patterns/pattern-summary';
 import { hasAtLeastAsStrictGlobs, readRequiredFiles, selectRemovals } from './require-change-check';
 import { readSettingPatterns } from './rule-settings';
 import { readCheckMessage, readField, readMappings, readSkipTargets, type SettingFields } from './setting-fields';

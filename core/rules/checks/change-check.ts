@@ -1,4 +1,5 @@
 /** The interface for checks that look at which files changed. */
+
 import { pluralize } from '../../base/units';
 import type { LineCondition } from './changed-lines';
 import type { CheckBase } from './check-base';

@@ -1,4 +1,5 @@
 /** Finds the added and removed lines that trigger a rule about changes. Takes linear time, unlike a full diff. */
+
 import { hasGeneratedCodeHeader } from '../../syntax/generated-code';
 import { normalizeNewlines } from '../base/decode';
 import type { Pattern } from '../patterns/patterns';

@@ -1,4 +1,5 @@
 /** The fields that every check has, whatever it looks at, and the plain data that it is written as. */
+
 import type { SummaryItem } from '../patterns/pattern-summary';
 import type { SkipTarget } from '../patterns/skip';
 

@@ -1,11 +1,12 @@
 /** The interface that every kind of check implements. The kinds are listed in `check-kinds.ts`. */
+
+import type { PathMatcher } from '../patterns/globs';
+import type { Pattern, PatternScope } from '../patterns/patterns';
+import type { FileRegions, SkipReason } from '../patterns/skip';
 import type { ChangeCheck } from './change-check';
 import type { CheckBase, SettingValue } from './check-base';
 import type { CommitCheck } from './commit-check';
 import type { RuleSetting } from './rule-settings';
-import type { PathMatcher } from '../patterns/globs';
-import type { Pattern, PatternScope } from '../patterns/patterns';
-import type { FileRegions, SkipReason } from '../patterns/skip';
 
 /** Replaces part of a line. The offsets are zero-based UTF-16 code units in that line. */
 export interface LineEdit {

@@ -1,11 +1,12 @@
 /** The table of all kinds of check. A rule's checks are evaluated, listed and written in this order. */
+
+import { normalizeSettingKey } from '../base/misspellings';
 import { ALSO_CHANGE_KIND } from './also-change-check';
 import type { CheckKind } from './check-kind';
 import { FORBID_CHANGE_KIND } from './forbid-change-check';
 import { FORBID_KIND } from './forbid-check';
 import { FORBID_COMMIT_KIND } from './forbid-commit-check';
 import { MAX_LINES_KIND } from './max-lines-check';
-import { normalizeSettingKey } from '../base/misspellings';
 import { MULTILINE_FORBID_KIND } from './multiline-forbid-check';
 import { ONLY_CHANGED_BY_KIND } from './only-changed-by-check';
 import { REQUIRE_CHANGE_KIND } from './require-change-check';

@@ -1,4 +1,5 @@
 /** The interface for checks that look at a commit. */
+
 import { toSingleLine } from '../../entry/untrusted-text';
 import type { CheckBase } from './check-base';
 

@@ -1,10 +1,14 @@
 /** Reads the setting of a check about commit messages. */
+
 import { HubError } from '../../base/errors';
+import type { Pattern } from '../patterns/patterns';
 import type { CheckCompiler } from './check-kind';
 import { readSettingPatterns, type RuleSetting } from './rule-settings';
-import type { Pattern } from '../patterns/patterns';
 
-/** Reads patterns that are matched against a whole message. @throws HubError `bad_data` */
+/**
+ * Reads patterns that are matched against a whole message.
+ * @throws HubError `bad_data`
+ */
 export function readCommitPatterns(name: string, setting: RuleSetting, { compilePattern }: CheckCompiler): Pattern[] {
   // A mapping would otherwise be taken for a pattern that never matches.
   if (setting.lines.some((line) => /^[\s[{-]*(?:pattern|unless|message)\s*:\s/.test(line))) {

@@ -1,7 +1,8 @@
 /** The authors, usually bots, that a rule about changes doesn't apply to. */
+
 import { HubError } from '../../base/errors';
-import { type CommitAuthor, describeAuthor } from './commit-check';
 import { MAX_GLOB_LENGTH } from '../base/limits';
+import { type CommitAuthor, describeAuthor } from './commit-check';
 import { readSettingPatterns, type RuleSetting } from './rule-settings';
 
 /** A commit, or the work that isn't committed yet. */

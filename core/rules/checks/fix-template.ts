@@ -1,9 +1,10 @@
 /** The `fix` setting: the text that replaces a match, with references to the pattern's groups. */
+
 import { HubError } from '../../base/errors';
 import { escapeLine } from '../../entry/untrusted-text';
-import { readSettingString, type RuleSetting } from './rule-settings';
 import { MAX_FIX_LENGTH, MAX_PATTERN_LENGTH } from '../base/limits';
 import type { Regex, RegexMatch } from '../patterns/regex';
+import { readSettingString, type RuleSetting } from './rule-settings';
 
 export interface FixTemplate {
   readonly source: string;

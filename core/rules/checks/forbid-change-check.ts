@@ -1,10 +1,11 @@
 /** `forbidChange`: files that must not be added, edited or deleted. */
+
 import { HubError } from '../../base/errors';
+import { toSummaryItem } from '../patterns/pattern-summary';
 import type { ChangeCheck, CheckedChange, PathChange } from './change-check';
 import { isSubset, listValues } from './check-base';
 import type { CheckKind } from './check-kind';
 import { splitSettingFields } from './nested-settings';
-import { toSummaryItem } from '../patterns/pattern-summary';
 import { readSettingText, readSettingYaml, type RuleSetting } from './rule-settings';
 
 type ChangeType = PathChange['type'];

@@ -1,8 +1,11 @@
 /** `forbid`: a pattern that no line may match. */
+
+import type { Pattern } from '../patterns/patterns';
+import type { RegexMatch } from '../patterns/regex';
+import { findUnskippedMatch, MAX_SEARCHES } from '../patterns/skip';
 import { isSubset } from './check-base';
 import type { CheckKind, FileCheck, LineEdit, LineMatch, ScannedFile } from './check-kind';
 import { type FixTemplate, readFixTemplate } from './fix-template';
-import { withSettingLine } from './rule-settings';
 import {
   describePatternCheck,
   hasAtLeastAsStrictPatterns,
@@ -11,9 +14,7 @@ import {
   type PatternSettings,
   readPatternSettings,
 } from './pattern-settings';
-import type { Pattern } from '../patterns/patterns';
-import type { RegexMatch } from '../patterns/regex';
-import { findUnskippedMatch, MAX_SEARCHES } from '../patterns/skip';
+import { withSettingLine } from './rule-settings';
 
 /** Returns a test for whether `unless` matches a line or the comment lines directly above it. Ask in line order. */
 export function createUnlessTest(
@@ -36,7 +37,10 @@ export function createUnlessTest(
   };
 }
 
-/** Returns the edits that replace a line's matches. @param findNext finds the next match that counts */
+/**
+ * Returns the edits that replace a line's matches.
+ * @param findNext finds the next match that counts
+ */
 function listEdits(
   fix: FixTemplate,
   firstMatch: RegexMatch,

@@ -1,10 +1,11 @@
 /** `forbidCommit`: a pattern that no commit message may contain. */
+
 import { toSingleLine } from '../../entry/untrusted-text';
+import { describePattern, toSummaryItem } from '../patterns/pattern-summary';
+import type { Pattern } from '../patterns/patterns';
 import type { CheckKind } from './check-kind';
 import type { CommitCheck } from './commit-check';
 import { readCommitPatterns } from './commit-patterns';
-import { describePattern, toSummaryItem } from '../patterns/pattern-summary';
-import type { Pattern } from '../patterns/patterns';
 
 const MAX_QUOTE_LENGTH = 120;
 

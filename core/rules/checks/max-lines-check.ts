@@ -1,7 +1,8 @@
 /** `maxLines`: the most lines that a file may have. */
+
 import { HubError } from '../../base/errors';
-import type { CheckKind, FileCheck } from './check-kind';
 import { toSummaryItem } from '../patterns/pattern-summary';
+import type { CheckKind, FileCheck } from './check-kind';
 import { readSettingText, type RuleSetting } from './rule-settings';
 
 /** Accepts `1000`, `1,000` and `1_000`. */

@@ -1,9 +1,12 @@
 /** `multilineForbid`: like `forbid`, but the pattern and `unless` also see the next few lines. */
+
 import { HubError } from '../../base/errors';
+import { MAX_PATTERN_LINES } from '../base/limits';
+import type { Pattern } from '../patterns/patterns';
+import { findUnskippedMatch } from '../patterns/skip';
 import { isSubset, type SettingValue } from './check-base';
 import type { CheckKind, FileCheck, LineMatch, ScannedFile } from './check-kind';
 import { createUnlessTest } from './forbid-check';
-import { MAX_PATTERN_LINES } from '../base/limits';
 import { assertMatchCount, listMatchingLineIndexes } from './pattern-search';
 import {
   describePatternCheck,
@@ -15,10 +18,8 @@ import {
   readPatternSettings,
   rejectFix,
 } from './pattern-settings';
-import type { Pattern } from '../patterns/patterns';
 import { readSettingText, type RuleSetting } from './rule-settings';
 import { readField } from './setting-fields';
-import { findUnskippedMatch } from '../patterns/skip';
 
 const DEFAULT_LINE_COUNT = 5;
 

@@ -2,6 +2,7 @@
  * Splits a setting into its list items or its fields. Each part is a setting with its own line, so it is read as
  * leniently as a top-level setting.
  */
+
 import { HubError } from '../../base/errors';
 import { isBlankOrComment, readSettingYaml, type RuleSetting, splitSettingLines } from './rule-settings';
 
@@ -42,7 +43,10 @@ export function splitSettingItems(setting: RuleSetting): RuleSetting[] | undefin
   }));
 }
 
-/** Returns undefined if the value isn't a mapping. @throws HubError `bad_data` for a malformed mapping */
+/**
+ * Returns undefined if the value isn't a mapping.
+ * @throws HubError `bad_data` for a malformed mapping
+ */
 export function splitSettingFields(setting: RuleSetting): RuleSetting[] | undefined {
   const { line, lines, isItem = false } = setting;
   if (getInlineValue(setting).startsWith('{')) {

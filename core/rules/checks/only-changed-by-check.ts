@@ -1,12 +1,13 @@
 /** `onlyChangedBy`: like `forbidChange`, but some authors may make the change. */
+
 import { HubError } from '../../base/errors';
+import { joinTexts, toSummaryItem } from '../patterns/pattern-summary';
 import type { ChangeCheck, PathChange } from './change-check';
 import { isSubset } from './check-base';
 import type { CheckKind } from './check-kind';
 import { createAuthorTest, readAuthors } from './exempt-authors';
 import { CHANGE_TYPES, readChangeTypes, selectChanges } from './forbid-change-check';
 import { listFieldValues } from './pattern-settings';
-import { joinTexts, toSummaryItem } from '../patterns/pattern-summary';
 import { readField, readMappings, type SettingFields } from './setting-fields';
 
 export const ONLY_CHANGED_BY_FIELDS = ['authors', 'on'] as const;

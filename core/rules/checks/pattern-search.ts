@@ -1,9 +1,10 @@
 /** Searches a text for the patterns of many checks at once. */
+
 import { HubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
-import type { FileCheck, LineMatch, ScannedFile } from './check-kind';
 import { MAX_VIOLATIONS } from '../base/limits';
 import { createPatternFilter, type Pattern, type PatternFilter } from '../patterns/patterns';
+import type { FileCheck, LineMatch, ScannedFile } from './check-kind';
 
 /** Prepares the searches in a text that has normalized line endings. */
 export type PatternSearch = (
@@ -16,7 +17,10 @@ type LineMatches = ReadonlyMap<Pattern, readonly LineMatch[]>;
 
 const MAX_LITERAL_SCANS = 40;
 
-/** Gives up before a file's matches use too much memory. @throws HubError `too_large` */
+/**
+ * Gives up before a file's matches use too much memory.
+ * @throws HubError `too_large`
+ */
 export function assertMatchCount(count: number): void {
   if (count <= MAX_VIOLATIONS) return;
   const advice = 'Exclude it from the rules, or narrow their patterns.';

@@ -1,15 +1,16 @@
 /** Reads the value of a check like `forbid`: a pattern, a mapping with a pattern and its options, or a list of both. */
+
 import { HubError } from '../../base/errors';
-import { isSubset, listValues, type SettingValue } from './check-base';
-import type { CheckCompiler, ScannedFile } from './check-kind';
-import { readSettingPatterns, type RuleSetting, withSettingLine } from './rule-settings';
 import { MAX_RULE_PATTERNS } from '../base/limits';
 import { findTypoOf, normalizeSettingKey } from '../base/misspellings';
-import { splitSettingFields, splitSettingItems } from './nested-settings';
 import { describeFix, describePattern, describePatterns, type SummaryItem } from '../patterns/pattern-summary';
 import type { Pattern, PatternScope } from '../patterns/patterns';
-import { indexFields, readCheckMessage, readField, readSkipTargets, type SettingFields } from './setting-fields';
 import { findUnskippedMatch, type SkipTarget } from '../patterns/skip';
+import { isSubset, listValues, type SettingValue } from './check-base';
+import type { CheckCompiler, ScannedFile } from './check-kind';
+import { splitSettingFields, splitSettingItems } from './nested-settings';
+import { readSettingPatterns, type RuleSetting, withSettingLine } from './rule-settings';
+import { indexFields, readCheckMessage, readField, readSkipTargets, type SettingFields } from './setting-fields';
 
 /** The fields of a mapping, in the order in which they are written. */
 export const PATTERN_FIELDS = ['pattern', 'when', 'unless', 'skip', 'message', 'fix'] as const;
@@ -105,7 +106,10 @@ function summarizePatternCheck(verb: string, settings: PatternSettings, fix: str
   return { text: [`${verb} `, ...describePattern(pattern.source)], notes: notes.filter((note) => note !== false) };
 }
 
-/** Returns the fields that all checks with a pattern have in common. @param verb such as "Forbids" */
+/**
+ * Returns the fields that all checks with a pattern have in common.
+ * @param verb such as "Forbids"
+ */
 export function describePatternCheck(verb: string, settings: PatternSettings, fix?: string) {
   const { pattern, whenPatterns, unlessPatterns, skip, message } = settings;
   const toValue = (patterns: readonly Pattern[]): SettingValue =>

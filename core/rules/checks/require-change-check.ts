@@ -1,10 +1,11 @@
 /** `requireChange`: if a file that the rule applies to changes, one of these files must be added or edited too. */
+
 import { HubError } from '../../base/errors';
+import { toSummaryItem } from '../patterns/pattern-summary';
 import { type ChangeCheck, type CheckedChange, describeChangedFiles, type PathChange } from './change-check';
 import { isSubset, listValues, type SettingValue } from './check-base';
 import type { CheckCompiler, CheckKind } from './check-kind';
 import { splitSettingFields } from './nested-settings';
-import { toSummaryItem } from '../patterns/pattern-summary';
 import { readSettingGlobs, type RuleSetting } from './rule-settings';
 
 interface RequiredFiles {

@@ -1,4 +1,5 @@
 /** `require`: a pattern that each file must contain. */
+
 import { isSubset, type SettingValue } from './check-base';
 import type { CheckKind, FileCheck, ScannedFile, WholeFileFinding } from './check-kind';
 import {

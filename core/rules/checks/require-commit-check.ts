@@ -1,9 +1,10 @@
 /** `requireCommit`: a pattern that each commit message must contain. */
+
+import { describePattern, toSummaryItem } from '../patterns/pattern-summary';
+import type { Pattern } from '../patterns/patterns';
 import type { CheckKind } from './check-kind';
 import type { CheckedCommit, CommitCheck } from './commit-check';
 import { readCommitPatterns } from './commit-patterns';
-import { describePattern, toSummaryItem } from '../patterns/pattern-summary';
-import type { Pattern } from '../patterns/patterns';
 
 /** The commits that `git rebase --autosquash` folds into another one. */
 const FIXUP_SUBJECT = /^(?:fixup|squash|amend)! /;

@@ -2,12 +2,13 @@
  * Reads the front matter of a rule file. Front matter is often invalid YAML (Cursor itself writes `globs: *.ts,*.tsx`),
  * so each setting is parsed separately: as YAML if possible, and otherwise as plain text.
  */
+
 import { HubError } from '../../base/errors';
+import { parseYaml } from '../../base/parse-yaml';
 import { findLooseFrontMatter } from '../../markdown/front-matter';
 import { expandIndentTabs } from '../base/decode';
-import { splitGlobList, splitSpacedGlobs } from '../patterns/globs';
 import { MAX_RULE_PATTERNS } from '../base/limits';
-import { parseYaml } from '../../base/parse-yaml';
+import { splitGlobList, splitSpacedGlobs } from '../patterns/globs';
 
 export interface RuleSetting {
   /** The setting's name, as written. */
@@ -48,7 +49,10 @@ export function withSettingLine<T>({ line }: RuleSetting, step: () => T): T {
 
 export const getSettingErrorLine = (error: HubError): number | undefined => errorLines.get(error);
 
-/** Splits lines into the settings that are indented like the first one. @param firstLine the number of that line */
+/**
+ * Splits lines into the settings that are indented like the first one.
+ * @param firstLine the number of that line
+ */
 export function splitSettingLines(
   blockLines: readonly string[],
   firstLine: number,
@@ -191,7 +195,10 @@ const CHARACTER_RANGES = /^\[\^?(?:(?:\\x[\da-f]{2}|[^\s,'"\\-])-(?:\\x[\da-f]{2
 /** The quotes of word processors, Markdown and Python, which would become part of the pattern. */
 const WRONG_QUOTES = /^(?:[`‘’“”„].+[`‘’“”]|r'.+'|r".+")$/s;
 
-/** Reads one pattern or a list of patterns. @throws HubError `bad_data` */
+/**
+ * Reads one pattern or a list of patterns.
+ * @throws HubError `bad_data`
+ */
 export function readSettingPatterns(setting: RuleSetting): string[] {
   const lines = getContentLines(setting);
   const parsedValue = readSettingYaml(setting);
@@ -222,7 +229,10 @@ function readUnquotedPattern(text: string): string {
   throw new HubError('bad_data', 'Put the pattern in single quotes: YAML reads "#" as the start of a comment.');
 }
 
-/** Reads text in which every character counts. @throws HubError `bad_data` */
+/**
+ * Reads text in which every character counts.
+ * @throws HubError `bad_data`
+ */
 export function readSettingString(setting: RuleSetting): string {
   const [firstContentLine, ...remainingLines] = getContentLines(setting);
   const parsedValue = /^["'|>]/.test(firstContentLine ?? '') ? readSettingYaml(setting) : undefined;
@@ -232,7 +242,10 @@ export function readSettingString(setting: RuleSetting): string {
   throw new HubError('bad_data', `Put the value of "${setting.key}" in single quotes.`);
 }
 
-/** Reads a list of globs, or globs separated by commas or spaces. @throws HubError `bad_data` */
+/**
+ * Reads a list of globs, or globs separated by commas or spaces.
+ * @throws HubError `bad_data`
+ */
 export function readSettingGlobs(setting: RuleSetting): string[] {
   const parsedValue = readSettingYaml(setting);
   const removeComment = (line: string): string => line.replace(/\s#.*/s, '').trim();

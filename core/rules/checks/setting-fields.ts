@@ -1,11 +1,12 @@
 /** Reads the fields of a check that is written as a mapping. */
+
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { MAX_RULE_PATTERNS, MAX_RULE_TITLE_LENGTH } from '../base/limits';
 import { findTypoOf, normalizeSettingKey } from '../base/misspellings';
+import { SKIP_TARGETS, type SkipTarget } from '../patterns/skip';
 import { splitSettingFields, splitSettingItems } from './nested-settings';
 import { readSettingText, readSettingYaml, type RuleSetting, withSettingLine } from './rule-settings';
-import { SKIP_TARGETS, type SkipTarget } from '../patterns/skip';
 
 export type SettingFields<Name extends string> = Partial<Record<Name, RuleSetting>>;
 

@@ -1,4 +1,5 @@
 /** The wording that the CLI and the editor share for rules, exceptions and updates. */
+
 import { toSingleLine } from '../../entry/untrusted-text';
 import type { RuleException } from '../formats/config';
 import type { Rule } from '../formats/model';

@@ -1,4 +1,5 @@
 /** Validates the address and ref of a Git source. Both come from a committed file, so neither is trusted. */
+
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { findSecret } from '../../protocol/secret-scanner';

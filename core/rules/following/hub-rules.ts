@@ -1,4 +1,5 @@
 /** Determines a project's current rules from its entries in the hub's log. */
+
 import { entryKey, type Flag, type StoredEntry } from '../../entry/entry';
 import { groupRuleVersions } from '../../entry/rule-id';
 import { repositoryClientName } from '../../protocol/roles';

@@ -1,4 +1,5 @@
 /** Compares a source's current rules with the pinned rules. */
+
 import { HubError } from '../../base/errors';
 import type { Flag } from '../../entry/entry';
 import { toSingleLine } from '../../entry/untrusted-text';

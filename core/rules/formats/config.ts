@@ -1,10 +1,10 @@
 /** Parses `.context/rules.yml`: the sources a project follows, its extra rule folders, and its exceptions. */
+
 import { isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, visit } from 'yaml';
 import { HubError } from '../../base/errors';
 import { isCalendarDay } from '../../entry/entry';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { expandIndentTabs, findConflictMarkerLine, normalizeNewlines } from '../base/decode';
-import { compileGlobs, measureGlobs, type PathMatcher, splitGlobList } from '../patterns/globs';
 import {
   MAX_RULE_EXCEPTIONS,
   MAX_RULE_FILE_BYTES,
@@ -12,6 +12,7 @@ import {
   MAX_RULE_SOURCES,
   MAX_TOTAL_EXCEPTION_SIZE,
 } from '../base/limits';
+import { compileGlobs, measureGlobs, type PathMatcher, splitGlobList } from '../patterns/globs';
 import { isRuleName, type RuleProblem, RULES_CONFIG_FILE } from './model';
 
 export interface RuleSource {

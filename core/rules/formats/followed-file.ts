@@ -2,14 +2,17 @@
  * Writes and reads `.context/followed/<source>.md`, the pinned copy of a source's rules. All data is in code fences, so
  * that formatters don't change it and reviewers see every character, including HTML comments.
  */
+
 import { splitFence } from '../../base/code-fence';
 import { groupBy } from '../../base/group-by';
 import { tryParseJson } from '../../base/try-parse-json';
 import { escapeInvisible, escapeLine } from '../../entry/untrusted-text';
 import { formatFrontMatter, splitFrontMatter } from '../../markdown/front-matter';
+import { findConflictMarkerLine, normalizeNewlines } from '../base/decode';
+import { formatGlobs, measureBacktickRun, toCodeSpan } from '../base/inline-markdown';
+import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../base/limits';
 import { isExtendedKind } from '../checks/check-kinds';
 import type { RuleSource } from './config';
-import { findConflictMarkerLine, normalizeNewlines } from '../base/decode';
 import {
   formatRuleFile,
   formatRuleSettings,
@@ -17,8 +20,6 @@ import {
   selectLegacyChecks,
   toRuleDefinition,
 } from './format-rule';
-import { formatGlobs, measureBacktickRun, toCodeSpan } from '../base/inline-markdown';
-import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../base/limits';
 import { FOLLOWED_RULES_DIR, type Rule, type RuleProblem } from './model';
 import { type ParsedRuleFile, parseRuleFile, type RuleLocation } from './rule-file';
 

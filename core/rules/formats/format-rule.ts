@@ -1,4 +1,5 @@
 /** Formats a rule in ctx's own file format. `parseRuleFile` parses the result back into the same rule. */
+
 import { groupBy } from '../../base/group-by';
 import { escapeLine } from '../../entry/untrusted-text';
 import { formatFrontMatter } from '../../markdown/front-matter';

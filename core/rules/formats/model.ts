@@ -1,8 +1,9 @@
 /** The rule model, shared by the parsers, the checker and all other code that uses rules. */
+
+import { MAX_RULE_NAME_LENGTH } from '../base/limits';
 import type { CheckDefinition } from '../checks/check-base';
 import type { Check, FileCheck } from '../checks/check-kind';
 import type { PathMatcher } from '../patterns/globs';
-import { MAX_RULE_NAME_LENGTH } from '../base/limits';
 
 /** Paths relative to the project root. */
 export const RULES_DIR = '.context/rules';

@@ -2,14 +2,15 @@
  * The text of a rule on the hub: an ordinary convention that ends with a block of settings
  * (docs/reference/protocol/entries.md#shared-rules).
  */
+
+import { tryParseJson } from '../../base/try-parse-json';
 import { normalizeContent } from '../../entry/entry';
 import { RULE_SETTINGS_START } from '../../entry/entry-kind';
 import { getRuleKey } from '../../entry/rule-id';
-import { tryParseJson } from '../../base/try-parse-json';
 import { formatFrontMatter } from '../../markdown/front-matter';
+import { STATUS_MARKER } from '../../text/markers';
 import { formatRuleSettings, toRuleDefinition } from './format-rule';
 import type { Rule } from './model';
-import { STATUS_MARKER } from '../../text/markers';
 
 const SETTINGS_END = '\n```';
 

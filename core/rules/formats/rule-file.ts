@@ -1,7 +1,9 @@
 /** Parses rule files in the ctx, Cursor, GitHub Copilot and Claude Code formats. */
+
 import { BACKTICK_FENCE } from '../../base/code-fence';
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
+import { normalizeNewlines } from '../base/decode';
 import {
   MAX_FRONT_MATTER_LENGTH,
   MAX_GLOB_LENGTH,
@@ -10,10 +12,10 @@ import {
   MAX_RULE_NAME_LENGTH,
   MAX_RULE_TITLE_LENGTH,
 } from '../base/limits';
+import { normalizeSettingKey } from '../base/misspellings';
 import type { CheckDefinition, SettingValue } from '../checks/check-base';
 import type { Check, CheckCompiler, CheckKind } from '../checks/check-kind';
 import { CHECK_KINDS, isExtendedKind } from '../checks/check-kinds';
-import { normalizeNewlines } from '../base/decode';
 import {
   getSettingErrorLine,
   readSettingGlobs,
@@ -23,8 +25,9 @@ import {
   type RuleSetting,
   splitRuleFrontMatter,
 } from '../checks/rule-settings';
+import { readCheckMessage } from '../checks/setting-fields';
 import { compileGlobs, mayBeTwoGlobs, measureGlobs, prefixGlob } from '../patterns/globs';
-import { normalizeSettingKey } from '../base/misspellings';
+import { compilePattern, type Pattern } from '../patterns/patterns';
 import {
   hasChecks,
   isRuleName,
@@ -36,8 +39,6 @@ import {
   type RuleSeverity,
   toRuleName,
 } from './model';
-import { compilePattern, type Pattern } from '../patterns/patterns';
-import { readCheckMessage } from '../checks/setting-fields';
 import {
   CHECK_KEYS,
   EXCLUDE_KEYS,

@@ -1,4 +1,5 @@
 /** Parses the files in rule folders. Each file produces a rule or a problem, or is skipped with a reason. */
+
 import { getTextBeforeFence } from '../../base/code-fence';
 import { HubError } from '../../base/errors';
 import { decodeTextFile, findConflictMarkerLine } from '../base/decode';

@@ -1,8 +1,9 @@
 /** Describes a rule's settings in plain words, for its page in the editor and in the web UI. */
+
 import { escapeInvisible } from '../../entry/untrusted-text';
 import type { CheckBase } from '../checks/check-base';
-import type { Rule } from './model';
 import { joinTexts, type SummaryItem, type SummaryText } from '../patterns/pattern-summary';
+import type { Rule } from './model';
 
 interface SummarizedCheck extends Pick<CheckBase, 'description' | 'pattern' | 'message'> {
   readonly summary: SummaryItem;

@@ -1,4 +1,5 @@
 /** Arranges a rule's summary as the fields of its page. The web UI loads this module, so it imports little. */
+
 import { joinTexts, type SummaryItem, type SummaryText, toSummaryItem } from '../patterns/pattern-summary';
 import type { SummarizedRule } from './rule-summary';
 

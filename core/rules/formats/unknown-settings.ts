@@ -1,12 +1,13 @@
 /** Finds the settings that ctx would otherwise ignore although their author expects them to work. */
+
 import { blankFencedCode, findFencedCode } from '../../base/code-fence';
-import { CHECK_KINDS, findCheckKind, isExtendedKind } from '../checks/check-kinds';
-import { CHECKS_KEY } from './format-rule';
-import type { RuleSetting } from '../checks/rule-settings';
 import { findTypoOf, normalizeSettingKey } from '../base/misspellings';
-import type { RuleProblem } from './model';
+import { CHECK_KINDS, findCheckKind, isExtendedKind } from '../checks/check-kinds';
 import { splitSettingFields } from '../checks/nested-settings';
 import { PATTERN_FIELDS } from '../checks/pattern-settings';
+import type { RuleSetting } from '../checks/rule-settings';
+import { CHECKS_KEY } from './format-rule';
+import type { RuleProblem } from './model';
 
 export const GLOB_KEYS = ['globs', 'glob', 'applyTo', 'paths'];
 export const EXCLUDE_KEYS = ['exclude', 'excludes'];
@@ -46,7 +47,10 @@ export const isKnownSetting = ({ key }: RuleSetting): boolean => hasKey([...KNOW
 export const hasPatternSetting = (settings: readonly RuleSetting[]): boolean =>
   settings.some(({ key }) => hasKey(['forbid', 'multilineForbid', 'require'], key));
 
-/** Replaces `checks` with its fields. @throws HubError `bad_data` */
+/**
+ * Replaces `checks` with its fields.
+ * @throws HubError `bad_data`
+ */
 export function unwrapChecks(setting: RuleSetting): readonly RuleSetting[] {
   const fields = hasKey([CHECKS_KEY], setting.key) ? (splitSettingFields(setting) ?? []) : [];
   const isCheck = ({ key }: RuleSetting): boolean =>

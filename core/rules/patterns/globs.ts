@@ -2,6 +2,7 @@
  * Matches globs in linear time. picomatch translates each glob to a regular expression, and RE2 runs that expression.
  * JavaScript's own engine would backtrack on globs such as `*a*a*a*a*b`.
  */
+
 import picomatch from 'picomatch';
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';

@@ -1,4 +1,5 @@
 /** Compiles the patterns of checks, which use RE2 syntax and are matched in linear time. */
+
 import { HubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import { toSingleLine } from '../../entry/untrusted-text';

@@ -2,6 +2,7 @@
  * RE2 expressions that share one memory limit. re2js caches up to 8 MB of automaton states for each expression, and has
  * no way to limit the total.
  */
+
 import type * as Re2 from 're2js';
 import { lazy } from '../../base/lazy';
 import { MAX_REGEX_CACHE_BYTES } from '../base/limits';

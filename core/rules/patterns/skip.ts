@@ -1,4 +1,5 @@
 /** The `skip` setting: the parts of a project in which a pattern doesn't count. */
+
 import { lazy } from '../../base/lazy';
 import { findCommentsAndStrings, type TextSpan } from '../../syntax/lexer';
 import { findTestModules, isTestPath } from '../../syntax/test-code';

@@ -1,4 +1,5 @@
 /** Chooses the comment syntax for a line of a file. */
+
 import { Position } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 

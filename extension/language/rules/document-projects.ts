@@ -1,4 +1,5 @@
 /** Finds the projects that an open document belongs to. */
+
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { listEnclosingProjects } from '../../../core/client/rules/rule-projects';

@@ -1,4 +1,5 @@
 /** The messages that the VS Code extension adds to the Language Server Protocol. Other editors work without them. */
+
 import type { Location } from 'vscode-languageserver';
 import type { ErrorCode } from '../../../core/base/errors';
 

@@ -1,4 +1,5 @@
 /** What the server can ask of the editor, with fallbacks for editors that lack a feature. */
+
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {

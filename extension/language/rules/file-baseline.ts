@@ -1,16 +1,17 @@
 /** Reads the versions that `ctx check` compares a single file with, for an editor that has the file open. */
+
 import { isUtf8 } from 'node:buffer';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { CheckedText } from '../../../core/rules/check';
+import { decodeCheckedContent } from '../../../core/client/rules/checked-files';
+import { isInSkippedFolder } from '../../../core/client/rules/working-tree';
+import { readAttributes, readCommittedAttributes } from '../../../core/git/attributes';
+import { findCommittedBlobs, isFolderIgnored, listChangedFiles, readGitBlobs } from '../../../core/git/changes';
+import { findRepositoryRoot } from '../../../core/git/repository';
+import { toRelativePath } from '../../../core/machine/files/relative-path';
 import { isLfsPointer } from '../../../core/rules/base/lfs';
 import { MAX_CHECKED_FILE_BYTES } from '../../../core/rules/base/limits';
-import { findRepositoryRoot } from '../../../core/git/repository';
-import { decodeCheckedContent } from '../../../core/client/rules/checked-files';
-import { findCommittedBlobs, isFolderIgnored, listChangedFiles, readGitBlobs } from '../../../core/git/changes';
-import { readAttributes, readCommittedAttributes } from '../../../core/git/attributes';
-import { isInSkippedFolder } from '../../../core/client/rules/working-tree';
-import { toRelativePath } from '../../../core/machine/files/relative-path';
+import type { CheckedText } from '../../../core/rules/check';
 
 export type FileBaseline = Pick<CheckedText, 'previousPaths' | 'hasGeneratedAttribute'> & {
   readonly previous: readonly string[];

@@ -1,9 +1,10 @@
 /** Builds the edit that adds a `ctx-ignore` comment for a violation. */
+
 import { Position, Range, TextEdit } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { opensFrontMatter } from '../../../core/markdown/front-matter';
-import { findIgnoreComments } from '../../../core/rules/ignore-comments';
 import { refersToRule, type Rule } from '../../../core/rules/formats/model';
+import { findIgnoreComments } from '../../../core/rules/ignore-comments';
 import { type CommentSyntax, findCommentSyntax } from './comment-syntax';
 import { getLineText } from './positions';
 

@@ -1,4 +1,5 @@
 /** Checks an open document against the rules of its projects, and keeps the work that the next check can reuse. */
+
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { HubError, onHubError } from '../../../core/base/errors';
 import type { SerialQueue } from '../../../core/base/serial-queue';
@@ -8,29 +9,29 @@ import {
   resolveExistingPart,
   resolveInstructionFile,
 } from '../../../core/client/rules/checked-files';
-import { type FileBaseline, readFileBaseline } from './file-baseline';
 import { readGitStates } from '../../../core/client/rules/file-git-state';
 import { planFixes } from '../../../core/client/rules/plan-fixes';
 import { isInSkippedFolder, readWorkingTreeFile } from '../../../core/client/rules/working-tree';
 import { findRepositoryRoot } from '../../../core/git/repository';
-import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/base/agent-block';
+import { toRelativePath } from '../../../core/machine/files/relative-path';
 import type { TextFix } from '../../../core/rules/apply-fixes';
+import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/base/agent-block';
+import { BINARY_PROBE_BYTES } from '../../../core/rules/base/decode';
+import { isLfsPointer } from '../../../core/rules/base/lfs';
+import { MAX_CHECKED_FILE_BYTES } from '../../../core/rules/base/limits';
+import { looksBinary } from '../../../core/rules/base/source-text';
 import {
   createIncrementalCheck,
   type IncrementalCheck,
   type RuleViolation,
   type TextCheck,
 } from '../../../core/rules/check';
-import { BINARY_PROBE_BYTES } from '../../../core/rules/base/decode';
-import { MAX_CHECKED_FILE_BYTES } from '../../../core/rules/base/limits';
-import { isLfsPointer } from '../../../core/rules/base/lfs';
 import { hasPatterns } from '../../../core/rules/formats/model';
 import { getRulesForPath } from '../../../core/rules/rule-set';
-import { looksBinary } from '../../../core/rules/base/source-text';
 import { findEnclosingProjects } from './document-projects';
+import { type FileBaseline, readFileBaseline } from './file-baseline';
 import { locateRuleFile } from './rule-document';
 import type { WatchedProject, WatchedProjects } from './watched-projects';
-import { toRelativePath } from '../../../core/machine/files/relative-path';
 
 export interface OpenFileServices {
   readonly projects: WatchedProjects;

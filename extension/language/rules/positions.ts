@@ -1,6 +1,7 @@
 /** Converts the positions that rule checks report to the editor's positions. */
-import { pathToFileURL } from 'node:url';
+
 import path from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { type Location, Range } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { RuleIgnore, RuleViolation } from '../../../core/rules/check';
@@ -25,7 +26,10 @@ export function createFindingLocator(document: TextDocument): (finding: RuleViol
   };
 }
 
-/** @param file a project-relative path @param line one-based */
+/**
+ * @param file a project-relative path
+ * @param line one-based
+ */
 export const toFileLocation = (root: string, file: string, line = 1): Location => ({
   uri: pathToFileURL(path.join(root, file)).href,
   range: Range.create(line - 1, 0, line - 1, 0),

@@ -1,4 +1,5 @@
 /** Turns the problems in a rule file or `rules.yml` into diagnostics. */
+
 import { type Diagnostic, Range } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { toSingleLine } from '../../../core/entry/untrusted-text';

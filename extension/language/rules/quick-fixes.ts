@@ -2,6 +2,7 @@
  * Quick fixes for a violation: apply the rule's fix, open the rule, ignore it, or turn the rule off. In VS Code,
  * ignoring and turning off ask for a reason. In other editors, they leave the reason for the user to type.
  */
+
 import { type CodeAction, CodeActionKind, type CodeActionParams, Command, TextEdit } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { onHubError } from '../../../core/base/errors';

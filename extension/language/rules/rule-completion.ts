@@ -1,4 +1,5 @@
 /** Completion in a rule file: a template for an empty file, and the settings and their values in the front matter. */
+
 import { type CompletionItem, CompletionItemKind, InsertTextFormat, type Position, Range } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { findFrontMatter } from '../../../core/markdown/front-matter';

@@ -1,16 +1,17 @@
 /** Reads open rule files and `rules.yml` as they are in the editor, including unsaved changes. */
+
 import path from 'node:path';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { readRuleBytes } from '../../../core/client/rules/rule-files';
-import { checkRuleExamples } from '../../../core/rules/rule-examples';
-import { parseRulesConfig } from '../../../core/rules/formats/config';
+import { toRelativePath } from '../../../core/machine/files/relative-path';
 import { normalizeNewlines } from '../../../core/rules/base/decode';
+import { parseRulesConfig } from '../../../core/rules/formats/config';
 import { type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../../core/rules/formats/model';
 import { getRuleNameFromPath } from '../../../core/rules/formats/rule-file';
 import { parseRuleFolders } from '../../../core/rules/formats/rule-folder';
+import { checkRuleExamples } from '../../../core/rules/rule-examples';
 import { createRuleSet } from '../../../core/rules/rule-set';
 import { isSkippedRuleFolderEntry, listRuleFolderPaths, type WatchedProject } from './watched-projects';
-import { toRelativePath } from '../../../core/machine/files/relative-path';
 
 export interface RuleDocument {
   readonly project: WatchedProject;
@@ -19,7 +20,10 @@ export interface RuleDocument {
   readonly pathInFolder: string;
 }
 
-/** @param absolutePath a path, which doesn't need to exist @returns undefined if the file isn't in a rule folder */
+/**
+ * @param absolutePath a path, which doesn't need to exist
+ * @returns undefined if the file isn't in a rule folder
+ */
 export function locateRuleFile(project: WatchedProject, absolutePath: string): RuleDocument | undefined {
   const pathInFolder = listRuleFolderPaths(project.rules.config)
     .map((folder) => toRelativePath(path.join(project.root, folder), absolutePath))

@@ -1,4 +1,5 @@
 /** Answers the language server's requests about rules, for all open documents. */
+
 import path from 'node:path';
 import {
   CancellationToken,

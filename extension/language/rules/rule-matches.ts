@@ -1,4 +1,5 @@
 /** Searches a project's saved files for what rules match, without delaying diagnostics. */
+
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import type { CancellationToken } from 'vscode-languageserver';
 import { HubError } from '../../../core/base/errors';

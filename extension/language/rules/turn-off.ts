@@ -1,4 +1,5 @@
 /** Drafts an exception in `rules.yml`, for editors that can't ask for its reason. */
+
 import { CreateFile, Range, TextDocumentEdit, TextEdit, type WorkspaceEdit } from 'vscode-languageserver';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { parseRulesConfig } from '../../../core/rules/formats/config';

@@ -1,13 +1,14 @@
 /** Turns the findings in an open file into diagnostics. */
+
 import { type Diagnostic, DiagnosticSeverity, DiagnosticTag } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { getTextBeforeFence } from '../../../core/base/code-fence';
 import { groupBy } from '../../../core/base/group-by';
 import { pluralize } from '../../../core/base/units';
 import { toPlainTitle, toSingleLine } from '../../../core/entry/untrusted-text';
-import { toVisibleText } from '../../../core/text/plain';
 import { describeIgnoreProblem, type RuleIgnore, type RuleViolation } from '../../../core/rules/check';
 import type { Rule, RuleSeverity } from '../../../core/rules/formats/model';
+import { toVisibleText } from '../../../core/text/plain';
 import { DIAGNOSTIC_SOURCE } from './editor-protocol';
 import type { ProjectFindings } from './open-file';
 import { createFindingLocator, getLineRange, toFileLocation } from './positions';

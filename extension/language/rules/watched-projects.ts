@@ -2,19 +2,20 @@
  * Keeps each project's rules loaded, and notices when they or the checked-out commit change. The server watches the
  * files itself, because many editors can't.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
-import { findGitCommonDir, findRepositoryRoot } from '../../../core/git/repository';
 import { resolveExistingPart } from '../../../core/client/rules/checked-files';
 import { loadProjectRules, type ProjectRules } from '../../../core/client/rules/load-rules';
 import { loadLocalRules, loadRulesConfig, readRuleBytes } from '../../../core/client/rules/rule-files';
+import { findGitCommonDir, findRepositoryRoot } from '../../../core/git/repository';
 import { getFileStamp, watchFiles } from '../../../core/machine/files/file-watch';
 import { formatLocalDay } from '../../../core/markdown/draft';
 import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/base/agent-block';
-import type { RulesConfig } from '../../../core/rules/formats/config';
 import { decodeTextFile } from '../../../core/rules/base/decode';
 import { MAX_RULE_FOLDER_ENTRIES } from '../../../core/rules/base/limits';
+import type { RulesConfig } from '../../../core/rules/formats/config';
 import { FOLLOWED_RULES_DIR, RULES_CONFIG_FILE, RULES_DIR } from '../../../core/rules/formats/model';
 
 /** A snapshot, which is replaced whenever the rules change. */

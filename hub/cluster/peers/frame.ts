@@ -1,11 +1,12 @@
 /** The wire format between peers. A frame is a JSON header followed by binary parts, all length-prefixed. */
+
 import type { WebSocket } from 'ws';
 import * as z from 'zod';
 import { HubError } from '../../../core/base/errors';
+import { tryParseJson } from '../../../core/base/try-parse-json';
 import { decodeEntry, encodeEntry } from '../raft-log/record';
 import type { Configuration } from '../raft/configuration';
 import type { Message } from '../raft/message';
-import { tryParseJson } from '../../../core/base/try-parse-json';
 
 export interface Frame {
   readonly head: unknown;
@@ -122,7 +123,10 @@ export function encodeMessage(message: Message): Buffer {
  */
 const forwardedTransferSchema = z.object({ kind: z.literal('forward-transfer') });
 
-/** @returns undefined if the message should be ignored @throws HubError `invalid` */
+/**
+ * @returns undefined if the message should be ignored
+ * @throws HubError `invalid`
+ */
 export function decodeMessage(header: unknown, parts: Frame['parts']): Message | undefined {
   if (forwardedTransferSchema.safeParse(header).success) return undefined;
   const parseResult = messageSchema.safeParse(header);

@@ -2,6 +2,7 @@
  * Mutual peer authentication. Each side proves that it knows the cluster secret without sending it. A proof covers both
  * nonces, the sender's identity and the hub's TLS key, so a man in the middle can't replay it.
  */
+
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import * as z from 'zod';
@@ -71,7 +72,10 @@ export function verifyProof(presentedProof: string, secret: string, input: Proof
 /** The maximum number of bytes that a peer may send before authenticating. A valid proof is far smaller. */
 const MAX_PROOF_BYTES = 16 * 1024;
 
-/** Limits how much an unauthenticated peer may send. @returns a function that lifts the limit */
+/**
+ * Limits how much an unauthenticated peer may send.
+ * @returns a function that lifts the limit
+ */
 export function limitUnauthenticatedBytes(stream: Duplex, onLimitExceeded: () => void): () => void {
   let receivedBytes = 0;
   const countBytes = (chunk: Buffer): void => {

@@ -1,14 +1,15 @@
 /** An outgoing connection to one peer. Reconnects automatically until closed. */
+
 import type { IncomingMessage } from 'node:http';
 import { WebSocket } from 'ws';
 import * as z from 'zod';
 import { HubError } from '../../../core/base/errors';
-import { parseHubAddress } from '../../../core/protocol/hub-address';
+import { tryParseJson } from '../../../core/base/try-parse-json';
 import { raceAbort, withTimeout } from '../../../core/machine/deadline';
 import { EMPTY_CA_OPTIONS, getPeerKeyPin } from '../../../core/machine/tls-pinning';
-import type { Trust } from '../../../core/protocol/token';
+import { parseHubAddress } from '../../../core/protocol/hub-address';
 import { fromWireError, type WireError } from '../../../core/protocol/responses';
-import { tryParseJson } from '../../../core/base/try-parse-json';
+import type { Trust } from '../../../core/protocol/token';
 import {
   decodeFrame,
   encodeFrame,

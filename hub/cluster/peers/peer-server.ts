@@ -1,10 +1,11 @@
 /** Accepts connections from peers that know the cluster's secret and belong to this cluster. */
+
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { HubError, toWireCode } from '../../../core/base/errors';
-import type { Trust } from '../../../core/protocol/token';
 import { toWireError } from '../../../core/protocol/responses';
+import type { Trust } from '../../../core/protocol/token';
 import { RejectionLog } from '../../monitoring/logger';
 import type { Message } from '../raft/message';
 import {

@@ -3,6 +3,7 @@
  * is truncated, and corruption anywhere else is an error. After a failed fsync the on-disk state is unknown, so the
  * node must exit.
  */
+
 import type { HubError } from '../../../core/base/errors';
 import { SerialQueue } from '../../../core/base/serial-queue';
 import { createDataFolders } from '../../data-dir/data-directory';

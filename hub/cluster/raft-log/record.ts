@@ -3,6 +3,7 @@
  * The body starts with the number of bytes in the segment that were durable when the record was written. Invalid data
  * within those bytes indicates corruption rather than a torn write.
  */
+
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
 import * as z from 'zod';

@@ -1,4 +1,5 @@
 /** Reads the Raft log segments on startup. Truncates a torn last write, and fails on corruption anywhere else. */
+
 import { HubError } from '../../../core/base/errors';
 import type { Disk } from '../../data-dir/disk';
 import { closeAfter, readWholeFile } from '../../data-dir/durable-file';

@@ -35,7 +35,10 @@ const sortIds = (...ids: readonly NodeId[]): readonly NodeId[] => ids.toSorted((
 /** All servers that receive the log. */
 export const allMembers = ({ voters, learners }: Configuration): readonly NodeId[] => sortIds(...voters, ...learners);
 
-/** @returns the configuration after a committed change @throws if no voter would be left */
+/**
+ * @returns the configuration after a committed change
+ * @throws if no voter would be left
+ */
 export function applyConfigurationChange(
   configuration: Configuration,
   { kind, node }: ConfigurationChange,

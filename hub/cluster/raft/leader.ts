@@ -1,4 +1,5 @@
 /** Handles responses, proposals and configuration changes on the leader (thesis §3.5, §3.10, §6.2, chapter 4). */
+
 import { type Configuration, type NodeId, quorumVote } from './configuration';
 import { type EntryContent, type LogPosition, type MessageOf, NO_NODE } from './message';
 import type { Progress } from './progress';

@@ -13,6 +13,7 @@
  * applied ≤ applying ≤ committed. A majority may store an entry before this server's disk does, so `commitIndex` and
  * `stableIndex` can be in either order.
  */
+
 import { type RaftEntry, type EntryContent, invariant, LOG_START, type LogPosition, type Snapshot } from './message';
 
 /**

@@ -1,4 +1,5 @@
 /** The plain data types that Raft servers store and exchange: entries, snapshots and messages. */
+
 import type { Configuration, ConfigurationChange, NodeId } from './configuration';
 
 /** The node ID that means "no vote" or "no known leader". */

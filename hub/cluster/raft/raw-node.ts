@@ -4,6 +4,7 @@
  * durable before it calls `markPersisted` or acts on `output.afterPersist`. It reports applied entries with
  * `markApplied`, and passes committed configuration entries to `applyChange`. See ADR-6.
  */
+
 import { applyConfigurationChange, type Configuration, type ConfigurationChange, type NodeId } from './configuration';
 import { checkQuorum, propose, startTransfer, switchConfiguration } from './leader';
 import type { UnstablePart } from './log';

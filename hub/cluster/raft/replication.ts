@@ -2,13 +2,17 @@
  * Leader-side replication: sending appends, snapshots and heartbeats; committing entries; and confirming reads (thesis
  * §3.5, §3.6, §6.4).
  */
+
 import { type NodeId, quorumIndex, quorumVote } from './configuration';
 import { sumPayloadBytes } from './log';
 import { type EntryContent, invariant } from './message';
 import type { Progress } from './progress';
 import { type RaftState, send } from './state';
 
-/** Appends to the leader's own log. @returns false, without appending, if too many bytes are uncommitted */
+/**
+ * Appends to the leader's own log.
+ * @returns false, without appending, if too many bytes are uncommitted
+ */
 export function appendAsLeader(state: RaftState, content: EntryContent): boolean {
   const { log, term, options } = state;
   const bytes = sumPayloadBytes([content]);

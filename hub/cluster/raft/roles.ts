@@ -1,4 +1,5 @@
 /** Role transitions (thesis figure 3.3) and leader election. */
+
 import { type NodeId, quorumVote } from './configuration';
 import { sumPayloadBytes } from './log';
 import { invariant, type MessageOf, NO_NODE } from './message';

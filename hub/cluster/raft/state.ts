@@ -1,4 +1,5 @@
 /** A Raft server's complete state, shared by the other modules in this directory. */
+
 import { allMembers, type Configuration, type NodeId } from './configuration';
 import { MemoryLog } from './log';
 import {

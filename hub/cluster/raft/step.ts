@@ -1,4 +1,5 @@
 /** Dispatches incoming Raft messages by term, then by type and the receiver's role (thesis §3.3, figure 3.1). */
+
 import { allMembers } from './configuration';
 import { handleAppendAccepted, handleHeartbeatResponse, handleAppendRejected } from './leader';
 import { LostEntriesError, type Message, type MessageOf, NO_NODE } from './message';

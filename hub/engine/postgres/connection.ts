@@ -1,4 +1,5 @@
 /** A PostgreSQL connection that detects disconnects promptly. On its own, the client library could wait forever. */
+
 import net from 'node:net';
 import { Client, DatabaseError, type QueryResultRow } from 'pg';
 import { HubError } from '../../../core/base/errors';
@@ -97,7 +98,10 @@ export class PgConnection {
     this.socket.on('timeout', () => this.disconnect(`no response for ${this.queryTimeoutMs / 1_000} s`));
   }
 
-  /** Connects to the first server that accepts writes. @throws LogUnreachableError, or HubError for permanent errors */
+  /**
+   * Connects to the first server that accepts writes.
+   * @throws LogUnreachableError, or HubError for permanent errors
+   */
   static async open(
     servers: readonly DatabaseServer[],
     { name, initialize, queryTimeoutMs = QUERY_TIMEOUT_MS }: PgConnectionOptions,
@@ -247,7 +251,10 @@ export class PgConnectionPool {
     this.connections = Array.from({ length: count }, () => undefined);
   }
 
-  /** Returns the next connection in round-robin order. @throws LogUnreachableError */
+  /**
+   * Returns the next connection in round-robin order.
+   * @throws LogUnreachableError
+   */
   async acquire(): Promise<PgConnection> {
     const slot = this.nextSlot++ % this.connections.length;
     for (;;) {

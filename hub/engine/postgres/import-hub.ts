@@ -1,13 +1,15 @@
 /**
  * Copies an entire hub into an empty schema in one transaction, preserving the hub's ID, sequence numbers and digests.
  */
-import type { Cursor } from '../../../core/protocol/log-line';
+
 import { HubError } from '../../../core/base/errors';
+import type { Cursor } from '../../../core/protocol/log-line';
 import type { DatabaseUrl } from '../../config/database-url';
 import { type ClientTable, NO_CLIENTS } from '../../state/client-table';
 import { getMinNodeVersion } from '../../state/commands';
 import type { LogLine } from '../../state/hub-state';
 import { diffClientTables, LogUnreachableError } from '../shared-log/shared-log';
+import { PgConnection } from './connection';
 import {
   ENTRY_COLUMNS,
   buildEntryRowsSql,
@@ -16,7 +18,6 @@ import {
   encodeClientChanges,
   prepareClientChanges,
 } from './schema';
-import { PgConnection } from './connection';
 
 export interface HubDump {
   readonly hubId: string;
@@ -72,7 +73,7 @@ async function copyHub(
   // Preserve the client table version, because a restore uses it to order audit log records.
   await connection.query(
     `update ${schema}.hub set id = $1, sequence = $2, digest = $3, clients = $5, command_version = $4`,
-    [...[hubId, head.sequence, head.digest, getMinNodeVersion(clients), Math.max(clients.version, 1)]],
+    [hubId, head.sequence, head.digest, getMinNodeVersion(clients), Math.max(clients.version, 1)],
   );
 }
 

@@ -3,11 +3,12 @@
  * is used to validate a new connection: the commit waits for the standbys, so it fails on a former primary that has
  * restarted without standbys. A process that is making a backup has no row, so it writes a WAL message instead.
  */
-import type { AlertCause } from '../../monitoring/alerts';
+
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { QueryResultRow } from 'pg';
 import { NODE_ID_LENGTH } from '../../data-dir/node-id';
+import type { AlertCause } from '../../monitoring/alerts';
 import { COMMAND_VERSION } from '../../state/commands';
 import type { RunningNode } from '../batch';
 import type { EngineStatus } from '../log-engine';
@@ -95,7 +96,10 @@ export class NodeRegistry implements HubProcesses {
     await Promise.race([this.refresh(), delay(HAND_OVER_TIMEOUT_MS, undefined, { ref: false })]);
   }
 
-  /** Handles a notification. @returns whether it is only a delivery test; any other notification signals a write */
+  /**
+   * Handles a notification.
+   * @returns whether it is only a delivery test; any other notification signals a write
+   */
   handleNotification(payload = ''): boolean {
     this.missedNotifications = 0;
     return payload !== '';

@@ -1,4 +1,5 @@
 /** Opens the PostgreSQL engine. Any number of stateless hub processes can share one database. */
+
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, getErrorMessage } from '../../../core/base/errors';
@@ -8,8 +9,8 @@ import { openSharedEngine } from '../shared-log/shared-engine';
 import { LogUnreachableError } from '../shared-log/shared-log';
 import { PgConnection } from './connection';
 import { NodeRegistry, type LocalNode } from './node-registry';
-import { openSchema } from './schema';
 import { PostgresLog } from './postgres-log';
+import { openSchema } from './schema';
 
 export interface PostgresEngineOptions {
   readonly url: DatabaseUrl;
@@ -25,7 +26,10 @@ export interface PostgresEngineOptions {
 const START_TIMEOUT_MS = 60_000;
 const START_RETRY_MS = 250;
 
-/** Connects to the database for the first time, with retries. @returns the hub ID */
+/**
+ * Connects to the database for the first time, with retries.
+ * @returns the hub ID
+ */
 async function connectFirstTime({ url, localNode, warn, signal }: PostgresEngineOptions): Promise<string> {
   const deadline = performance.now() + START_TIMEOUT_MS;
   let hubId = '';
@@ -47,7 +51,10 @@ async function connectFirstTime({ url, localNode, warn, signal }: PostgresEngine
   }
 }
 
-/** Opens the engine. @throws HubError that explains why the hub can't start and what to do */
+/**
+ * Opens the engine.
+ * @throws HubError that explains why the hub can't start and what to do
+ */
 export async function openPostgresEngine(options: PostgresEngineOptions): Promise<LogEngine> {
   const { url, localNode, maxAuthAgeMs, warn, crash } = options;
   const hubId = await connectFirstTime(options);

@@ -1,10 +1,11 @@
 /**
  * The PostgreSQL implementation of the shared log. A single row holds the log head, and every append updates that row.
  */
+
 import type { Cursor } from '../../../core/protocol/log-line';
 import type { DatabaseUrl } from '../../config/database-url';
-import { COMMAND_VERSION, getMinNodeVersion } from '../../state/commands';
 import type { ClientTable } from '../../state/client-table';
+import { COMMAND_VERSION, getMinNodeVersion } from '../../state/commands';
 import type { LogLine } from '../../state/hub-state';
 import { StoredLine } from '../../store/log-reader';
 import {

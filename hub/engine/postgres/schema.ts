@@ -1,13 +1,14 @@
 /** The PostgreSQL tables. Each hub has its own schema, which is created on first start. */
+
 import { randomUUID } from 'node:crypto';
 import { HubError } from '../../../core/base/errors';
-import { computeEmptyLogDigest } from '../../../core/protocol/log-line';
 import { sha256 } from '../../../core/machine/files/sha256';
+import { computeEmptyLogDigest } from '../../../core/protocol/log-line';
 import { COMMAND_VERSION } from '../../state/commands';
 import type { LogLine } from '../../state/hub-state';
 import { concatLines } from '../../store/log-reader';
-import type { PgConnection } from './connection';
 import { type ClientChange, ENDED_SESSIONS_ID } from '../shared-log/shared-log';
+import type { PgConnection } from './connection';
 
 const FORMAT = 1;
 
@@ -43,7 +44,11 @@ export async function hasTable(connection: PgConnection, table: string): Promise
   return typeof row?.name === 'string';
 }
 
-/** Opens the schema. @param canCreate whether to create missing tables @returns the hub ID */
+/**
+ * Opens the schema.
+ * @param canCreate whether to create missing tables
+ * @returns the hub ID
+ */
 export async function openSchema(connection: PgConnection, schema: string, canCreate: boolean): Promise<string> {
   if (!(await hasTable(connection, `${schema}.hub`))) {
     if (!canCreate) throw new HubError('config', `No hub found in schema ${schema}. Check the database URL.`);
@@ -113,7 +118,11 @@ export function buildEntryRowsSql(firstParameter: number): string {
 export function toEntryValues(lines: readonly LogLine[]): readonly (string | Uint8Array)[] {
   const joinColumn = (getValue: (line: LogLine) => string): string => lines.map(getValue).join('\n');
   return [
-    ...[joinColumn(({ sequence }) => String(sequence)), joinColumn(({ origin }) => origin), joinColumn(({ id }) => id)],
-    ...[joinColumn(({ type }) => type), joinColumn(({ digest }) => digest), concatLines(lines).subarray(0, -1)],
+    joinColumn(({ sequence }) => String(sequence)),
+    joinColumn(({ origin }) => origin),
+    joinColumn(({ id }) => id),
+    joinColumn(({ type }) => type),
+    joinColumn(({ digest }) => digest),
+    concatLines(lines).subarray(0, -1),
   ];
 }

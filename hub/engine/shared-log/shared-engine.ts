@@ -5,9 +5,10 @@
  * plans again. The engine recovers from a lost connection the same way, because looking up the IDs reveals whether the
  * append succeeded.
  */
-import { entryKey } from '../../../core/entry/entry';
+
 import { HubError } from '../../../core/base/errors';
 import type { Clock } from '../../../core/base/program-io';
+import { entryKey } from '../../../core/entry/entry';
 import { type AlertCause, toAlertCause } from '../../monitoring/alerts';
 import { NO_CLIENTS } from '../../state/client-table';
 import { getEntryKeys } from '../../state/commands';
@@ -57,7 +58,10 @@ const PAGE_BYTES = 4 * 1024 * 1024;
 const TIMEOUT_MS = 10_000;
 const RETRY_MS = 100;
 
-/** Opens the engine. @throws LogUnreachableError, HubError */
+/**
+ * Opens the engine.
+ * @throws LogUnreachableError, HubError
+ */
 export async function openSharedEngine(options: SharedEngineOptions): Promise<LogEngine> {
   const { log, processes, clock } = options;
   const engine = new SharedEngine(options);

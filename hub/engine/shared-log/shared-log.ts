@@ -2,12 +2,13 @@
  * The interface for a log shared by several hub processes. It stores log lines
  * (docs/reference/protocol/entries.md#line) as opaque bytes.
  */
+
 import type { Cursor } from '../../../core/protocol/log-line';
 import { type ClientTable, withEndedSessions, withErasedLines, withSharedItems } from '../../state/client-table';
-import type { LogLine } from '../../state/hub-state';
-import { type ClientRecord, type PersonRecord, withCurrentName } from '../../state/records';
 import type { EndedSession } from '../../state/ended-sessions';
 import type { HashGroup } from '../../state/erased-lines';
+import type { LogLine } from '../../state/hub-state';
+import { type ClientRecord, type PersonRecord, withCurrentName } from '../../state/records';
 import type { SharedItem } from '../../state/shared-items';
 
 /** Thrown when the log is unreachable or stops responding. */
@@ -43,7 +44,10 @@ export interface ClientChange {
  * Operations on the log. Each can throw `LogUnreachableError`, or `HubError` if the request was definitely rejected.
  */
 export interface LogStatements {
-  /** Returns the log's current position. @param cursor the last position that the caller has seen */
+  /**
+   * Returns the log's current position.
+   * @param cursor the last position that the caller has seen
+   */
   readonly readPosition: (cursor: Cursor) => Promise<Position>;
   /**
    * @param expectedHead the log head that the lines were planned against

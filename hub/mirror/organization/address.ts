@@ -1,8 +1,12 @@
 /** Interprets what an operator types for an organization, and builds its repositories' addresses. No I/O. */
+
 import { HubError } from '../../../core/base/errors';
 import type { Organization } from '../../data-dir/organization-list';
 
-/** @returns the address without a login, a query or a tab @throws HubError `usage` */
+/**
+ * @returns the address without a login, a query or a tab
+ * @throws HubError `usage`
+ */
 export function parseOrganizationAddress(text: string): string {
   const typed = text.trim().replace(/^git@([^:/]+):/, '$1/');
   const address = /^[a-z]+:\/\//i.test(typed) ? typed : `https://${typed}`;

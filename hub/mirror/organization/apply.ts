@@ -1,4 +1,5 @@
 /** Carries out an organization's plan. One repository that fails doesn't stop the others. */
+
 import type { MirrorService } from '../mirror-service';
 import { changeMirror, findMirror, isArchived } from '../pass-context';
 import type { MemberChange } from './compare';

@@ -1,4 +1,5 @@
 /** Compares an organization's list of repositories with the mirrors that the hub has. No I/O. */
+
 import path from 'node:path';
 import picomatch from 'picomatch';
 import { groupBy } from '../../../core/base/group-by';

@@ -1,4 +1,5 @@
 /** Asks a code host about an organization. */
+
 import { HubError, onHubError } from '../../../core/base/errors';
 import { shellCommand } from '../../../core/base/shell-quote';
 import { ApiClient } from '../../../core/machine/api-client';

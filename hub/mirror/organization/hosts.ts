@@ -1,4 +1,5 @@
 /** How GitHub, GitLab and Gitea describe an organization and its repositories. */
+
 import * as z from 'zod';
 import type { Organization } from '../../data-dir/organization-list';
 

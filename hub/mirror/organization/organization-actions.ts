@@ -1,4 +1,5 @@
 /** The control actions behind `ctx hub mirror` that involve organizations. Only the hub's machine can call them. */
+
 import * as z from 'zod';
 import type { ControlAction } from '../../server/http-routes';
 import { createAction } from '../mirror-actions';

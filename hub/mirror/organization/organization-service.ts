@@ -1,4 +1,5 @@
 /** Adds and removes organizations, and keeps their mirrors in step with their lists of repositories. */
+
 import { randomUUID } from 'node:crypto';
 import type { Logger } from 'pino';
 import { HubError } from '../../../core/base/errors';
@@ -11,14 +12,14 @@ import type { CallFailure } from '../messages';
 import type { MirrorService } from '../mirror-service';
 import { isArchived, toCallFailure, toHubError } from '../pass-context';
 import { describeRestore } from '../pauses';
+import type { RunnerNode } from '../sharing/silent-nodes';
+import { loadOnce } from '../sharing/stored-list';
 import { applyPlan } from './apply';
 import { checkPublicAccess, type PublicAccess } from './host-client';
 import type { Organizations } from './organizations';
 import { type Finding, type OrganizationPlan, planOrganization } from './plan';
 import { Progress } from './progress';
 import { type OrganizationRequest, resolveSettings } from './settings';
-import type { RunnerNode } from '../sharing/silent-nodes';
-import { loadOnce } from '../sharing/stored-list';
 
 /** The pause before a listing that comes early, because one has failed or a mirror has. */
 const RETRY_MS = 5 * CHECK_INTERVAL_MS;
@@ -124,7 +125,10 @@ export class OrganizationService {
     });
   }
 
-  /** Does what a preview has shown. @returns the projects that it has added or changed */
+  /**
+   * Does what a preview has shown.
+   * @returns the projects that it has added or changed
+   */
   add(planId: string, declinesGuides = false): Promise<readonly string[]> {
     return this.enqueue(async () => {
       const plan = this.pending;
@@ -143,7 +147,10 @@ export class OrganizationService {
     });
   }
 
-  /** Needs no listing, so it works while the code host is down. @returns whether the organization is followed */
+  /**
+   * Needs no listing, so it works while the code host is down.
+   * @returns whether the organization is followed
+   */
   async stopGuides(address: string): Promise<boolean> {
     await Promise.all([this.organizations.load(), this.mirrors.load()]);
     const stopMembers = (): Promise<void> => {
@@ -191,7 +198,10 @@ export class OrganizationService {
     });
   }
 
-  /** Removing an archived mirror would make its entries look current, so it stays. @returns the removed projects */
+  /**
+   * Removing an archived mirror would make its entries look current, so it stays.
+   * @returns the removed projects
+   */
   remove(address: string): Promise<readonly string[] | undefined> {
     return this.enqueue(async () => {
       const { url } = this.organizations.find(address) ?? {};

@@ -1,4 +1,5 @@
 /** The organizations that the hub follows, and what their mirrors need from them. */
+
 import { HubError } from '../../../core/base/errors';
 import type { Membership, MirrorSettings, StoredMirror } from '../../data-dir/mirror-list';
 import type { Organization } from '../../data-dir/organization-list';

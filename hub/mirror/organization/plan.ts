@@ -1,7 +1,9 @@
 /** Works out what following an organization would change. It changes nothing but private clones. */
+
 import { type ErrorCode, HubError } from '../../../core/base/errors';
 import { shellCommand } from '../../../core/base/shell-quote';
 import { pluralize } from '../../../core/base/units';
+import { hasFormerGuides, type StoredMirror } from '../../data-dir/mirror-list';
 import type { Organization } from '../../data-dir/organization-list';
 import { ProjectTakenError } from '../choose-project';
 import type { MirrorService } from '../mirror-service';
@@ -21,7 +23,6 @@ import type { Progress } from './progress';
 import { ProjectNames } from './project-names';
 import { surveyRepository, type SurveyResult } from './survey';
 import { readTokenFile } from './token-file';
-import { hasFormerGuides, type StoredMirror } from '../../data-dir/mirror-list';
 
 /** A repository that isn't mirrored, although an operator may expect it to be. */
 export interface RepositoryProblem {

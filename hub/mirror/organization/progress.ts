@@ -1,4 +1,5 @@
 /** Works through a list of repositories a few at a time, and counts them for the command that waits. */
+
 import { Slots } from '../slots';
 
 const CONCURRENCY = 4;
@@ -9,7 +10,8 @@ export class Progress {
 
   map<Item, Result>(items: readonly Item[], work: (item: Item) => Promise<Result>): Promise<Result[]> {
     const slots = new Slots(CONCURRENCY);
-    [this.done, this.total] = [0, items.length];
+    this.done = 0;
+    this.total = items.length;
     return Promise.all(items.map((item) => slots.run(() => work(item)).finally(() => this.done++)));
   }
 }

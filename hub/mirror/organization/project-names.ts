@@ -1,4 +1,5 @@
 /** The names that an organization's repositories can get as projects, during one plan. No I/O. */
+
 import path from 'node:path';
 import { groupBy } from '../../../core/base/group-by';
 import { SerialQueue } from '../../../core/base/serial-queue';

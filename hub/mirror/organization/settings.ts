@@ -1,4 +1,5 @@
 /** Turns what an operator asks for into an organization's settings. An option that is omitted keeps its value. */
+
 import * as z from 'zod';
 import { HubError } from '../../../core/base/errors';
 import type { Organization } from '../../data-dir/organization-list';

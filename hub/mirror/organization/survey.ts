@@ -1,4 +1,5 @@
 /** Finds out whether a repository has anything to publish, without downloading its history. */
+
 import { onHubError } from '../../../core/base/errors';
 import { removeClone } from '../clones';
 import type { Remote, Survey } from '../messages';

@@ -1,4 +1,5 @@
 /** Reads an organization's token. It is read for each use, so replacing the file needs no restart. */
+
 import fsp from 'node:fs/promises';
 import { HubError } from '../../../core/base/errors';
 import { rethrowFileError } from '../../../core/machine/files/file-errors';

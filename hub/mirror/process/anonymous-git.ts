@@ -1,4 +1,5 @@
 /** An environment in which Git has none of the hub user's credentials, so a fetch proves that a repository is public. */
+
 import os from 'node:os';
 import { addGitSettings } from '../../../core/git/token-settings';
 import type { Env } from '../../../core/machine/files/platform';

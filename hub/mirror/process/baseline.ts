@@ -1,5 +1,8 @@
 /** Compares the tip with the mirror's baseline: the commit after which it publishes records as documents. */
+
 import { parseMirrorMeta } from '../../../core/entry/mirror-meta';
+import { hasCommittedPath } from '../../../core/git/committed-files';
+import { findCommitBefore, requireHead } from '../../../core/git/revisions';
 import type { RecordName } from '../../../core/records/identity';
 import { readRecords } from '../../../core/records/read-records';
 import type { DecisionRecord } from '../../../core/records/record';
@@ -7,8 +10,6 @@ import type { Baseline } from '../../data-dir/mirror-list';
 import type { PlanRequest } from '../messages';
 import { findLegacyPath, formatLocation, type ProjectChains } from './tip';
 import { TipFiles } from './tip-files';
-import { hasCommittedPath } from '../../../core/git/committed-files';
-import { findCommitBefore, requireHead } from '../../../core/git/revisions';
 
 export interface BaselineFacts {
   readonly baseline: Baseline;

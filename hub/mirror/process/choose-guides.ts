@@ -1,4 +1,5 @@
 /** Chooses the pages that a mirror may publish as guides, before any is parsed. */
+
 import { readBlobSizes } from '../../../core/git/committed-tree';
 import { fitToLimits } from '../../../core/guides/budget';
 import type { Publishing } from '../../../core/guides/classify-page';

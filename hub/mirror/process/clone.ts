@@ -2,6 +2,7 @@
  * Keeps a private clone of one branch. Nothing is checked out, so the repository's hooks, filters and submodules are
  * never used. The clone isn't bare, because the user's `safe.bareRepository` setting could make Git reject it.
  */
+
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';

@@ -1,10 +1,11 @@
 /** Tells what was deleted from what is only out of a pass's reach, and must not be retired. No I/O. */
+
 import { CONTEXT_DIR } from '../../../core/client/project/project-directory';
 import { parseMirrorMeta } from '../../../core/entry/mirror-meta';
 import { findRecordPath } from '../../../core/entry/record-source';
 import { isImportable } from '../../../core/records/formats/source-locations';
-import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
 import { isRecordSetting, isInFolder } from '../../../core/records/paths';
+import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
 import type { MirrorSettings } from '../../data-dir/mirror-list';
 import type { Doubt, PassInput } from './plan-pass';
 import type { TipEntries } from './read-entries';

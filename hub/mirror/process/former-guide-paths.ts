@@ -2,6 +2,7 @@
  * The pages that version 0.9.0 took as guides. A mirror whose operator agreed to those publishes no others until the
  * operator repeats `--guides`, so never change what this file chooses. No I/O.
  */
+
 import type { Pages } from '../../../core/guides/find-guides';
 import { compareStrings } from '../../../core/markdown/fields';
 import { isAgentInstructions, isImportable, isProjectFolder } from '../../../core/records/formats/source-locations';

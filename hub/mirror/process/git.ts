@@ -1,4 +1,5 @@
 /** Runs Git for a mirror: it never prompts, never forgets a credential, and explains what to do about a failure. */
+
 import { EventEmitter } from 'node:events';
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';

@@ -1,17 +1,18 @@
 /** Finds the guides that are an entry's source, or a held-back file, even under another name. */
+
 import { groupBy } from '../../../core/base/group-by';
-import { getSourcePath } from '../../../core/text/parse';
 import { type HistoryReader, listDocumentVersions } from '../../../core/git/document-history';
 import { sha256 } from '../../../core/machine/files/sha256';
 import { deriveRecordId } from '../../../core/records/identity';
 import { readRecords } from '../../../core/records/read-records';
+import type { FileTree, RecordLocation } from '../../../core/records/record';
+import { getSourcePath } from '../../../core/text/parse';
 import type { GuideHold } from '../../state/guide-holds';
+import type { WithheldText } from '../../withholding/withheld-text';
 import type { Chapter, GuideRequest, PlanRequest } from '../messages';
 import type { Tip } from './doubts';
 import type { RecordGuard } from './record-guard';
 import type { ProjectChains, TipItem } from './tip';
-import type { FileTree, RecordLocation } from '../../../core/records/record';
-import type { WithheldText } from '../../withholding/withheld-text';
 
 /** What a pass has read for its entries. */
 export interface PassFacts {

@@ -1,4 +1,5 @@
 /** Applies the operator's holds and releases to what `findHolds` finds in a guide. */
+
 import { readGitBlobs } from '../../../core/git/changes';
 import { readBlobSizes } from '../../../core/git/committed-tree';
 import { type Guide, toSearchableText } from '../../../core/guides/guide';

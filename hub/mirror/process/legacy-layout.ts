@@ -2,6 +2,7 @@
  * Lays a record out as a mirror of 0.7.0 did. Of a text that was redacted then, the hub has only the hash of that
  * layout. No I/O.
  */
+
 import { convertSources, parseSource } from '../../../core/import/convert-sources';
 import { linkReplacements } from '../../../core/import/link-replacements';
 import { sha256 } from '../../../core/machine/files/sha256';

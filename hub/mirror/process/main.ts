@@ -2,6 +2,7 @@
  * The entry point of the mirror process, which is bundled as `mirror.js`. Its main thread only waits for Git. A
  * repository's files are parsed in a worker thread, which has a memory limit and can be stopped alone.
  */
+
 import { isMainThread, parentPort } from 'node:worker_threads';
 import type { Call, CallOutcome, HubMessage, ProcessMessage } from '../messages';
 import { checkBranch, fetchBranch, peekAtBranch, pruneClone } from './clone';

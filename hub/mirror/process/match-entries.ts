@@ -1,12 +1,13 @@
 /** Finds the entry that each record or renamed entry already has, so that it keeps its number. No I/O. */
+
 import { getTitle } from '../../../core/entry/entry';
-import { findRecordPath } from '../../../core/entry/record-source';
-import { type Chain, type ProjectChains, type TipItem } from './tip';
-import { isRemoval } from '../../../core/lifecycle/verdicts';
 import { parseMirrorMeta } from '../../../core/entry/mirror-meta';
-import { parseRecordContent } from '../../../core/text/record-content';
+import { findRecordPath } from '../../../core/entry/record-source';
+import { isRemoval } from '../../../core/lifecycle/verdicts';
 import { sha256 } from '../../../core/machine/files/sha256';
 import { deriveRecordId, type KnownEntry, matchRecords, type RecordName } from '../../../core/records/identity';
+import { parseRecordContent } from '../../../core/text/record-content';
+import { type Chain, type ProjectChains, type TipItem } from './tip';
 
 function describeChain({ id, versions, shown, counting }: Chain): KnownEntry & { readonly id: string } {
   const version = shown ?? versions.findLast(({ isWithheld }) => !isWithheld);

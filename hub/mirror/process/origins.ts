@@ -1,4 +1,5 @@
 /** Remembers who added each record and when, so that only a new record costs a walk through the history. */
+
 import fsp from 'node:fs/promises';
 import * as z from 'zod';
 import { tryParseJson } from '../../../core/base/try-parse-json';

@@ -1,4 +1,5 @@
 /** Notices when a commit makes an item of `excludeGuides` stop matching, as renaming its folder does. */
+
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { hasCommittedPath } from '../../../core/git/committed-files';
 import { listPages, type Pages } from '../../../core/guides/find-guides';

@@ -1,16 +1,18 @@
 /** Decides which guides a pass publishes, removes and holds back. It parses only those that the index lacks. */
+
 import { onHubError } from '../../../core/base/errors';
+import { shellCommand } from '../../../core/base/shell-quote';
 import { readLastChanges } from '../../../core/git/change-days';
 import { requireHead } from '../../../core/git/revisions';
-import { shellCommand } from '../../../core/base/shell-quote';
 import { listPages, type Pages } from '../../../core/guides/find-guides';
 import type { Guide } from '../../../core/guides/guide';
 import { MAX_GUIDE_BYTES } from '../../../core/guides/limits';
 import { countByFolder, countOmissions } from '../../../core/guides/page-summary';
-import { explainReason } from '../../../core/guides/reasons';
 import { parseGuide } from '../../../core/guides/parse-guide';
+import { explainReason } from '../../../core/guides/reasons';
 import { sha256Hex } from '../../../core/machine/files/sha256';
 import type { GuideHold } from '../../state/guide-holds';
+import type { Remembered } from '../../withholding/erased-hashes';
 import {
   type FileProblem,
   type GuideCheck,
@@ -20,12 +22,11 @@ import {
   type HeldGuide,
   WITHHELD,
 } from '../messages';
-import type { Remembered } from '../../withholding/erased-hashes';
 import { chooseGuides, type ChosenGuides, createRecordGuard } from './choose-guides';
 import { listChapters, type PassFacts, traceGuides } from './guide-sources';
+import { findGuideHold } from './hold-guide';
 import { findGuideFilesUrl } from './source-links';
 import { tryRead } from './tip-files';
-import { findGuideHold } from './hold-guide';
 
 /** Increase this when the parser or the secret scanner changes, so that mirrors read their guides again. */
 const READER_VERSION = 3;

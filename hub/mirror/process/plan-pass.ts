@@ -1,28 +1,29 @@
 /** Decides what a pass publishes, retires and holds back. The tip always wins, and commit times play no part. No I/O. */
+
 import { HubError } from '../../../core/base/errors';
 import { deriveVersionId } from '../../../core/client/outbox/build-version';
 import { toAdoptionId } from '../../../core/entry/adoption-id';
+import { addBacklogMark, addNewsMark, addRepeatMark, looksImported } from '../../../core/entry/backlog';
 import { checkContent, getTitle, type PublishedEntry } from '../../../core/entry/entry';
 import { compareNewestFirst, toEntryTimestamp } from '../../../core/entry/entry-time';
+import { addLinkFolder } from '../../../core/entry/file-via';
 import { formatMirrorTool, parseMirrorMeta, REREAD_TOOL } from '../../../core/entry/mirror-meta';
-import { addBacklogMark, addNewsMark, addRepeatMark, looksImported } from '../../../core/entry/backlog';
+import { buildVersionChains } from '../../../core/entry/version-chains';
 import { markImport, markLateArrivals } from '../../../core/lifecycle/imports';
+import { isRemoval, NOT_A_RECORD_STATUS, REMOVED_STATUS } from '../../../core/lifecycle/verdicts';
 import { sha256Hex } from '../../../core/machine/files/sha256';
-import { setStatusField } from '../../../core/text/edit';
+import type { ReaderNote } from '../../../core/protocol/mirror';
 import { findSecret } from '../../../core/protocol/secret-scanner';
 import { formatEndedAdoptionEntry } from '../../../core/rules/adoption/adoption-entry';
-import { addLinkFolder } from '../../../core/entry/file-via';
 import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
 import { formatDeletedRuleEntry } from '../../../core/rules/formats/rule-entry';
+import { setStatusField } from '../../../core/text/edit';
+import { MAX_READER_NOTES } from '../limits';
 import type { FileProblem, HeldEntry, PassPlan } from '../messages';
+import { createHoldFinder, type HoldInput } from './find-hold';
+import { listReaderNotes } from './reader-notes';
 import type { Chain, LoggedVersion, ProjectChains, TipItem } from './tip';
 import type { Upgrade } from './upgrade';
-import { buildVersionChains } from '../../../core/entry/version-chains';
-import { isRemoval, NOT_A_RECORD_STATUS, REMOVED_STATUS } from '../../../core/lifecycle/verdicts';
-import { createHoldFinder, type HoldInput } from './find-hold';
-import type { ReaderNote } from '../../../core/protocol/mirror';
-import { listReaderNotes } from './reader-notes';
-import { MAX_READER_NOTES } from '../limits';
 
 export interface Doubt extends FileProblem {
   readonly isMissing?: boolean;

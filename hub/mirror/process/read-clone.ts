@@ -1,12 +1,12 @@
 /** Reads a clone's `HEAD`, and gathers the facts from which a pass is planned. */
+
 import path from 'node:path';
 import { readCheckoutCommit } from '../../../core/client/history/checkout-commit';
 import { CONTEXT_DIR } from '../../../core/client/project/project-directory';
-import { transliterate, normalizeProjectName } from '../../../core/machine/lookup/typed-names';
 import { isProjectName, type StoredEntry, toProjectName } from '../../../core/entry/entry';
-import { findRecordPath } from '../../../core/entry/record-source';
-import { findLinkFolder } from '../../../core/markdown/linked-paths';
 import { formatFileVia, parseFileVia } from '../../../core/entry/file-via';
+import { isReread } from '../../../core/entry/mirror-meta';
+import { findRecordPath } from '../../../core/entry/record-source';
 import { createHistoryReader, type HistoryReader } from '../../../core/git/document-history';
 import { listRepositoryIds } from '../../../core/git/file-history';
 import {
@@ -16,35 +16,36 @@ import {
   toBranchName,
 } from '../../../core/git/project-settings';
 import { isSameRepository, normalizeRemoteUrl } from '../../../core/git/remote-url';
-import { listCandidates } from '../../../core/records/candidates';
-import { isImportable } from '../../../core/records/formats/source-locations';
-import { decodeSource } from '../../../core/records/formats/source-text';
+import { isRemoval } from '../../../core/lifecycle/verdicts';
 import { sha256 } from '../../../core/machine/files/sha256';
+import { transliterate, normalizeProjectName } from '../../../core/machine/lookup/typed-names';
+import { findLinkFolder } from '../../../core/markdown/linked-paths';
 import { isDerivedId } from '../../../core/markdown/model';
 import { LF } from '../../../core/protocol/log-line';
+import { listCandidates } from '../../../core/records/candidates';
+import { listRecordContents } from '../../../core/records/content';
+import { isImportable } from '../../../core/records/formats/source-locations';
+import { decodeSource } from '../../../core/records/formats/source-text';
+import { deriveRecordId, listRecordIds } from '../../../core/records/identity';
+import { isInFolder } from '../../../core/records/paths';
+import type { RecordLocation } from '../../../core/records/record';
 import type { CallRequest, FileProblem, PassPlan, PlanRequest, ProjectInfo, ProjectLog } from '../messages';
+import { readBaseline } from './baseline';
+import { createDoubtFinder, type FormerPaths, type Tip } from './doubts';
+import { createLegacyLayout } from './legacy-layout';
 import { matchEntries } from './match-entries';
+import { findOrigins } from './origins';
 import { planGuides } from './plan-guides';
 import { planPass } from './plan-pass';
 import { readTipEntries } from './read-entries';
 import { readTipRecords } from './read-records';
 import { readTipRules } from './read-rules';
+import { readWithheldText } from './read-withheld';
 import { readFormerIds } from './renames';
 import { requireRelatedHistory, requireSameFolders } from './same-source';
 import { formatLocation, type LoggedVersion, ProjectChains, requireItemCount, type TipItem } from './tip';
 import { TipFiles, tryRead } from './tip-files';
-import { isRemoval } from '../../../core/lifecycle/verdicts';
-import { isReread } from '../../../core/entry/mirror-meta';
-import { listRecordContents } from '../../../core/records/content';
-import { deriveRecordId, listRecordIds } from '../../../core/records/identity';
-import type { RecordLocation } from '../../../core/records/record';
-import { readBaseline } from './baseline';
-import { createDoubtFinder, type FormerPaths, type Tip } from './doubts';
-import { findOrigins } from './origins';
 import { Upgrade } from './upgrade';
-import { isInFolder } from '../../../core/records/paths';
-import { createLegacyLayout } from './legacy-layout';
-import { readWithheldText } from './read-withheld';
 
 const toPrefix = (folder: string): string => (folder === '' ? '' : `${folder}/`);
 

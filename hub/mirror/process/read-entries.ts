@@ -1,4 +1,5 @@
 /** Reads the entries in a commit's `.context`, as a clone reads them from its files. */
+
 import path from 'node:path';
 import { createLineCounter } from '../../../core/base/blocks';
 import { HubError } from '../../../core/base/errors';
@@ -8,18 +9,18 @@ import { type ImportHistory, parseImportHistory } from '../../../core/client/pro
 import { getLocalId } from '../../../core/client/project/local-entries';
 import { CONTEXT_DIR, isEntryFileName } from '../../../core/client/project/project-directory';
 import { ENTRY_TYPES, type EntryType, getTitle, isEntryId } from '../../../core/entry/entry';
-import { findRecordPath } from '../../../core/entry/record-source';
 import { getTypeInfo } from '../../../core/entry/entry-types';
-import { isInThemeFolder } from '../../../core/records/formats/source-locations';
+import { findRecordPath } from '../../../core/entry/record-source';
 import { parseText } from '../../../core/markdown/add-drafts';
 import { findHiddenTextProblems } from '../../../core/markdown/diagnose';
 import { isDerivedId } from '../../../core/markdown/model';
 import { getSharedContent } from '../../../core/markdown/parse';
+import { isInThemeFolder } from '../../../core/records/formats/source-locations';
+import { isInFolder } from '../../../core/records/paths';
 import { MAX_TIP_BYTES } from '../limits';
 import type { FileProblem } from '../messages';
 import { type TipItem } from './tip';
 import { LINK_MESSAGE, type TipFiles, tryRead } from './tip-files';
-import { isInFolder } from '../../../core/records/paths';
 
 const ENTRIES_DIR = `${CONTEXT_DIR}/entries`;
 

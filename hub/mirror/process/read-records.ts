@@ -1,12 +1,13 @@
 /** Reads a commit's decision records, and sorts what the reader reports into problems and notes. */
+
 import path from 'node:path';
+import { isDecisionsName, isIndexFile } from '../../../core/records/formats/source-locations';
+import { isInFolder, listParents } from '../../../core/records/paths';
 import { readRecords } from '../../../core/records/read-records';
 import type { DecisionRecord, FileTree, RecordFiles, RecordNote } from '../../../core/records/record';
-import { isDecisionsName, isIndexFile } from '../../../core/records/formats/source-locations';
 import type { FileProblem } from '../messages';
 import { requireItemCount } from './tip';
 import { LINK_MESSAGE, type TipFiles } from './tip-files';
-import { isInFolder, listParents } from '../../../core/records/paths';
 
 export interface TipRecords {
   readonly all: readonly DecisionRecord[];

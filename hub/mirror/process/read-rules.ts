@@ -1,7 +1,9 @@
 /** Reads a commit's rules, and the adoption reports for the sources that it follows. */
+
 import { toAdoptionKey } from '../../../core/entry/adoption-id';
 import { toRuleEntryId } from '../../../core/entry/rule-id';
 import { sha256Hex } from '../../../core/machine/files/sha256';
+import { isInFolder } from '../../../core/records/paths';
 import { formatAdoptionEntry } from '../../../core/rules/adoption/adoption-entry';
 import { describeAdoption } from '../../../core/rules/adoption/adoption-facts';
 import { decodeTextFile } from '../../../core/rules/base/decode';
@@ -15,7 +17,6 @@ import { parseRuleFolders, type RuleFolderFile } from '../../../core/rules/forma
 import type { FileProblem } from '../messages';
 import type { TipItem } from './tip';
 import { LINK_MESSAGE, type TipFiles, tryRead } from './tip-files';
-import { isInFolder } from '../../../core/records/paths';
 
 const HIDDEN_PATH = /(?:^|\/)(?:\.|node_modules\/)/;
 

@@ -1,7 +1,8 @@
 /** Gathers what a pass must keep from readers, and what they have anyway. */
+
 import { sha256Hex } from '../../../core/machine/files/sha256';
-import { isImportable } from '../../../core/records/formats/source-locations';
 import { convertToMarkdown } from '../../../core/records/formats/markup-to-markdown';
+import { isImportable } from '../../../core/records/formats/source-locations';
 import { decodeSource, normalizeText } from '../../../core/records/formats/source-text';
 import { findHome, getParent, isInFolder } from '../../../core/records/paths';
 import { listComparableLines } from '../../withholding/comparable-lines';

@@ -1,4 +1,5 @@
 /** Finds in Git's history what entries were called before. */
+
 import { getLocalId } from '../../../core/client/project/local-entries';
 import { ENTRY_TYPES, type EntryType } from '../../../core/entry/entry';
 import { FormerNames } from '../../../core/git/document-history';

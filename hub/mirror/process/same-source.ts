@@ -1,4 +1,5 @@
 /** Stops a pass that would replace a project's entries with those of another repository or folder. */
+
 import { HubError } from '../../../core/base/errors';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { listRepositoryIds } from '../../../core/git/file-history';

@@ -1,4 +1,5 @@
 /** Decides where the guides' links to their source lead. */
+
 import { buildFilesUrl, HOST_FILES } from '../../../core/git/code-host';
 import { listTreeEntries } from '../../../core/git/committed-tree';
 import { hasFormerGuides } from '../../data-dir/mirror-list';

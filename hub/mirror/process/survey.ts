@@ -1,17 +1,18 @@
 /** Decides whether a repository has records, guides or a `.context` folder, from as little of its tip as possible. */
+
 import { CONTEXT_DIR } from '../../../core/client/project/project-directory';
+import { findCandidates, listPages } from '../../../core/guides/find-guides';
 import { listCandidates } from '../../../core/records/candidates';
 import { isImportable } from '../../../core/records/formats/source-locations';
 import { isRecordSetting } from '../../../core/records/paths';
 import { readRecords } from '../../../core/records/read-records';
 import type { FileTree } from '../../../core/records/record';
 import type { CallRequest, Survey } from '../messages';
-import { TipFiles } from './tip-files';
-import { findCandidates, listPages } from '../../../core/guides/find-guides';
 import { withPublishing } from './choose-guides';
 import { listFormerGuides } from './former-guide-paths';
-import { RecordGuard } from './record-guard';
 import { isMoreThanReadme } from './plan-guides';
+import { RecordGuard } from './record-guard';
+import { TipFiles } from './tip-files';
 
 /** A setting can name any folder. */
 function listNeededFiles(paths: readonly string[]): ReadonlySet<string> {

@@ -1,12 +1,13 @@
 /** A project's files in the clone's `HEAD`. Only regular files can be read, so a link never leads anywhere. */
+
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { readGitBlobs } from '../../../core/git/changes';
 import { listTreeEntries, type TreeEntry } from '../../../core/git/committed-tree';
-import { MAX_LISTING_BYTES, MAX_TIP_BYTES, MIB } from '../limits';
 import { listParents } from '../../../core/records/paths';
 import type { FileTree } from '../../../core/records/record';
+import { MAX_LISTING_BYTES, MAX_TIP_BYTES, MIB } from '../limits';
 
 export const LINK_MESSAGE = "It is a symbolic link, which a mirror doesn't follow. Commit the files themselves.";
 

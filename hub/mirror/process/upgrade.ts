@@ -2,18 +2,19 @@
  * Decides what becomes of legacy entries: those that an import or a mirror of 0.7.0 made by taking a record apart. They
  * keep their text until their file changes or an operator asks for a reread. No I/O.
  */
+
 import { groupBy } from '../../../core/base/group-by';
 import { parseMirrorMeta } from '../../../core/entry/mirror-meta';
-import { parseRecordContent } from '../../../core/text/record-content';
-import { setStatusField } from '../../../core/text/edit';
 import { findRecordPath } from '../../../core/entry/record-source';
 import { findSuccessorReference } from '../../../core/lifecycle/references';
 import { isRemoval } from '../../../core/lifecycle/verdicts';
 import { isDerivedId } from '../../../core/markdown/model';
-import type { BaselineFacts } from './baseline';
-import { type Chain, findLegacyPath, type ProjectChains, type TipItem } from './tip';
 import { isOwnNumber, parseLabel } from '../../../core/records/number';
 import { listParents } from '../../../core/records/paths';
+import { setStatusField } from '../../../core/text/edit';
+import { parseRecordContent } from '../../../core/text/record-content';
+import type { BaselineFacts } from './baseline';
+import { type Chain, findLegacyPath, type ProjectChains, type TipItem } from './tip';
 
 interface UpgradeInput extends BaselineFacts {
   readonly items: readonly TipItem[];

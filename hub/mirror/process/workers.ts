@@ -1,4 +1,5 @@
 /** Runs calls in worker threads. A worker waits briefly for another call, because loading the parsers costs more than a small repository. */
+
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { getErrorMessage, HubError } from '../../../core/base/errors';

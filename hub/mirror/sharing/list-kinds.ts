@@ -1,4 +1,5 @@
 /** How each list is shared, and how a node's file is merged into it after an upgrade. */
+
 import { GUIDE_HOLDS } from '../../data-dir/guide-holds';
 import { MIRROR_LIST, type StoredMirror } from '../../data-dir/mirror-list';
 import { type Organization, ORGANIZATION_LIST } from '../../data-dir/organization-list';
@@ -59,7 +60,10 @@ export function createOrganizationKind(
   };
 }
 
-/** Every node's file has all holds. @param listOwnMirrors lists the mirrors that this node runs */
+/**
+ * Every node's file has all holds.
+ * @param listOwnMirrors lists the mirrors that this node runs
+ */
 export function createHoldKind(listOwnMirrors: () => readonly StoredMirror[]): ListKind<GuideHold> {
   return {
     file: GUIDE_HOLDS,

@@ -1,4 +1,5 @@
 /** Finds out from the audit log whether this node was rolled back. */
+
 import fs from 'node:fs/promises';
 import * as z from 'zod';
 import { tryParseJson } from '../../../core/base/try-parse-json';

@@ -1,4 +1,5 @@
 /** Tells the other nodes which repositories this one can't fetch, so that an operator learns of it before a takeover. */
+
 import { type SharingEngine, updateSharedItem } from '../../engine/shared-store';
 import { findSharedItem } from '../../state/shared-items';
 

@@ -1,4 +1,5 @@
 /** This node's view of what the nodes share about mirrors: the client table's items, and its own saved copy of them. */
+
 import { onHubError } from '../../../core/base/errors';
 import { nodeDisk } from '../../data-dir/disk';
 import { readSharedItems, writeSharedItems } from '../../data-dir/shared-items-file';

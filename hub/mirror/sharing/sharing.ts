@@ -2,6 +2,7 @@
  * Starts and stops the sharing of mirrors between nodes, and keeps this node's lists current. Nodes share them only
  * while all can, and no rollback is prepared. See ADR-11.
  */
+
 import { HubError } from '../../../core/base/errors';
 import { SerialQueue } from '../../../core/base/serial-queue';
 import { canShare, listOlderNodes, retryOnConflict } from '../../engine/shared-store';

@@ -4,6 +4,7 @@
  * On its own, the list is a file in the data directory. While the nodes share it, that file is only a copy of this
  * node's part, for a rollback. Any other writer drops the mark that says so, and the file then wins: see {@link adopt}.
  */
+
 import { SerialQueue } from '../../../core/base/serial-queue';
 import { nodeDisk } from '../../data-dir/disk';
 import { type ListFile, readMarkedList, writeListFile } from '../../data-dir/list-file';

@@ -1,12 +1,13 @@
 /** Read-only diagnosis of a log or a whole data directory. */
+
 import { HubError, onHubError } from '../../../core/base/errors';
 import { checkClients } from '../../data-dir/clients-file';
 import { dataFiles, type DataFiles } from '../../data-dir/data-directory';
 import type { Disk } from '../../data-dir/disk';
 import { findIdentityMismatch, type Meta, requireMeta } from '../../data-dir/meta-file';
+import { type BadLine, type BadRegion, type LogScan, scanLog, type ScanOptions } from './find-corruption';
 import { toWatermark } from './hash-chain';
 import { MISSING_NEWLINE } from './read-chunks';
-import { type BadLine, type BadRegion, type LogScan, scanLog, type ScanOptions } from './find-corruption';
 
 type LogState =
   | { readonly kind: 'sound' }

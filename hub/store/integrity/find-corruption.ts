@@ -3,16 +3,17 @@
  * a corrupt region counts as valid only if the hash chain verifies it. Verification uses the previous line, or the next
  * line if the previous one is lost.
  */
-import { type Cursor, LF, type LineParts, splitLine } from '../../../core/protocol/log-line';
+
+import { tryParseJson } from '../../../core/base/try-parse-json';
 import { sha256Hex } from '../../../core/machine/files/sha256';
+import { type Cursor, LF, type LineParts, splitLine } from '../../../core/protocol/log-line';
 import type { DataFiles } from '../../data-dir/data-directory';
 import type { Disk } from '../../data-dir/disk';
-import type { Meta } from '../../data-dir/meta-file';
 import { closeAfter } from '../../data-dir/durable-file';
-import { tryParseJson } from '../../../core/base/try-parse-json';
+import type { Meta } from '../../data-dir/meta-file';
 import { ChainChecker, readDigest, emptyLogEnd, hasIntactContent, type LogEnd, readLineType } from './hash-chain';
-import { type LineChunk, readChunks } from './read-chunks';
 import { openRecoveredLog } from './interrupted-writes';
+import { type LineChunk, readChunks } from './read-chunks';
 
 export interface BadRegion {
   readonly offset: number;

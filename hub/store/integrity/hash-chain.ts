@@ -1,5 +1,7 @@
 /** Verifies the log's hash chain by checking each line's format, sequence number and digest. */
+
 import { isEntryType, type LineType } from '../../../core/entry/entry';
+import { sha256, sha256Hex } from '../../../core/machine/files/sha256';
 import {
   readAscii,
   type Cursor,
@@ -10,7 +12,6 @@ import {
   type LineParts,
   splitLine,
 } from '../../../core/protocol/log-line';
-import { sha256, sha256Hex } from '../../../core/machine/files/sha256';
 import type { Gap, Watermark } from '../../data-dir/meta-file';
 
 export interface LogEnd extends Cursor {

@@ -5,6 +5,7 @@
  * `entries.redacting` records the locations being redacted (docs/reference/protocol/entries.md#redaction). Until the
  * redaction finishes, any of those locations may be partly blanked.
  */
+
 import * as z from 'zod';
 import { HubError } from '../../../core/base/errors';
 import { LF, SPACE } from '../../../core/protocol/log-line';
@@ -82,7 +83,11 @@ export async function openRecoveredLog(disk: Disk, files: DataFiles, length?: nu
   };
 }
 
-/** Appends the final newline if it is missing. @param length the expected log length @returns whether it was missing */
+/**
+ * Appends the final newline if it is missing.
+ * @param length the expected log length
+ * @returns whether it was missing
+ */
 export async function appendMissingNewline(log: DiskFile, length: number): Promise<boolean> {
   if ((await log.size()) !== length - 1) return false;
   await writeFully(log, Uint8Array.of(LF), length - 1);

@@ -2,10 +2,11 @@
  * Repairs a stopped hub's data. The repair is planned in a separate step to allow dry runs. No data is deleted, and all
  * gaps are recorded.
  */
+
 import { HubError, onHubError } from '../../../core/base/errors';
+import { shellQuote } from '../../../core/base/shell-quote';
 import { type DataFiles, readHubId, writeHubId } from '../../data-dir/data-directory';
 import type { Disk, DiskFile } from '../../data-dir/disk';
-import { DATA_FORMAT, type Gap, type Meta, readMeta, writeMeta } from '../../data-dir/meta-file';
 import {
   closeAfter,
   copyRange,
@@ -14,10 +15,10 @@ import {
   removeIfExists,
   writeFully,
 } from '../../data-dir/durable-file';
-import { emptyLogEnd } from './hash-chain';
+import { DATA_FORMAT, type Gap, type Meta, readMeta, writeMeta } from '../../data-dir/meta-file';
 import { type BadRegion, type LogScan, scanLog, type ScanOptions } from './find-corruption';
+import { emptyLogEnd } from './hash-chain';
 import { appendMissingNewline } from './interrupted-writes';
-import { shellQuote } from '../../../core/base/shell-quote';
 
 export interface RepairOptions extends Pick<ScanOptions, 'onProgress'> {
   readonly quarantine: boolean;

@@ -2,14 +2,15 @@
  * Recovers the log on startup (docs/reference/protocol/hub-storage.md#recovery). Truncates a torn tail, and fails on
  * other damage.
  */
+
 import { HubError, getErrorMessage } from '../../../core/base/errors';
 import { type DataFiles, RepairableError } from '../../data-dir/data-directory';
 import { type Disk, type DiskFile, isDiskFull } from '../../data-dir/disk';
-import type { Meta } from '../../data-dir/meta-file';
 import { copyRange, createFile } from '../../data-dir/durable-file';
-import type { LogEnd } from './hash-chain';
+import type { Meta } from '../../data-dir/meta-file';
 import { type LogExamination, examineLog } from './diagnose';
 import type { BadLine, ScanOptions } from './find-corruption';
+import type { LogEnd } from './hash-chain';
 import { appendMissingNewline } from './interrupted-writes';
 
 interface RecoverOptions extends ScanOptions {

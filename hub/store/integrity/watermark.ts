@@ -1,9 +1,10 @@
 /** Truncates a cluster node's entry log to the watermark. The node then replays the Raft log from that point. */
+
 import { readEntryKey, LF, splitLine } from '../../../core/protocol/log-line';
 import { dataFiles } from '../../data-dir/data-directory';
 import type { Disk } from '../../data-dir/disk';
-import { readMeta } from '../../data-dir/meta-file';
 import { closeAfter } from '../../data-dir/durable-file';
+import { readMeta } from '../../data-dir/meta-file';
 import { readChunks } from './read-chunks';
 
 async function findRangeAfterWatermark(disk: Disk, folder: string) {

@@ -1,4 +1,5 @@
 /** Reconstructs access permissions after a restore, using the backup, the surviving client table and the audit logs. */
+
 import { HubError } from '../../../core/base/errors';
 import { tryParseJson } from '../../../core/base/try-parse-json';
 import type { AuditLine } from '../../../core/protocol/responses';

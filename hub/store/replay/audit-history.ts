@@ -1,6 +1,7 @@
 /**
  * Reads audit logs for a restore. The logs may be large, rotated, corrupt, or mixed with a container's other output.
  */
+
 import fs from 'node:fs';
 import readline from 'node:readline';
 import { tryParseJson } from '../../../core/base/try-parse-json';

@@ -2,23 +2,24 @@
  * Replays audit events that no `access_state` record covers, such as events from version 0.1.0. These events lack
  * detail, so replay disables every token that an event might have invalidated.
  */
-import type { ReadLimits } from '../../../core/protocol/read-access';
-import { isEntryType } from '../../../core/entry/entry';
+
 import { HubError } from '../../../core/base/errors';
+import { isEntryType } from '../../../core/entry/entry';
+import type { ReadLimits } from '../../../core/protocol/read-access';
+import type { AuditLine } from '../../../core/protocol/responses';
 import { isRole, getPersonName, repositoryClientName } from '../../../core/protocol/roles';
 import { limitsSchema } from '../../../core/protocol/schemas';
-import type { AuditLine } from '../../../core/protocol/responses';
 import { MAX_VALUE_LENGTH } from '../../monitoring/audit-log';
 import { DISABLED_DIGEST } from '../../state/access-rows';
 import { type ClientTable, withGranted, withRegistered, withRevoked } from '../../state/client-table';
 import { commandSchema } from '../../state/commands';
+import { findAccountOwner, withIdentity } from '../../state/identities';
 import { withArchived, withMirror } from '../../state/mirrors';
 import { withInvited, withoutPerson, withRole } from '../../state/people';
 import { accountSchema, invitationSchema, type PersonRecord, personSchema, recordSchema } from '../../state/records';
 import { restrictReads, withUnconfirmedIdentity } from '../../state/restrict-access';
 import { getTextField } from './audit-history';
 import { createLinkRedoItem, type RedoItem } from './redo';
-import { findAccountOwner, withIdentity } from '../../state/identities';
 
 /** The placeholder ID for a token that an event mentions but doesn't identify. */
 const UNKNOWN_ID = '0'.repeat(16);
@@ -107,7 +108,11 @@ export class EventReplay {
       // The event doesn't record whether the user may read this project.
       ...(existingRecord ?? (by === 'admin' || isRepository ? {} : { person: by, is_guest: true })),
       ...(isRepository ? { access: { origins: [project] } } : {}),
-      ...{ id, project, client, token_digest: DISABLED_DIGEST, created_at: at },
+      id,
+      project,
+      client,
+      token_digest: DISABLED_DIGEST,
+      created_at: at,
     }).data;
     if (record !== undefined) this.table = withRegistered(this.table, record);
   }

@@ -1,4 +1,5 @@
 /** Replays what operators did to guides after a backup. No I/O. */
+
 import { GUIDE_MARK, GUIDE_STATE } from '../../monitoring/audit-log';
 import { applyGuideMark, type GuideHold, guideMarkSchema } from '../../state/guide-holds';
 import type { AuditHistory } from './audit-history';

@@ -1,4 +1,5 @@
 /** Replays the audit log's `access_state` records, and checks the result against the hash in the newest record. */
+
 import * as z from 'zod';
 import { ACCESS_STATE } from '../../monitoring/audit-log';
 import { type AccessRow, applyRows, decodeRow, hashAccess } from '../../state/access-rows';

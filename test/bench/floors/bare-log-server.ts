@@ -4,6 +4,7 @@
  * the next batch. There is no parsing, validation, hashing or indexing. Arguments: frame size in bytes, file. Prints
  * `port <port>`.
  */
+
 import fs from 'node:fs';
 import net from 'node:net';
 

@@ -1,4 +1,5 @@
 /** The benchmark client for bare-log-server.ts. */
+
 import path from 'node:path';
 import { startChild } from '../children';
 import type { PublishOne } from '../loops';
@@ -15,7 +16,10 @@ export interface BareLog {
   readonly close: () => Promise<void>;
 }
 
-/** Starts the server. @param frameBytes the length of a line in the hub's log */
+/**
+ * Starts the server.
+ * @param frameBytes the length of a line in the hub's log
+ */
 export async function startBareLog(dir: string, frameBytes: number): Promise<BareLog> {
   const args = [SERVER, String(frameBytes), path.join(dir, 'floor.log')];
   const child = await startChild('bare log server', process.execPath, args, { cwd: dir });

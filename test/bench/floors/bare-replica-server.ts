@@ -4,6 +4,7 @@
  * servers. There are no Raft terms, validation or recovery. Arguments: frame size in bytes, file, follower ports.
  * Prints `port <port>`.
  */
+
 import fs from 'node:fs';
 import net from 'node:net';
 

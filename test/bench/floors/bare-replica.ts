@@ -1,4 +1,5 @@
 /** The benchmark client for bare-replica-server.ts, which replicates to two bare log servers. */
+
 import path from 'node:path';
 import { startChild, type Child } from '../children';
 import type { PublishOne } from '../loops';

@@ -3,6 +3,7 @@
  * batch as rows, using the hub's tables, indexes and statement (hub/engine/postgres). It does no parsing, validation or
  * hashing. Arguments: frame size in bytes, database URL. Prints `port <port>`.
  */
+
 import net from 'node:net';
 import { Client } from 'pg';
 

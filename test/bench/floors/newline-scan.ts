@@ -1,4 +1,5 @@
 /** The lower bound for reading a log: scans every byte of the file once for newlines. */
+
 import fs from 'node:fs';
 
 export const NEWLINE_SCAN = 'newline scan';

@@ -3,6 +3,7 @@
  * listener separately over raw TCP. It imitates a hub's handshake, so that its listeners have the same overhead as a
  * hub's listeners. Argument: frame size in bytes. Prints `ports <publish> <listen>`.
  */
+
 import net from 'node:net';
 
 const frameBytes = Number(process.argv[2]);

@@ -1,4 +1,5 @@
 /** The benchmark client for raw-fan-out-server.ts. It uses the same listeners as the hub benchmark. */
+
 import path from 'node:path';
 import { startChild } from '../children';
 import { Deliveries } from '../deliveries';
@@ -24,7 +25,10 @@ function entriesFrame(sequence: number, frameBytes: number): Buffer {
   return frame;
 }
 
-/** Starts the server. @param frameBytes the length of the hub's frame for one entry */
+/**
+ * Starts the server.
+ * @param frameBytes the length of the hub's frame for one entry
+ */
 export async function startRawFanOut(
   dir: string,
   listeners: number,

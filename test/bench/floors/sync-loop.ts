@@ -1,4 +1,5 @@
 /** The lower bound for publishing one entry at a time: write one line, fdatasync, repeat. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Contender } from '../rounds';
@@ -6,7 +7,10 @@ import type { Contender } from '../rounds';
 export const SYNC_LOOP = 'write+fdatasync loop';
 export const SYNC_LOOP_DURABILITY = 'loop: fdatasync after every line';
 
-/** Creates the contender. @param lineBytes the length of the hub's log line for the same entry */
+/**
+ * Creates the contender.
+ * @param lineBytes the length of the hub's log line for the same entry
+ */
 export function syncLoop(dir: string, lineBytes: number): Contender & { readonly close: () => void } {
   const file = fs.openSync(path.join(dir, 'floor.jsonl'), 'a');
   const line = Buffer.alloc(lineBytes, 'x');

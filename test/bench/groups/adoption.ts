@@ -1,4 +1,5 @@
 /** Measures how long the Rules page takes to load in Chromium, with 400 projects and 200 rules. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Browser } from 'playwright-core';

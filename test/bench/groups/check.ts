@@ -3,6 +3,7 @@
  * PATH (`npm install -g @ast-grep/cli`), it is measured for comparison. CPU time includes child processes and threads.
  * Linux only.
  */
+
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';

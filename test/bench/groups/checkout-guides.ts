@@ -1,4 +1,5 @@
 /** Measures searching a checkout's guides, at a tenth of the limits, at the limits and at ten times the limits. The text is this project's manual. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { getAt } from '../../../core/base/get-at';

@@ -2,6 +2,7 @@
  * Benchmarks three nodes on one machine: publish throughput at the leader with 64 entries in flight, and failover time
  * after `kill -9` of the leader.
  */
+
 import path from 'node:path';
 import { Closer, race, roundsWanted, type Bench } from '../bench';
 import { BARE_REPLICA, BARE_REPLICA_DURABILITY, startBareReplica } from '../floors/bare-replica';

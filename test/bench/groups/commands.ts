@@ -3,6 +3,7 @@
  * are largely independent of background load. Entries and queries come from the real samples in `$CTX_SAMPLES`,
  * repeated as needed. If `$CTX_SAMPLES` isn't set, the entries and queries are generated.
  */
+
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';

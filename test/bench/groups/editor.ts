@@ -3,6 +3,7 @@
  * while a rule's matches are being counted, the delay of the extension host's event loop, and the extension's memory.
  * To compare with another version, set CTX_BENCH_BASELINE to a folder in which that version is built.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -49,8 +50,13 @@ const PROBE = `exports.activate = () => {
   }, 100);
 };`;
 const PROBE_MANIFEST = {
-  ...{ name: 'probe', publisher: 'bench', version: '1.0.0', engines: { vscode: '^1.0.0' }, main: 'probe.js' },
-  ...{ activationEvents: ['*'], extensionKind: ['workspace'] },
+  name: 'probe',
+  publisher: 'bench',
+  version: '1.0.0',
+  engines: { vscode: '^1.0.0' },
+  main: 'probe.js',
+  activationEvents: ['*'],
+  extensionKind: ['workspace'],
 };
 
 /** Runs in the window, and records the time from the last keystroke to each new underline. */
@@ -211,11 +217,19 @@ async function measureWindow(window: Driver, extensions: string, rounds: number)
   // Each save starts a count.
   const countingLatencies = await measureTyping(() => page.keyboard.press('Control+S'));
   return {
-    ...{ latency: median(latencies), slowest: Math.max(...latencies), count },
-    ...{ countingLatency: median(countingLatencies), countingSlowest: Math.max(...countingLatencies) },
-    ...{ delay: median(delays), longestDelay: Math.max(...delays), hostCpu: Math.max(...hostCpuTimes) },
-    ...{ hostMemory: median(hostMemories), ruleMemory: median(ruleMemories) },
-    ...{ processes: children.length, memory, countingMemory: sum([host, ...children], anonymousMib) },
+    latency: median(latencies),
+    slowest: Math.max(...latencies),
+    count,
+    countingLatency: median(countingLatencies),
+    countingSlowest: Math.max(...countingLatencies),
+    delay: median(delays),
+    longestDelay: Math.max(...delays),
+    hostCpu: Math.max(...hostCpuTimes),
+    hostMemory: median(hostMemories),
+    ruleMemory: median(ruleMemories),
+    processes: children.length,
+    memory,
+    countingMemory: sum([host, ...children], anonymousMib),
     countingCpu: (sum(children, cpuMs) - cpuBefore) / rounds,
   };
 }
@@ -256,7 +270,11 @@ export async function editorGroup(bench: Bench): Promise<readonly Row[]> {
   return Object.entries<readonly [string, string, number?]>(FIGURES).map(([key, [name, unit, max]]) => {
     const [ours = NaN, other] = builds.map(({ runs }) => median(runs.map((figures) => figures[key as keyof Figures])));
     return figureRow({
-      ...{ group: 'editor', name: `${scenario}, ${name}`, ours, unit, durability: '' },
+      group: 'editor',
+      name: `${scenario}, ${name}`,
+      ours,
+      unit,
+      durability: '',
       ...(max !== undefined && { goal: atMost(max) }),
       ...(other !== undefined && { against: 'baseline', other, ratio: ours / other }),
     });

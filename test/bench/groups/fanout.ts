@@ -1,6 +1,7 @@
 /**
  * Benchmarks one publisher with many listeners: deliveries per server CPU second, and end-to-end entries per second.
  */
+
 import { Closer, race, roundsWanted, type Bench } from '../bench';
 import { RAW_TCP, RAW_TCP_DURABILITY, startRawFanOut } from '../floors/raw-fan-out';
 import { HUB_DURABILITY, startHub } from '../hub';

@@ -1,4 +1,5 @@
 /** Measures a hub that mirrors an organization's guides. They are variations of the Markdown in `$CTX_BENCH_GUIDES`. */
+
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';

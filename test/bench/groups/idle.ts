@@ -1,6 +1,7 @@
 /** Measures the CPU usage of an idle hub with one listener. */
-import { pause } from '../children';
+
 import { Closer, type Bench } from '../bench';
+import { pause } from '../children';
 import { startHub } from '../hub';
 import { cpuSeconds, hasProc, residentBytes } from '../machine';
 import { atMost, figureRow, missingRow, type Row } from '../report';

@@ -1,8 +1,9 @@
 /**
  * Measures the hub's resident memory after receiving 100,000 entries, and after starting with a million stored entries.
  */
-import { pause } from '../children';
+
 import { Closer, type Bench } from '../bench';
+import { pause } from '../children';
 import { launchHub, startHub } from '../hub';
 import { makeLog } from '../log-maker';
 import { hasProc, residentBytes } from '../machine';

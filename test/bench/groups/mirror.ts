@@ -1,4 +1,5 @@
 /** Measures mirrors of repositories that are served over HTTPS: a first pass, idle mirrors, and a merge's delay. */
+
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
@@ -93,7 +94,10 @@ class CodeHost {
     return `https://127.0.0.1:${(this.server.address() as AddressInfo).port}`;
   }
 
-  /** Commits records to a repository, which is created if needed. @returns its address */
+  /**
+   * Commits records to a repository, which is created if needed.
+   * @returns its address
+   */
   merge(name: string, firstNumber: number, count: number): string {
     const cwd = path.join(this.folder, name);
     fs.mkdirSync(path.join(cwd, 'docs/adr'), { recursive: true });
@@ -170,7 +174,10 @@ class MirroringHub {
     await requestLocalHub(this.dataDir, 'mirror_add', (preview as MirrorPreview).settings, TIMEOUT_MS);
   }
 
-  /** Starts `ctx listen` in a new project. @returns a function that waits until it has printed a text */
+  /**
+   * Starts `ctx listen` in a new project.
+   * @returns a function that waits until it has printed a text
+   */
   async listen(closer: Closer): Promise<(text: string) => Promise<unknown>> {
     const cwd = path.join(path.dirname(this.dataDir), 'reader');
     fs.mkdirSync(cwd);

@@ -2,6 +2,7 @@
  * Measures the web UI's effect on publish throughput by comparing two hubs, only one of which has a simulated browser
  * attached.
  */
+
 import { WebSocket } from 'ws';
 import { Closer, race, roundsWanted, type Bench } from '../bench';
 import { HUB_DURABILITY, startHub, type Hub } from '../hub';

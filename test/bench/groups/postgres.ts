@@ -2,6 +2,7 @@
  * Benchmarks two hubs sharing one PostgreSQL server: publish throughput compared with the same SQL without a hub,
  * cross-hub delivery latency, startup time, and the cost of thousands of listeners.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';

@@ -2,6 +2,7 @@
  * Measures how long a project's home page takes to open in Chromium, from the navigation until its index is painted.
  * CTX_BENCH_RECORDS selects the texts, as for the `records` group.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -30,11 +31,9 @@ const MIRROR_TIMEOUT_MS = 600_000;
 /** Every tenth record replaces the one before it, and each mentions another. */
 function createRecord(number: number, texts: readonly string[]): PublishedEntry {
   const content = recordContent({
-    ...{
-      title: `Choose the storage for part ${number}`,
-      label: `ADR-${number}`,
-      path: `docs/adr/${number}-storage.md`,
-    },
+    title: `Choose the storage for part ${number}`,
+    label: `ADR-${number}`,
+    path: `docs/adr/${number}-storage.md`,
     status: number % 50 === 1 ? 'Proposed' : 'Accepted',
     replaces: number % 10 === 0 ? [{ path: '', key: `adr-${number - 1}` }] : [],
     document: `${getAt(texts, number % texts.length)}\n\nSee ADR-${Math.ceil(number / 3)}.`,

@@ -3,6 +3,7 @@
  * often its suggestions are correct, how often it makes a suggestion when nothing is relevant, and how long it takes.
  * The data set isn't in this repository, so set `$CTX_SAMPLES` to the directory that contains it.
  */
+
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -54,7 +55,13 @@ async function projectWith(bench: Bench, entries: readonly Known[]): Promise<Run
   await runNode([CTX, 'init'], place);
   const timestamp = '2026-01-31T09:30:00Z';
   const stored = entries.map(({ id, type, content, origin }, at) => ({
-    ...{ id, type, content, origin, client: 'ada@laptop', timestamp, sequence: at + 1 },
+    id,
+    type,
+    content,
+    origin,
+    client: 'ada@laptop',
+    timestamp,
+    sequence: at + 1,
   }));
   for (let at = 0; at < stored.length; at += BATCH) {
     await mirrorEntries(place.cwd, place.env, stored.slice(at, at + BATCH) satisfies readonly Partial<StoredEntry>[]);

@@ -2,6 +2,7 @@
  * Benchmarks publishing with 1, 16 and 64 entries in flight on one connection. Entries are acknowledged only after they
  * are durable.
  */
+
 import path from 'node:path';
 import { Closer, race, roundsWanted, type Bench } from '../bench';
 import { BARE_LOG, BARE_LOG_DURABILITY, startBareLog } from '../floors/bare-log';

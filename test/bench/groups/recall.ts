@@ -2,12 +2,13 @@
  * Measures search recall@5 on developers' questions about real entries, and on LoCoMo, a public conversation data set.
  * The data isn't in this repository, so set `$CTX_SAMPLES` to the directory that contains it.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
-import { addMetadataFields } from '../../../core/markdown/metadata-fields';
 import { ENTRY_TYPES, type EntryType } from '../../../core/entry/entry';
-import { selectSearchCandidates } from '../../../core/machine/cache-db/queries';
 import { EntryCache } from '../../../core/machine/cache-db/entry-cache';
+import { selectSearchCandidates } from '../../../core/machine/cache-db/queries';
+import { addMetadataFields } from '../../../core/markdown/metadata-fields';
 import { parseQuery, searchInMemory } from '../../../core/search/search';
 import type { Bench } from '../bench';
 import { atLeast, figureRow, missingRow, type Row } from '../report';

@@ -4,10 +4,11 @@
  * To use real records, set CTX_BENCH_RECORDS to a folder that has them, at any depth. To compare a project that has no
  * records with another version, set CTX_BENCH_BASELINE to a folder in which that version is built.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
-import { readProtocolReference } from '../../support/doc-pages';
 import { getAt } from '../../../core/base/get-at';
+import { readProtocolReference } from '../../support/doc-pages';
 import type { Bench, Group } from '../bench';
 import { compareCosts, type Cost, measureCommand, MEMORY_METER, runIn } from '../command-cost';
 import { atMost, type Row } from '../report';

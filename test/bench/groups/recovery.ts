@@ -2,6 +2,7 @@
  * Measures hub startup with a million entries, with and without a checkpoint. Each sample is one startup of a real
  * process.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { race, type Bench } from '../bench';

@@ -1,9 +1,10 @@
 /** Measures how long a new listener takes to read a log of 100,000 entries. Each sample is one complete replay. */
+
 import { Closer, race, type Bench } from '../bench';
+import { within } from '../children';
 import { startHub, type Hub } from '../hub';
 import { openHubListener } from '../hub-listener';
 import { makeLog } from '../log-maker';
-import { within } from '../children';
 import { JETSTREAM, startNats } from '../peers/nats';
 import { noJetStream } from '../peers/peers';
 import { atMost, comparisonRow, missingRow, type Row } from '../report';

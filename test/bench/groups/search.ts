@@ -1,4 +1,5 @@
 /** Measures search time across many projects' entries, with `ctx search` and `ctx mcp`. */
+
 import path from 'node:path';
 import { ENTRY_TYPES, type StoredEntry } from '../../../core/entry/entry';
 import { mirrorEntries } from '../../support/mirror';
@@ -34,9 +35,15 @@ function words(seed: number): string {
 export function entry(sequence: number): StoredEntry {
   const at = '2026-01-31T09:30:00Z';
   return {
-    ...{ id: `e-${sequence}`, type: ENTRY_TYPES[sequence % ENTRY_TYPES.length] ?? 'decision' },
-    ...{ content: `Entry ${sequence}\n\n${words(sequence)}`, origin: `project-${sequence % 30}`, client: 'ada@laptop' },
-    ...{ timestamp: at, received_at: at, sequence, digest: `1.${'A'.repeat(22)}` },
+    id: `e-${sequence}`,
+    type: ENTRY_TYPES[sequence % ENTRY_TYPES.length] ?? 'decision',
+    content: `Entry ${sequence}\n\n${words(sequence)}`,
+    origin: `project-${sequence % 30}`,
+    client: 'ada@laptop',
+    timestamp: at,
+    received_at: at,
+    sequence,
+    digest: `1.${'A'.repeat(22)}`,
   };
 }
 
@@ -82,12 +89,22 @@ export async function searchGroup(bench: Bench): Promise<readonly Row[]> {
   const finished = await race(bench, contenders);
   return [
     comparisonRow(finished, roundsWanted(bench), {
-      ...{ group: 'search', name: `${SEARCH} over ${count} entries, time`, ours: SEARCH, other: BARE_NODE },
-      ...{ measure: 'time', unit: 'runs/s', durability: '' },
+      group: 'search',
+      name: `${SEARCH} over ${count} entries, time`,
+      ours: SEARCH,
+      other: BARE_NODE,
+      measure: 'time',
+      unit: 'runs/s',
+      durability: '',
     }),
     comparisonRow(finished, roundsWanted(bench), {
-      ...{ group: 'search', name: `${MCP}, time to first response`, ours: MCP, other: BARE_NODE },
-      ...{ measure: 'time', unit: 'starts/s', durability: '' },
+      group: 'search',
+      name: `${MCP}, time to first response`,
+      ours: MCP,
+      other: BARE_NODE,
+      measure: 'time',
+      unit: 'starts/s',
+      durability: '',
     }),
   ];
 }

@@ -1,4 +1,5 @@
 /** Measures semantic search with the real model: recall, and what it costs a hub and `ctx search`. */
+
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
@@ -98,7 +99,10 @@ async function measureRecall(
   return rows;
 }
 
-/** Runs each job once per round, so that a busy machine slows all of them alike. @returns the median times in ms */
+/**
+ * Runs each job once per round, so that a busy machine slows all of them alike.
+ * @returns the median times in ms
+ */
 async function alternate(rounds: number, jobs: readonly (() => Promise<unknown>)[]) {
   const samples = jobs.map(() => ({ wall: [] as number[], cpu: [] as number[] }));
   for (let round = 0; round < rounds; round++) {

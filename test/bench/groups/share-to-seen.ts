@@ -2,17 +2,18 @@
  * Measures end-to-end latency between two projects. An entry is shared the way an editor shares it (outbox, session,
  * publish). The entry counts as seen once `ctx connection listen` in the other project has cached and printed it.
  */
-import path from 'node:path';
+
 import { randomUUID } from 'node:crypto';
+import path from 'node:path';
 import { shareEntry } from '../../support/send-entries';
-import { pause, startChild, type Child } from '../children';
 import { Closer, type Bench } from '../bench';
+import { pause, startChild, type Child } from '../children';
 import { CTX, startHub, type Hub } from '../hub';
 import { watchMachine } from '../machine';
 import { payload } from '../payload';
 import { atMost, figureRow, type Row } from '../report';
-import { runNode } from '../run-node';
 import { QUIET_CORES } from '../rounds';
+import { runNode } from '../run-node';
 import { quantile } from '../statistics';
 
 const GROUP = 'share-to-seen';

@@ -2,6 +2,7 @@
  * Compares the run time of short commands with that of an empty Node process. Each command repeats until its time slice
  * ends.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { race, roundsWanted, type Bench } from '../bench';

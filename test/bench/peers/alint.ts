@@ -2,6 +2,7 @@
  * Compares `ctx check --all` with alint (`pip install alint`) on a real Go repository, whose clone is given in
  * `CTX_BENCH_GO_REPOSITORY`. alint reports only the first match in a file, and ctx reports every line.
  */
+
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** A three-member etcd cluster for comparison, with default or custom election timeouts. */
+
 import http2 from 'node:http2';
 import { accepts, freePort, pause, startChild, type Child } from '../children';
 import { untilStored } from '../hub-cluster';

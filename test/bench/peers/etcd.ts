@@ -2,6 +2,7 @@
  * etcd for comparison: a single node with its default settings. Sends Put over gRPC on one HTTP/2 connection, without a
  * client library.
  */
+
 import http2 from 'node:http2';
 import { accepts, freePort, startChild } from '../children';
 import type { PublishOne } from '../loops';

@@ -2,6 +2,7 @@
  * NATS for comparison: three servers with one JetStream stream. The stream has three replicas, each of which syncs
  * every write to disk.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { accepts, freePort, pause, startChild, type Child } from '../children';
@@ -17,7 +18,10 @@ const STREAM = 'ENTRIES';
 const READY_DEADLINE_MS = 30_000;
 const ANSWER_MS = 2_000;
 
-/** Starts the cluster. @param command nats-server 2.10 or later */
+/**
+ * Starts the cluster.
+ * @param command nats-server 2.10 or later
+ */
 export async function startNatsCluster(
   command: string,
   dir: string,

@@ -1,4 +1,5 @@
 /** A minimal NATS client that supports CONNECT, PUB, SUB and MSG on one connection. */
+
 import { connectPeer, type PeerSocket } from './socket';
 
 export type MessageHandler = (payload: Buffer) => void;

@@ -2,6 +2,7 @@
  * NATS for comparison: JetStream with a file store (synced on every write, or at the server's default interval), and
  * core NATS without a store.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { accepts, freePort, startChild, type Child } from '../children';
@@ -35,7 +36,10 @@ export interface Nats {
   readonly close: () => Promise<void>;
 }
 
-/** Starts a NATS server. @param syncAlways requires nats-server 2.10 or later */
+/**
+ * Starts a NATS server.
+ * @param syncAlways requires nats-server 2.10 or later
+ */
 export async function startNats(command: string, dir: string, syncAlways: boolean): Promise<Nats> {
   const port = await freePort();
   const config = path.join(dir, 'nats.conf');

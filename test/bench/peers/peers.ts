@@ -1,4 +1,5 @@
 /** Finds the installed comparison servers. `npm run bench:peers` installs them; benchmarks never install anything. */
+
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';

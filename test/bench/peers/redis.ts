@@ -1,4 +1,5 @@
 /** Redis Streams for comparison: XADD with `appendfsync always`, and listeners that block in XREAD. */
+
 import { accepts, freePort, startChild, type Child } from '../children';
 import { Deliveries } from '../deliveries';
 import type { FanOut, PublishOne } from '../loops';

@@ -1,4 +1,5 @@
 /** A minimal Redis RESP2 client. It sends requests as arrays of bulk strings and parses replies incrementally. */
+
 import { connectPeer, ReplyQueue, type PeerSocket } from './socket';
 
 export type Reply = string | number | null | readonly Reply[];
@@ -13,7 +14,10 @@ export class ReplyParser {
   private bytes: Buffer = Buffer.alloc(0);
   private at = 0;
 
-  /** Parses a chunk. @throws Error for an error reply, because every benchmark request must succeed */
+  /**
+   * Parses a chunk.
+   * @throws Error for an error reply, because every benchmark request must succeed
+   */
   push(chunk: Buffer): Reply[] {
     this.bytes = this.at === this.bytes.length ? chunk : Buffer.concat([this.bytes.subarray(this.at), chunk]);
     this.at = 0;

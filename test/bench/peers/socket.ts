@@ -2,6 +2,7 @@
  * A TCP connection to a comparison server. Connection errors aren't ignored: they cause that server's benchmark to
  * fail.
  */
+
 import net from 'node:net';
 
 export interface PeerSocket {

@@ -2,6 +2,7 @@
  * FM-02: the hub keeps every acknowledged entry, no matter when the process is killed. Entries that the hub rejected or
  * never received do not appear in the log.
  */
+
 import assert from 'node:assert/strict';
 import { Crowd } from '../../support/crowd';
 import { expectDown, expectHealthy } from '../../support/hub-health';

@@ -2,6 +2,7 @@
  * FM-12, client side: a client that knows several hub addresses fails over to an address that responds, without missing
  * or duplicating any entries.
  */
+
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { HEALTHY_AFTER_MS } from '../../../core/sync/reconnect-backoff';

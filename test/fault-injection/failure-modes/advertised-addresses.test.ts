@@ -1,4 +1,5 @@
 /** FM-12: every command that contacts a hub saves the addresses that the hub advertises, for later failover. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { freePorts } from '../../support/cluster-processes';

@@ -3,6 +3,7 @@
  * The hub also notifies the next client that connects. These tests trigger each problem on a real hub, and check that
  * each channel suggests a fix.
  */
+
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -12,15 +13,15 @@ import { openSession } from '../../../core/client/transport/hub-session';
 import { ALERTS, type AlertName } from '../../../hub/monitoring/alerts';
 import { connectAgent } from '../../support/agent-client';
 import { makeAuthority, makePair } from '../../support/certificates';
-import { type ClusterNode, startCluster } from '../../support/cluster-processes';
 import { whoLeads } from '../../support/cluster-clients';
+import { type ClusterNode, startCluster } from '../../support/cluster-processes';
 import { hubCommand, logFile, published } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
+import { joined, operate } from '../../support/people';
+import { NETWORK_ADDRESS } from '../../support/ports';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { removeTempDirs, tempDir, until } from '../../support/processes';
 import { connect, newProject, type CliProject } from '../../support/projects';
-import { joined, operate } from '../../support/people';
-import { NETWORK_ADDRESS } from '../../support/ports';
 import { newUpstream } from '../../support/upstream';
 
 interface Made {
@@ -47,7 +48,10 @@ function smallDisk(mib: number): string {
   return folder;
 }
 
-/** Fills the disk. @returns a function that frees the space */
+/**
+ * Fills the disk.
+ * @returns a function that frees the space
+ */
 function fillUp(folder: string): () => void {
   const ballast = path.join(folder, 'ballast');
   const file = fs.openSync(ballast, 'w');

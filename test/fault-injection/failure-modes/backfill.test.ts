@@ -2,8 +2,9 @@
  * FM-18: `publish` and `listen` both send pending entries. Sharing is idempotent, and an entry that reuses an existing
  * ID with different content is rejected.
  */
-import path from 'node:path';
+
 import assert from 'node:assert/strict';
+import path from 'node:path';
 import { startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';
 import { connect, DECISION_FIELDS, logOf, newProject, succeeded, type CliProject } from '../../support/projects';

@@ -2,11 +2,11 @@
  * FM-29, hub side: a backup of a running hub is consistent and verified. The restored hub detects cursors that don't
  * belong to its history.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession } from '../../../core/client/transport/hub-session';
-import { registerClient, startHub } from '../../support/hub-process';
 import {
   backupTarget,
   filledData,
@@ -19,6 +19,7 @@ import {
   published,
   readJson,
 } from '../../support/hub-log';
+import { registerClient, startHub } from '../../support/hub-process';
 import { copyWithModes, removeTempDirs, tempDir } from '../../support/processes';
 
 describe('FM-29: backup', () => {

@@ -2,6 +2,7 @@
  * FM-44, FM-41, client side: a project's local cache and journal contain exactly the entries that the project is
  * allowed to read, even when its permissions change.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

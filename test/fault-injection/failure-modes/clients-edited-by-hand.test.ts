@@ -2,13 +2,14 @@
  * FM-47, single node: manual changes to clients.json take effect the next time the hub starts, and the hub reports
  * them. FM-45: clients.json contains no tokens.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { expectHealthy } from '../../support/hub-health';
-import { registerClient, startHub, type HubProcess, type RegisteredClient } from '../../support/hub-process';
 import { hubCommand, readJson } from '../../support/hub-log';
+import { registerClient, startHub, type HubProcess, type RegisteredClient } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';
 
 interface ClientsFile {

@@ -2,6 +2,7 @@
  * FM-51: clock skew is reported, not corrected. Entries are flagged, and `ctx doctor` compares this machine's clock
  * with the hub's.
  */
+
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { makeConnection } from '../../support/connection';

@@ -2,6 +2,7 @@
  * FM-50: the client's timestamp is stored unchanged alongside the hub's timestamp, and entries are ordered by sequence
  * number.
  */
+
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { expectHealthy } from '../../support/hub-health';

@@ -2,6 +2,7 @@
  * FM-19, client side: a client that knows the address of only one live node can share and listen through that node. If
  * the node dies, the client finds the other nodes.
  */
+
 import assert from 'node:assert/strict';
 import { whoLeads } from '../../support/cluster-clients';
 import { sharedCluster } from '../../support/cluster-processes';

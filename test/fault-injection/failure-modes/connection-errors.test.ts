@@ -2,6 +2,7 @@
  * FM-60: when connecting to the hub fails, `ctx connection status` and `ctx doctor` report which step failed and what
  * to check next.
  */
+
 import assert from 'node:assert/strict';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';

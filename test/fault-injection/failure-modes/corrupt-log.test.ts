@@ -2,13 +2,14 @@
  * FM-23 and FM-62: corrupt data before the end of the log is never served or truncated. The startup error reports where
  * the corruption is and how to fix it.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
+import { shellCommand } from '../../../core/base/shell-quote';
 import { expectDown } from '../../support/hub-health';
 import { filledData, hubCommand, logFile, logText, refusedStart, saveLog, snapshot } from '../../support/hub-log';
 import { startHub } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';
-import { shellCommand } from '../../../core/base/shell-quote';
 
 function rewrite(dataDir: string, change: (lines: string[]) => void): void {
   const lines = logText(dataDir);

@@ -2,13 +2,14 @@
  * FM-23: a running hub does not serve corrupt entries. Instead, the hub reports a degraded status, and explains where
  * the corruption is and how to fix it.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import type { HubSession } from '../../../core/client/transport/hub-session';
+import type { Cursor } from '../../../core/protocol/log-line';
 import { expectDown, expectHealth, expectHealthy } from '../../support/hub-health';
 import { filledData, hubCommand, logFile, openHub, published } from '../../support/hub-log';
 import { removeTempDirs, until } from '../../support/processes';
-import type { Cursor } from '../../../core/protocol/log-line';
 
 const ENTRIES = 300;
 

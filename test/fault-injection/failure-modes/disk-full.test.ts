@@ -2,6 +2,7 @@
  * FM-20: a full disk causes writes to be rejected atomically, and affects nothing else. Writes resume without a restart
  * once space is freed.
  */
+
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -10,15 +11,18 @@ import { openSession, type HubSession } from '../../../core/client/transport/hub
 import type { PublishResult } from '../../../core/protocol/responses';
 import { diskFaults, diskFaultsImpossible } from '../../support/faults/disk-faults';
 import { expectHealth, expectHealthy } from '../../support/hub-health';
-import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
 import { filledData, hubCommand, logEntries, logFile, published, readJson } from '../../support/hub-log';
+import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
 import { ctx, removeTempDirs, tempDir, userEnv } from '../../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded } from '../../support/projects';
 
 const big = (id: string, bytes = 40_000): ReturnType<typeof published> =>
   published(id, `Big ${id}\n\n${'x'.repeat(bytes)}`);
 
-/** Publishes until the hub rejects an entry. @returns the rejection and the number of stored entries */
+/**
+ * Publishes until the hub rejects an entry.
+ * @returns the rejection and the number of stored entries
+ */
 async function fill(session: HubSession): Promise<{ refusal: PublishResult; stored: number }> {
   for (let stored = 0; ; stored++) {
     const [result] = await session.publish([big(`fill-${stored}`)]).catch(refusalOf);

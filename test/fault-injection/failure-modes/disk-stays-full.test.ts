@@ -1,4 +1,5 @@
 /** FM-20: on a full disk, clients can still be revoked, and a stopped hub can restart to serve reads. */
+
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';

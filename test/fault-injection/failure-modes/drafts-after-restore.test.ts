@@ -1,4 +1,5 @@
 /** A restore changes no entry's stage: a draft that is resent stays a draft, and one that was merged counts again. */
+
 import assert from 'node:assert/strict';
 import { commit, edit, git } from '../../support/git';
 import { backupTarget, hubCommand, logEntries } from '../../support/hub-log';

@@ -2,6 +2,7 @@
  * FM-63: when entries are missing after a restore, `ctx connection status` compares the client's position and history
  * with the hub's, and explains how to recover.
  */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { hubCommand, logEntries } from '../../support/hub-log';

@@ -2,6 +2,7 @@
  * FM-62: a hub that cannot start after a crash reports where the problem is (file, line and byte offset) and suggests a
  * working repair command.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,12 +2,13 @@
  * FM-21: after a failed fsync, the disk's state is unknown. The hub reports the failure, stops writing, and does not
  * retry.
  */
+
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { diskFaults, diskFaultsImpossible } from '../../support/faults/disk-faults';
 import { expectHealth, expectHealthy } from '../../support/hub-health';
-import { registerClient, startHub } from '../../support/hub-process';
 import { hubCommand, logEntries, published } from '../../support/hub-log';
+import { registerClient, startHub } from '../../support/hub-process';
 import { removeTempDirs, tempDir } from '../../support/processes';
 
 describe('FM-21: fsync error', () => {

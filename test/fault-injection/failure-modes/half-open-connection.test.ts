@@ -1,4 +1,5 @@
 /** FM-11: both ends detect a half-open connection within 30 s. */
+
 import assert from 'node:assert/strict';
 import { RemoteClock } from '../../support/clocks';
 import { startHub, type HubProcess } from '../../support/hub-process';

@@ -2,6 +2,7 @@
  * FM-17: an entry is saved locally before it is shared. If the hub is unreachable, the command queues the entry in the
  * outbox, prints a warning, and exits with code 75 within 5 s.
  */
+
 import assert from 'node:assert/strict';
 import net from 'node:net';
 import { useManualClock } from '../../support/clocks';

@@ -1,15 +1,23 @@
 /** FM-37, hub side: importing a journal preserves IDs, projects, clients and timestamps, and adds each entry once. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { expectHealth } from '../../support/hub-health';
-import { startHub } from '../../support/hub-process';
 import { filledData, hubCommand, logEntries, logFile, readJson } from '../../support/hub-log';
+import { startHub } from '../../support/hub-process';
 import { removeTempDirs, tempDir } from '../../support/processes';
 
 const facts = (dataDir: string): unknown[] =>
   logEntries(dataDir).map(({ id, type, content, origin, client, timestamp, meta, supersedes }) => ({
-    ...{ id, type, content, origin, client, timestamp, meta, supersedes },
+    id,
+    type,
+    content,
+    origin,
+    client,
+    timestamp,
+    meta,
+    supersedes,
   }));
 
 const counts = (stdout: string): unknown[] => {

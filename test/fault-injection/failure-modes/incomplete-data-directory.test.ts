@@ -2,6 +2,7 @@
  * FM-26: no command hangs if a data file has been replaced by a pipe or folder, and a data directory that has lost its
  * files is not mistaken for a new one.
  */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -2,11 +2,12 @@
  * FM-37, client side: a collector's journal stores every entry as a complete line, resumes after any interruption, and
  * can be imported into a hub.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { entryKey, type StoredEntry } from '../../../core/entry/entry';
 import { openSession } from '../../../core/client/transport/hub-session';
+import { entryKey, type StoredEntry } from '../../../core/entry/entry';
 import { hubCommand, logEntries, logFile } from '../../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, tempDir, until, type Running } from '../../support/processes';

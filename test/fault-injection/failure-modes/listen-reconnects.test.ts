@@ -1,4 +1,5 @@
 /** FM-10: `listen` receives every new entry exactly once, no matter how often its connection drops. */
+
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
 import type { PublishedEntry } from '../../../core/entry/entry';

@@ -1,4 +1,5 @@
 /** FM-01: a hub can never change a local file or stop `ctx add` from writing one, even if the hub fails. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { makeConnection } from '../../support/connection';

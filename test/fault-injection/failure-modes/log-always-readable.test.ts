@@ -1,18 +1,22 @@
 /** FM-24: `jq -c .` can read every complete line of entries.jsonl at any time, even if the lines are long. */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { expectHealth } from '../../support/hub-health';
-import { registerClient, startHub } from '../../support/hub-process';
 import { logEntries, logFile, publishEach, published } from '../../support/hub-log';
+import { registerClient, startHub } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';
 import { scaled } from '../../support/scale';
 
 const PUBLISHERS = 16;
 const hasJq = spawnSync('jq', ['--version']).error === undefined;
 
-/** Counts the JSON values in complete lines, using jq if installed and JSON.parse otherwise. @throws on invalid JSON */
+/**
+ * Counts the JSON values in complete lines, using jq if installed and JSON.parse otherwise.
+ * @throws on invalid JSON
+ */
 function readBy(text: Buffer): number {
   if (!hasJq)
     return text

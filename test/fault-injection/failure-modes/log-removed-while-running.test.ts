@@ -2,6 +2,7 @@
  * FM-02: if another process deletes the log, the hub stops acknowledging writes, because they would be lost when the
  * hub shuts down.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import type { HubSession } from '../../../core/client/transport/hub-session';

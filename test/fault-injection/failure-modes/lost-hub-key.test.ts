@@ -1,6 +1,7 @@
 /**
  * FM-68: a hub that has lost its key refuses to start instead of generating a new key, which every client would reject.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** FM-74 to FM-76: mirrors follow changes at the code host, repair their clones, and publish no other repository. */
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import fs from 'node:fs';

@@ -1,7 +1,9 @@
 /** An operator decides which guides a mirror publishes, and can take any of them away without a pass. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { openSession } from '../../../core/client/transport/hub-session';
 import { filesWith } from '../../support/files-with';
 import { backupTarget, hubCommand, published, publishEach } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
@@ -12,7 +14,6 @@ import { formatGuide, listServedGuides } from '../../support/served-guides';
 import { story } from '../../support/story';
 import { hasTerminal, startOnTerminal } from '../../support/terminal';
 import { formatAdr, newUpstream, type Upstream } from '../../support/upstream';
-import { openSession } from '../../../core/client/transport/hub-session';
 
 const createShop = (): Upstream =>
   newUpstream('shop', {

@@ -1,4 +1,5 @@
 /** FM-79. Mirrors belong to the hub: every node takes an operator's commands, serves the guides, and can take over. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import https from 'node:https';

@@ -1,4 +1,5 @@
 /** FM-77 and FM-78: `ctx hub mirror --org`, against stand-ins for GitHub and GitLab. */
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import fs from 'node:fs';
@@ -15,10 +16,10 @@ import { type HubProcess, startHub } from '../../support/hub-process';
 import { operate } from '../../support/people';
 import { type Finished, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
 import { connect, logOf, succeeded } from '../../support/projects';
-import { story } from '../../support/story';
-import { formatAdr, type MirrorList, newUpstream, type Upstream } from '../../support/upstream';
 import { formatGuide, listServedGuides } from '../../support/served-guides';
+import { story } from '../../support/story';
 import { hasTerminal, startOnTerminal } from '../../support/terminal';
+import { formatAdr, type MirrorList, newUpstream, type Upstream } from '../../support/upstream';
 
 const HOUR_MS = 3_600_000;
 const withRecord = (title: string, number = 1) => ({ [`docs/adr/000${number}-record.md`]: formatAdr(title) });

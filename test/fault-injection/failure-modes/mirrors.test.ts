@@ -1,4 +1,5 @@
 /** FM-70 to FM-73: a mirror's bad input and faults are reported, lose nothing, and harm nothing else. */
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import fs from 'node:fs';

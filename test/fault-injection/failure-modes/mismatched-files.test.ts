@@ -2,12 +2,13 @@
  * FM-26 and FM-27: a hub refuses to start if its files come from different points in time or from different hubs, and
  * reports which file is behind and by how much. A crash never leaves the files mismatched.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { shellCommand } from '../../../core/base/shell-quote';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { expectDown, expectHealthy } from '../../support/hub-health';
-import { registerClient, startHub } from '../../support/hub-process';
 import {
   filledData,
   hubCommand,
@@ -18,8 +19,8 @@ import {
   readJson,
   refusedStart,
 } from '../../support/hub-log';
+import { registerClient, startHub } from '../../support/hub-process';
 import { copyWithModes, removeTempDirs, tempDir } from '../../support/processes';
-import { shellCommand } from '../../../core/base/shell-quote';
 
 /** @returns the data directory, and an older copy of it with fewer entries */
 async function older(): Promise<{ dataDir: string; backup: string }> {

@@ -2,6 +2,7 @@
  * FM-64: the local cache and the output contain no duplicates, even if a hub repeats entries, reorders them, or resends
  * them after an interruption.
  */
+
 import assert from 'node:assert/strict';
 import { makeConnection } from '../../support/connection';
 import { FakeHub } from '../../support/fake-hub';

@@ -2,6 +2,7 @@
  * FM-14 and FM-20, client side: if the hub rejects entries temporarily (no leader, full disk), the client queues them,
  * reports the reason, and retries automatically.
  */
+
 import assert from 'node:assert/strict';
 import { v7 as uuid } from 'uuid';
 import { makeConnection } from '../../support/connection';
@@ -59,8 +60,15 @@ describe('FM-14: no leader, client side', () => {
       const again = await project.ctx(['connection', 'sync', '--json']);
       assert.equal(again.code, 75, again.stderr);
       assert.deepEqual(JSON.parse(again.stdout), {
-        ...{ schemaVersion: 1, kind: 'synced' },
-        ...{ received: 0, shared: 0, sequence: 1, waiting: 1, unshared_edits: 0, merged_drafts: 0, other_folders: [] },
+        schemaVersion: 1,
+        kind: 'synced',
+        received: 0,
+        shared: 0,
+        sequence: 1,
+        waiting: 1,
+        unshared_edits: 0,
+        merged_drafts: 0,
+        other_folders: [],
         ...(code === 'no_leader' && { leaderless: true }),
       });
     });

@@ -2,6 +2,7 @@
  * FM-28: only one hub can run on a data directory at a time. A dead hub never prevents a new one from starting, and
  * `stop` never kills an unrelated process.
  */
+
 import assert from 'node:assert/strict';
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import fs from 'node:fs';

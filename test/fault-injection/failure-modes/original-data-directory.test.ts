@@ -2,6 +2,7 @@
  * The original `ctx` hub's data directory is never modified. `ctx hub import` imports each entry from that directory
  * exactly once (FM-45).
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

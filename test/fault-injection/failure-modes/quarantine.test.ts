@@ -1,12 +1,11 @@
 /** FM-25: a repair moves corrupt lines out of the log, and reports every entry that is lost. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { followAdvice } from '../../support/advice';
-import { joinTeam, startProject } from '../../support/team';
 import { diskFaults, diskFaultsImpossible } from '../../support/faults/disk-faults';
 import { expectHealthy } from '../../support/hub-health';
-import { startHub } from '../../support/hub-process';
 import {
   filledData,
   hubCommand,
@@ -20,7 +19,9 @@ import {
   saveLog,
   snapshot,
 } from '../../support/hub-log';
+import { startHub } from '../../support/hub-process';
 import { ctx, removeTempDirs, tempDir, userEnv } from '../../support/processes';
+import { joinTeam, startProject } from '../../support/team';
 
 const sequences = (dataDir: string): number[] => logEntries(dataDir).map((entry) => entry.sequence);
 

@@ -2,6 +2,7 @@
  * FM-29, client side: a client detects and reports that its hub was restored from a backup, resyncs without duplicates,
  * and resends the entries that the hub lost.
  */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { expectHealthy } from '../../support/hub-health';

@@ -2,6 +2,7 @@
  * FM-66: `ctx hub status --exit-code` reports the hub's health to monitoring tools: 0 means healthy, 1 means degraded,
  * and 3 means not running. The command works both locally and remotely.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,6 +2,7 @@
  * FM-41: on a hub that requires approval, someone with a stolen admin token can register and publish, but can't read
  * entries or approve clients.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

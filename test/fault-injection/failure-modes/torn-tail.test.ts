@@ -1,10 +1,10 @@
 /**
  * FM-22: on startup, the hub sets aside any incomplete write left by a crash. Acknowledged entries are never truncated.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { expectHealthy } from '../../support/hub-health';
-import { registerClient, startHub } from '../../support/hub-process';
 import {
   endedStart,
   filledData,
@@ -15,6 +15,7 @@ import {
   published,
   refusedStart,
 } from '../../support/hub-log';
+import { registerClient, startHub } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';
 
 const partials = (dataDir: string): string[] => fs.readdirSync(dataDir).filter((name) => name.includes('.partial-'));

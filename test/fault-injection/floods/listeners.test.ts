@@ -2,10 +2,11 @@
  * Tests listeners that receive a burst of entries, fall far behind, or are suspended. No entry may be lost or
  * duplicated, and neither the hub nor the listener may buffer the backlog in memory.
  */
+
 import assert from 'node:assert/strict';
-import { openSession } from '../../../core/client/transport/hub-session';
-import { projectPaths } from '../../../core/client/project/project-directory';
 import { readCursor, readProjectCache } from '../../../core/client/cache/project-cache';
+import { projectPaths } from '../../../core/client/project/project-directory';
+import { openSession } from '../../../core/client/transport/hub-session';
 import { selectNewestEntries } from '../../../core/machine/cache-db/queries';
 import { fillLog } from '../../support/fill-log';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';

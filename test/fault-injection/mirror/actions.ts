@@ -1,4 +1,5 @@
 /** What the team, the code host and the operator do. Each action returns false if there was nothing to do it with. */
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import fs from 'node:fs';
@@ -20,7 +21,10 @@ const MAX_KILL_ATTEMPTS = 5;
 
 const pickLaptop = ({ random, laptops }: World): Laptop => random.oneOf(laptops) ?? assert.fail();
 
-/** Adds, edits, renames, replaces, retires or deletes something. @returns the new tree, and the topics that differ */
+/**
+ * Adds, edits, renames, replaces, retires or deletes something.
+ * @returns the new tree, and the topics that differ
+ */
 function changeTree(world: World, tree: Tree): { readonly tree: Tree; readonly topics: readonly string[] } {
   const { random } = world;
   const old = random.oneOf([...tree.values()]) ?? assert.fail();

@@ -1,10 +1,11 @@
 /** Compares what each surface shows with the model. */
+
 import assert from 'node:assert/strict';
+import { DAY_MS } from '../../../core/base/units';
 import { runCommand } from '../../support/run-command';
 import { type Folder, readExport } from '../../support/team';
 import { findKey, findTopic, getKey, listRevisions, type Text } from './texts';
 import { type Laptop, REPOSITORY, type World } from './world';
-import { DAY_MS } from '../../../core/base/units';
 
 interface Listed {
   readonly id: string;

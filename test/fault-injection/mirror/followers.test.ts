@@ -1,4 +1,5 @@
 /** A node that follows a mirror never serves a guide that the runner keeps from readers. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { findListed } from '../../../hub/commands/mirror-allow';

@@ -1,4 +1,5 @@
 /** A simulated team works in a mirrored repository. See "The mirror simulation" in docs/internals/testing.md. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import fc from 'fast-check';

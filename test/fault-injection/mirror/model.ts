@@ -1,4 +1,5 @@
 /** What readers must get. A draft matters only once it is erased. This imports nothing from the product. */
+
 import { getKey, type Text, type Tree } from './texts';
 
 /** A version that the repository has published. It has no text if the branch had deleted the topic. */
@@ -43,7 +44,10 @@ export class Model {
     return held;
   }
 
-  /** Records that a text is gone from the hub. @param hadCounted whether the repository's version is gone too */
+  /**
+   * Records that a text is gone from the hub.
+   * @param hadCounted whether the repository's version is gone too
+   */
   erase(topic: string, key: string, hadCounted: boolean): void {
     this.erasedKeys.add(key);
     if (hadCounted) this.eraseVersions(topic, (version) => hasKey(version, key));

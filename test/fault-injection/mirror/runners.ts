@@ -2,6 +2,7 @@
  * Three nodes' mirror services in this process, with real Git and one real state machine. Each node reaches that through
  * a link that can hold its writes back, after the node has checked that it still runs the mirror.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import pino from 'pino';
@@ -12,8 +13,8 @@ import type { LogEngine } from '../../../hub/engine/log-engine';
 import { ProjectLines } from '../../../hub/engine/project-lines';
 import { GuideStore } from '../../../hub/guides/guide-store';
 import { MirrorService } from '../../../hub/mirror/mirror-service';
-import type { PassContext } from '../../../hub/mirror/pass-context';
 import { Organizations } from '../../../hub/mirror/organization/organizations';
+import type { PassContext } from '../../../hub/mirror/pass-context';
 import { SharedState } from '../../../hub/mirror/sharing/shared-state';
 import { MirrorAdmin } from '../../../hub/server/mirror-admin';
 import { type Command, COMMAND_VERSION } from '../../../hub/state/commands';

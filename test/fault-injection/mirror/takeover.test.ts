@@ -1,4 +1,5 @@
 /** Runners stall, are cut off and restart, while commits are merged and other nodes take over. */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { isRemoval } from '../../../core/lifecycle/verdicts';

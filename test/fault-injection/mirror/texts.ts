@@ -1,4 +1,5 @@
 /** The texts that the simulated team writes, and the files that hold them. Each text has a word that no other has. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 

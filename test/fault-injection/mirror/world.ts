@@ -1,4 +1,5 @@
 /** A real hub that mirrors a real repository, three laptops with clones of it, and two readers in other repositories. */
+
 import path from 'node:path';
 import { git } from '../../support/git';
 import { hubCommand, logEntries } from '../../support/hub-log';

@@ -1,4 +1,5 @@
 /** Checks, without running the mutants, that each one still changes the source and selects tests that can catch it. */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -2,13 +2,14 @@
 // against every mutant of the simulated driver and the Raft core. The simulation must catch every driver mutant, and at
 // least 20 mutants in total. Core mutants that only unit tests catch are listed by name. `--seeds N` sets the number of
 // seeds per mutant.
-import * as esbuild from 'esbuild';
+
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import os from 'node:os';
 import path from 'node:path';
-import { patched } from './patched.mjs';
+import * as esbuild from 'esbuild';
 import { RAFT, mutants } from './mutants.mjs';
+import { patched } from './patched.mjs';
 
 const OUT = 'dist-test/canaries';
 const ENOUGH = 20;

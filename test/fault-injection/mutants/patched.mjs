@@ -1,4 +1,5 @@
 // Applies mutations while esbuild bundles the source. The files on disk are not changed.
+
 import fs from 'node:fs';
 import path from 'node:path';
 import ts from 'typescript';
@@ -50,7 +51,10 @@ function declarationsOf(name, file, text) {
   return found;
 }
 
-/** Locates an edit `[function, text, replacement]`. @throws unless there is exactly one match */
+/**
+ * Locates an edit `[function, text, replacement]`.
+ * @throws unless there is exactly one match
+ */
 function placeOf([name, find]) {
   const member = name.split('.').at(-1);
   const places = new Set();

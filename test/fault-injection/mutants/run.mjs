@@ -5,12 +5,13 @@
 //                                starts no new mutants after N minutes, and varies the order by commit
 // Prints `N passed, N failed` at the end. A mutant that makes no test fail is a failure.
 // Mutants run concurrently, at low priority.
-import { transformSync } from 'esbuild';
+
 import { execFileSync, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { transformSync } from 'esbuild';
 import { bundleProducts, bundleTests } from '../../../esbuild.mjs';
 import { WITHOUT_CERTIFICATES } from '../../../scripts/runner/suites.mjs';
 import { mutants } from './mutants.mjs';

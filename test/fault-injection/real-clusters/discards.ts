@@ -3,11 +3,12 @@
  * the other nodes. Afterward, the old leader's `entries.jsonl.rejected` must contain exactly the entries that were
  * never committed. The other nodes must not have rejected any entries.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { Lab, LabNode } from '../../support/cluster-lab/lab';
 import { rejectedIds } from '../../support/cluster-clients';
+import type { Lab, LabNode } from '../../support/cluster-lab/lab';
 import { logEntries } from '../../support/hub-log';
 import { until } from '../../support/processes';
 import type { Scenario } from './scenario';

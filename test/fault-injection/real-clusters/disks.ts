@@ -1,4 +1,5 @@
 /** Scenarios with full, wiped or corrupt disks, and with clock skew. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -3,6 +3,7 @@
  * cleanly. Also measures how long a partitioned node takes to catch up. The times are printed and recorded, but never
  * cause a test to fail. `npm run campaign` runs this file as root.
  */
+
 import assert from 'node:assert/strict';
 import { Lab, type LabNode } from '../../support/cluster-lab/lab';
 import { namespaceNetwork, namespacesImpossible } from '../../support/cluster-lab/namespaces';

@@ -2,6 +2,7 @@
  * Follows a team's hub from a laptop to a cluster behind nginx, with the manual's commands and ctx's own advice. Everyone
  * shares at every stage, nothing is lost or duplicated, and no stage costs a teammate more than one command.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

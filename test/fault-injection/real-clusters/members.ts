@@ -1,4 +1,5 @@
 /** Scenarios in which nodes join and leave while others fail. */
+
 import assert from 'node:assert/strict';
 import type { Lab } from '../../support/cluster-lab/lab';
 import type { Scenario } from './scenario';

@@ -1,4 +1,5 @@
 /** Scenarios with network partitions, packet loss and delays. */
+
 import assert from 'node:assert/strict';
 import { sendHttpRequest } from '../../../core/machine/local-hub/control-client';
 import type { AlertName } from '../../../hub/monitoring/alerts';

@@ -1,4 +1,5 @@
 /** Scenarios in which processes are killed, frozen, stopped, or replaced by another build. */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';

@@ -2,6 +2,7 @@
  * The scenario framework: run a cluster with writers and listeners, inject one fault, confirm that it occurred, and
  * check the history.
  */
+
 import assert from 'node:assert/strict';
 import { Lab, type Concluded, type LabOptions } from '../../support/cluster-lab/lab';
 import { until } from '../../support/processes';

@@ -3,6 +3,7 @@
  * FM-31, FM-32, FM-36). `npm run campaign` runs this as root. Scenarios that the machine does not support are reported
  * as not run. Set CTX_SCENARIO to part of a title to select scenarios.
  */
+
 import assert from 'node:assert/strict';
 import { namespaceNetwork, namespacesImpossible } from '../../support/cluster-lab/namespaces';
 import { removeTempDirs } from '../../support/processes';

@@ -4,6 +4,7 @@
  * the machine does not support are reported as not run. CTX_TEST_SCALE=full selects the workload sizes used by the
  * campaign.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -11,8 +12,8 @@ import { Crowd } from '../../support/crowd';
 import { diskFaults, diskFaultsImpossible } from '../../support/faults/disk-faults';
 import { fill } from '../../support/faults/fill';
 import { LoopDisk, loopDiskImpossible } from '../../support/faults/loop-disk';
-import { startHub, type HubProcess } from '../../support/hub-process';
 import { hubCommand } from '../../support/hub-log';
+import { startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, tempDir, until } from '../../support/processes';
 import { noteFigures } from '../../support/reliability';
 import { scaled } from '../../support/scale';
@@ -198,8 +199,12 @@ describe('real file systems', () => {
     if (loopDiskImpossible() !== undefined) this.skip();
     console.log(`      ${acknowledged} acknowledged, 0 lost`);
     noteFigures('real-disks', {
-      ...{ kills: KILLS, power_cuts: CUTS, full_disks: FULL_DISKS, io_errors: IO_ERRORS },
-      ...{ acknowledged, lost: 0 },
+      kills: KILLS,
+      power_cuts: CUTS,
+      full_disks: FULL_DISKS,
+      io_errors: IO_ERRORS,
+      acknowledged,
+      lost: 0,
     });
     assert.ok(acknowledged >= LEAST_ACKNOWLEDGED, `only ${acknowledged}`);
   });

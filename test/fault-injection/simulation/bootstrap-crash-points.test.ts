@@ -2,6 +2,7 @@
  * Crash-point tests for a node's first startup. No matter when the node crashes, its next startup must complete without
  * data loss.
  */
+
 import assert from 'node:assert/strict';
 import { joinCluster } from '../../../hub/cluster/join';
 import type { JoinedNode } from '../../../hub/cluster/member-directory';
@@ -16,7 +17,11 @@ const ADDRESS = '127.0.0.1:9900';
 
 const join = (disk: SimulatedDisk): Promise<JoinedNode> =>
   joinCluster({
-    ...{ disk, folder: FOLDER, host: '127.0.0.1', port: 0, version: 'lab' },
+    disk,
+    folder: FOLDER,
+    host: '127.0.0.1',
+    port: 0,
+
     config: {
       advertise: ADDRESS,
       peers: [ADDRESS],

@@ -1,4 +1,5 @@
 /** Checks that the simulator detects an injected bug, using directed scenarios first and then random seeds. */
+
 import type { DriverBug } from './bugs';
 import { playScenario, SCENARIOS } from './scenarios';
 import { failureOf, simulate } from './simulate';

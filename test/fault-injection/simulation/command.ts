@@ -2,6 +2,7 @@
  * The `npm run sim` command. `--seed N` runs one seed (`--trace` prints every event), `--from N --seeds M` runs a
  * range, and `--bug NAME` injects a bug. The last line of output is `N passed, N failed`.
  */
+
 import { DRIVER_BUGS, type DriverBug } from './bugs';
 import { simulate, type SeedResult } from './simulate';
 

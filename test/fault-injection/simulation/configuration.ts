@@ -1,4 +1,5 @@
 /** The parameters derived from a seed: the cluster, its limits and the enabled fault classes. */
+
 import type { Random } from './random';
 
 export interface Faults {

@@ -1,4 +1,5 @@
 /** Crashes the production store at every point of a fixed workload (P1, P5, P8, FM-02, FM-20, FM-21, FM-22, FM-26). */
+
 import assert from 'node:assert/strict';
 import type { ClientRecord } from '../../../hub/state/records';
 import { checkHistory } from '../../support/history';

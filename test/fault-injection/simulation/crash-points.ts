@@ -1,4 +1,5 @@
 /** Runs an operation on an in-memory data directory, injecting every kind of fault at every disk operation. */
+
 import { scaled } from '../../support/scale';
 import { seeded, SimulatedDisk, type Crash, type Fault } from '../../support/simulated-disk';
 import { diskWith, FOLDER, type Files } from './stopped-stores';
@@ -22,7 +23,10 @@ async function finishes(disk: SimulatedDisk, work: Story['work']): Promise<boole
   }
 }
 
-/** Repeats the work once for each combination of fault and disk operation. @returns the number of faults injected */
+/**
+ * Repeats the work once for each combination of fault and disk operation.
+ * @returns the number of faults injected
+ */
 export async function atEachOperation(story: Story): Promise<number> {
   const whole = diskWith(story.files);
   await story.work(whole);

@@ -1,4 +1,5 @@
 /** Directed scenarios in which a leader is cut off while holding entries that no other server has (I9). */
+
 import { acknowledged, assertThat, BY_HAND, elect, isolate, type Scenario } from './scenario-steps';
 import type { SimulatedServer } from './server';
 import type { World } from './world';

@@ -3,6 +3,7 @@
  * from the log, and are resolved once the server has caught up. The two files that track them survive a process crash.
  * A power failure loses unsynced data and may bring back a deleted file.
  */
+
 import type { DriverBug } from './bugs';
 import type { History } from './history';
 import type { Random } from './random';

@@ -3,6 +3,7 @@
  * preserves the cache. After a power failure, unsynced data may be lost, torn or intact, and any rename is undone
  * unless its directory was synced.
  */
+
 import { EMPTY_CONFIGURATION } from '../../../hub/cluster/raft/configuration';
 import { LOG_START, type RaftEntry, type HardState, type Snapshot } from '../../../hub/cluster/raft/message';
 import type { Random } from './random';

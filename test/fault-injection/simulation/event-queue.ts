@@ -18,7 +18,10 @@ export class EventQueue {
     this.rise(this.heap.length - 1);
   }
 
-  /** Runs the next event. @returns whether there was one */
+  /**
+   * Runs the next event.
+   * @returns whether there was one
+   */
   step(): boolean {
     const next = this.heap[0];
     if (next === undefined) return false;

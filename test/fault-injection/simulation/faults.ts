@@ -1,6 +1,7 @@
 /**
  * Periodically injects faults during the safety phase, choosing from the fault classes that are enabled for the seed.
  */
+
 import { allMembers, type ConfigurationChange } from '../../../hub/cluster/raft/configuration';
 import type { World } from './world';
 

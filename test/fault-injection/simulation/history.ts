@@ -1,4 +1,5 @@
 /** Records what clients saw and what servers applied, and checks both against the invariants. */
+
 import { type Configuration, quorumVote } from '../../../hub/cluster/raft/configuration';
 import type { RaftEntry, HardState, Message } from '../../../hub/cluster/raft/message';
 

@@ -1,4 +1,5 @@
 /** The simulated driver's write path. Performs one journal write at a time, with injected disk faults. */
+
 import type { RaftEntry, HardState, Snapshot } from '../../../hub/cluster/raft/message';
 import type { Persist } from '../../../hub/cluster/raft/raw-node';
 import type { DriverBug } from './bugs';

@@ -2,6 +2,7 @@
  * Corrupts stopped stores, and checks that every change is reported and that corrupt data is never served (P6, P7,
  * FM-23, FM-26, FM-47).
  */
+
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import { HubError } from '../../../core/base/errors';

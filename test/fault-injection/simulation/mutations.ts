@@ -2,6 +2,7 @@
  * Simulates file corruption caused by accidents, other programs or manual edits. The mutations affect bytes or whole
  * lines, and some of them leave the JSON valid.
  */
+
 import type { StoredEntry } from '../../../core/entry/entry';
 import { sha256 } from '../../../core/machine/files/sha256';
 import { lineText } from '../../support/line-text';

@@ -1,4 +1,5 @@
 /** A simulated network with delays, loss, duplication, reordering and one-way or two-way partitions. */
+
 import type { Message } from '../../../hub/cluster/raft/message';
 import type { Faults } from './configuration';
 import type { Random } from './random';

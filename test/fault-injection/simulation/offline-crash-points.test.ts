@@ -2,6 +2,7 @@
  * Crash-point tests for offline operations on a data directory: repair, backup and truncating a torn tail (FM-22,
  * FM-25, FM-29).
  */
+
 import assert from 'node:assert/strict';
 import { HubError } from '../../../core/base/errors';
 import type { Disk, DiskFile, OpenMode } from '../../../hub/data-dir/disk';

@@ -2,9 +2,10 @@
  * Runs the Raft simulation at small scale. `CTX_SIM_SEEDS` sets the number of seeds, and `CTX_SIM_FROM` sets the first
  * seed. To replay a failing seed, run `npm run sim -- --seed N --trace`.
  */
+
 import assert from 'node:assert/strict';
-import { failureOf, simulate } from './simulate';
 import { playScenario, SCENARIOS } from './scenarios';
+import { failureOf, simulate } from './simulate';
 
 const SEEDS = Number(process.env['CTX_SIM_SEEDS'] ?? 100);
 const FROM = Number(process.env['CTX_SIM_FROM'] ?? 1);

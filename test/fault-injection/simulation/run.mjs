@@ -1,8 +1,9 @@
 // `npm run sim -- …`: bundles the simulation and runs it; see command.ts for the options. `--workers N` divides a range
 // of seeds among N processes and adds up their results.
-import * as esbuild from 'esbuild';
+
 import { spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
+import * as esbuild from 'esbuild';
 
 const outfile = 'dist-test/fault-injection/simulation/command.js';
 

@@ -1,4 +1,5 @@
 /** The directed scenario type, and helpers for writing scenarios. */
+
 import type { DriverBug } from './bugs';
 import type { SimulationSetup } from './configuration';
 import type { SimulatedServer } from './server';

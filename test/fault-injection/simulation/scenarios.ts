@@ -1,12 +1,13 @@
 /** Directed scenarios that check safety in specific event sequences that random seeds rarely produce. */
+
 import type { Message } from '../../../hub/cluster/raft/message';
 import type { DriverBug } from './bugs';
 import { CALM } from './configuration';
 import { DISCARD_SCENARIOS } from './discard-scenarios';
 import { replay } from './disk';
 import { acknowledged, assertThat, BY_HAND, elect, isolate, type Scenario } from './scenario-steps';
-import { recover } from './simulate';
 import type { SimulatedServer } from './server';
+import { recover } from './simulate';
 import { World } from './world';
 
 export function playScenario({ setup, play }: Scenario, bugs: readonly DriverBug[] = [], trace = false): World {

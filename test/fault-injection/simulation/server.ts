@@ -1,8 +1,9 @@
 /** A simulated server that drives the real consensus core as the hub does, on a simulated disk and network. */
+
 import type { Configuration, ConfigurationChange } from '../../../hub/cluster/raft/configuration';
 import type { RaftEntry, Message, Snapshot } from '../../../hub/cluster/raft/message';
-import { DEFAULT_RAFT_LIMITS } from '../../../hub/cluster/raft/state';
 import { type Output, type Persist, RawNode } from '../../../hub/cluster/raft/raw-node';
+import { DEFAULT_RAFT_LIMITS } from '../../../hub/cluster/raft/state';
 import type { DriverBug } from './bugs';
 import type { SimulationSetup } from './configuration';
 import { DiscardFiles, Discards } from './discards';
@@ -132,8 +133,12 @@ export class SimulatedServer {
 
   private openDiscards(): Discards {
     return new Discards({
-      ...{ server: this.id, files: this.discardFiles, random: this.discardRandom },
-      ...{ bugs: this.host.bugs, history: this.host.history, counted: this.host.counted },
+      server: this.id,
+      files: this.discardFiles,
+      random: this.discardRandom,
+      bugs: this.host.bugs,
+      history: this.host.history,
+      counted: this.host.counted,
       later: (ms, run) => this.later(ms, run),
       isFull: () => this.journal?.full ?? false,
       known: () => this.machine.ids,

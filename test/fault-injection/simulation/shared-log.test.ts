@@ -3,10 +3,12 @@
  * stored once, in one order, and reach every listener. `CTX_SHARED_SEEDS` sets the number of seeds, and
  * `CTX_SHARED_FROM` sets the first seed.
  */
+
 import assert from 'node:assert/strict';
 import { HubError } from '../../../core/base/errors';
 import type { LogEngine } from '../../../hub/engine/log-engine';
 import { openSharedEngine } from '../../../hub/engine/shared-log/shared-engine';
+import { type LogStatements, LogUnreachableError } from '../../../hub/engine/shared-log/shared-log';
 import { type Command, COMMAND_VERSION } from '../../../hub/state/commands';
 import { idOf } from '../../integration/conformance/engine/recorder';
 import { entry, publish, record } from '../../support/entries';
@@ -14,7 +16,6 @@ import { checkHistory, type Listening, type Operation, type Told } from '../../s
 import { scaled } from '../../support/scale';
 import { EventQueue } from './event-queue';
 import { Random } from './random';
-import { type LogStatements, LogUnreachableError } from '../../../hub/engine/shared-log/shared-log';
 import { type Fault, SimulatedDatabase, SimulatedLog } from './simulated-log';
 
 const SEEDS = Number(process.env['CTX_SHARED_SEEDS'] ?? scaled(150, 20_000));

@@ -1,4 +1,5 @@
 /** Runs one seed: a safety phase with faults, then a fault-free phase in which all servers must converge. */
+
 import type { DriverBug } from './bugs';
 import { chooseSetup, type SimulationSetup } from './configuration';
 import { injectFault } from './faults';

@@ -2,8 +2,10 @@
  * An in-memory shared log that runs in virtual time. It simulates outages, restores from a backup, statements that take
  * effect after their client disconnects, and connections that are lost before, during or after a write.
  */
-import { type Cursor, computeEmptyLogDigest, SPACE, splitLine } from '../../../core/protocol/log-line';
+
 import { entryKey } from '../../../core/entry/entry';
+import { sha256 } from '../../../core/machine/files/sha256';
+import { type Cursor, computeEmptyLogDigest, SPACE, splitLine } from '../../../core/protocol/log-line';
 import {
   diffClientTables,
   type ClientChange,
@@ -14,7 +16,6 @@ import {
 } from '../../../hub/engine/shared-log/shared-log';
 import type { ClientTable } from '../../../hub/state/client-table';
 import type { LogLine } from '../../../hub/state/hub-state';
-import { sha256 } from '../../../core/machine/files/sha256';
 import type { EventQueue } from './event-queue';
 import type { Random } from './random';
 

@@ -1,6 +1,7 @@
 /** The simulation's replicated state: an ordered list of unique published IDs. */
-import { idOf } from './history';
+
 import type { RaftEntry, Snapshot } from '../../../hub/cluster/raft/message';
+import { idOf } from './history';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();

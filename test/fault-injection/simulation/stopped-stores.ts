@@ -1,9 +1,10 @@
 /** In-memory fixtures of stopped stores, and helpers that start, verify and repair a corrupted copy. */
+
 import assert from 'node:assert/strict';
 import { HubError } from '../../../core/base/errors';
+import { dataFiles } from '../../../hub/data-dir/data-directory';
 import { openFileEngine } from '../../../hub/engine/file-engine';
 import type { LogEngine } from '../../../hub/engine/log-engine';
-import { dataFiles } from '../../../hub/data-dir/data-directory';
 import { inspectDataDirectory } from '../../../hub/store/integrity/diagnose';
 import { applyRepair, planRepair } from '../../../hub/store/integrity/repair';
 import { entry, publish, record } from '../../support/entries';

@@ -1,4 +1,5 @@
 /** The simulated world: servers, network, clients and faults, driven by one virtual clock and one seed. */
+
 import { allMembers, EMPTY_CONFIGURATION, type Configuration } from '../../../hub/cluster/raft/configuration';
 import type { RaftEntry, Message, Snapshot } from '../../../hub/cluster/raft/message';
 import type { DriverBug } from './bugs';
@@ -68,7 +69,10 @@ export class World {
     this.events.runUntil(this.now + ms);
   }
 
-  /** Runs until the condition is true or the timeout expires. @returns whether the condition became true */
+  /**
+   * Runs until the condition is true or the timeout expires.
+   * @returns whether the condition became true
+   */
   runUntil(condition: () => boolean, maxMs: number): boolean {
     const end = this.now + maxMs;
     while (!condition()) {

@@ -1,4 +1,5 @@
 /** How the users make a proposal, a draft or an earlier decision current. */
+
 import type { Action } from './action';
 import { allowChange, type Choice, ifShared, recordSharing } from './choices';
 import type { FolderName, Model } from './model';

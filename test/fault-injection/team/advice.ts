@@ -1,4 +1,5 @@
 /** The fourth invariant: following the advice of `ctx status` resolves a state. The model checks that no edit is lost. */
+
 import type { Action } from './action';
 import { getState } from './check-answers';
 import { ENTRY_ACTIONS } from './entry-actions';

@@ -1,4 +1,5 @@
 /** What the users' agents change through MCP. */
+
 import type { Action } from './action';
 import { allowChange, chooseForReplacement, recordSharing } from './choices';
 import { FOLDERS } from './model';

@@ -2,6 +2,7 @@
  * The first two invariants: after a sync, every surface agrees about each entry, and nobody gets outdated or retired
  * text without a note.
  */
+
 import { readEditor } from './editor';
 import { listExpectedStates, type State } from './expected-states';
 import type { Model, Version } from './model';

@@ -1,4 +1,5 @@
 /** What a command or a tool call allows ctx to send. Work out the choices before running it. */
+
 import { type FolderName, FOLDERS, type Model, type Wish } from './model';
 import { getId } from './queries';
 import { History } from './repository';

@@ -1,4 +1,5 @@
 /** What may count for readers: the default branch decides, and whatever else is shared about a decision is a draft. */
+
 import { isRemoval, isSameText, type Text } from './texts';
 
 /** What a clone knows about one entry on the default branch, as of its last fetch. */

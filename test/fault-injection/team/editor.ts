@@ -1,6 +1,7 @@
 /** Reads what the editor shows, through the extension's modules that don't need VS Code. */
-import { projectPaths } from '../../../core/client/project/project-directory';
+
 import { readLocalEntries } from '../../../core/client/project/local-entries';
+import { projectPaths } from '../../../core/client/project/project-directory';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { sha256Hex } from '../../../core/machine/files/sha256';
 import { getSharedContent } from '../../../core/markdown/parse';

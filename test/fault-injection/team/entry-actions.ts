@@ -1,4 +1,5 @@
 /** What the users do with entries and rules, and what each action allows ctx to send. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Action } from './action';

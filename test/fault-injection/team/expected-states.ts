@@ -1,4 +1,5 @@
 /** The states that ctx may report for an entry, worked out from the model and from Git instead of by the product. */
+
 import { isMerged, listOpenDrafts } from './drafts';
 import { FOLDER_NAMES, type FolderName, FOLDERS, type Model, type Version } from './model';
 import type { History } from './repository';

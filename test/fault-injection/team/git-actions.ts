@@ -1,4 +1,5 @@
 /** What the users do with Git. */
+
 import { git } from '../../support/git';
 import type { Action } from './action';
 import { commitAll, pull, readBranch } from './repository';

@@ -2,6 +2,7 @@
  * What the team has written, chosen to share and received. The model imports nothing from the product: it knows only
  * what the users did, what is in their files, and what is in the hub's log.
  */
+
 import { isMerged, listOpenDrafts, type Merged } from './drafts';
 import {
   describeText,

@@ -1,4 +1,5 @@
 /** See "The team simulation" in docs/internals/testing.md. */
+
 import fc from 'fast-check';
 import { startHub } from '../../support/hub-process';
 import { hasGit, removeTempDirs } from '../../support/processes';

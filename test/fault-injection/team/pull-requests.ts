@@ -2,6 +2,7 @@
  * Two users share drafts of ADRs, decisions and learnings from pull requests, which end in every way that Git allows.
  * The model is only the last merged word of each topic, so exactly one answer is right.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

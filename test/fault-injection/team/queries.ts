@@ -1,4 +1,5 @@
 /** Questions that actions ask the model, to find out whether they can run and with what arguments. */
+
 import type { FolderName, Model } from './model';
 import { isSuperseded, KINDS, type Text, type Topic, TOPICS } from './texts';
 

@@ -2,6 +2,7 @@
  * The fifth and sixth invariants, as a reader in another repository sees them: unmerged work never changes what is
  * current, and a chain of replacements has at most one current entry.
  */
+
 import type { Model, Version } from './model';
 import { findSuccessor, listPredecessors } from './queries';
 import { type Listed, Surfaces } from './surfaces';

@@ -1,4 +1,5 @@
 /** How the simulated users work with Git, and what a repository's history holds. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -88,7 +89,10 @@ export class History {
 
   constructor(private readonly folder: Folder) {}
 
-  /** Returns an entry's text in each commit that has it, newest first. @param revisions as for `git rev-list` */
+  /**
+   * Returns an entry's text in each commit that has it, newest first.
+   * @param revisions as for `git rev-list`
+   */
   list(topic: Text['topic'], ...revisions: readonly string[]): readonly Text[] {
     return this.listCommits(...revisions).flatMap((texts) => texts.get(topic) ?? []);
   }

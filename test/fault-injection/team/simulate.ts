@@ -1,4 +1,5 @@
 /** Runs one simulated team from its first day, and turns a failure into a short trace. */
+
 import fc from 'fast-check';
 import { git } from '../../support/git';
 import { fullScale } from '../../support/scale';

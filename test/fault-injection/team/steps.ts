@@ -1,4 +1,5 @@
 /** The steps of a simulation, written as `folder action [topic]`, and the fast-check commands that generate them. */
+
 import fc from 'fast-check';
 import { ACCEPT_ACTIONS } from './accept-actions';
 import type { Action } from './action';

@@ -1,4 +1,5 @@
 /** Reads what each surface of ctx tells a user or an agent in one folder. */
+
 import { Client, InMemoryTransport } from '@modelcontextprotocol/client';
 import { createMcpServer } from '../../../cli/mcp/tools';
 import { succeeded } from '../../support/projects';
@@ -73,9 +74,15 @@ export class Surfaces {
   async callTool(name: string, args: Record<string, unknown>): Promise<string> {
     const ignore = (): void => undefined;
     const io = {
-      ...{ cwd: this.folder.dir, env: this.folder.env, signal: new AbortController().signal },
-      ...{ stdout: ignore, stderr: ignore, readStdin: () => Promise.resolve('') },
-      ...{ stdinIsTty: false, stdoutIsTty: false, stderrIsTty: false },
+      cwd: this.folder.dir,
+      env: this.folder.env,
+      signal: new AbortController().signal,
+      stdout: ignore,
+      stderr: ignore,
+      readStdin: () => Promise.resolve(''),
+      stdinIsTty: false,
+      stdoutIsTty: false,
+      stderrIsTty: false,
     };
     const server = createMcpServer(io, undefined, () => Promise.resolve({ isCurrent: true }));
     const client = new Client({ name: 'agent', version: '1' });

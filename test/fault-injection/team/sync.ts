@@ -1,4 +1,5 @@
 /** A sync, followed by the checks. The third invariant is here: what a user chose to share has arrived or is reported. */
+
 import { checkAnswers, getState } from './check-answers';
 import { isMerged, mayBeStale } from './drafts';
 import { FOLDER_NAMES, FOLDERS, type Model, type Wish } from './model';

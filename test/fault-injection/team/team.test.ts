@@ -2,6 +2,7 @@
  * A simulated team uses Git, a hub and ctx at random, and seven invariants are checked along the way. See "The team
  * simulation" in docs/internals/testing.md.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import fc from 'fast-check';

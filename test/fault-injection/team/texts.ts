@@ -2,6 +2,7 @@
  * The texts that the simulated team writes, and a parser for them that shares no code with the product. Each entry has
  * a topic in its title, and each edit writes a word that no other text has, so any output shows which version it is.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 

@@ -1,4 +1,5 @@
 /** The real things that the simulation drives: a hub, four users with their own network links, a reader, and Git repositories. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';

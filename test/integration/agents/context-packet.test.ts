@@ -2,6 +2,7 @@
  * Tests the output that an agent gets from `ctx agent`: the output fits the token budget, is ordered and fenced
  * correctly, and includes only the newest version of each entry.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { startHub, type HubProcess } from '../../support/hub-process';

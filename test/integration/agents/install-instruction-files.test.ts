@@ -1,4 +1,5 @@
 /** Setup and rule commands must not write to a generated instruction file, or to a symlink checked out as text. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,6 +2,7 @@
  * Tests what `ctx agent --install` adds to existing configuration files and what it preserves. Also checks that
  * `--uninstall` leaves no trace.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -10,9 +11,9 @@ import { parse as parseToml } from 'smol-toml';
 import { parse as parseYaml } from 'yaml';
 import { APPROVED_COMMANDS } from '../../../core/client/agent-files/approvals';
 import { git } from '../../support/git';
-import { unpackReleasedProgram } from '../../support/released';
 import { ctx, removeTempDirs, tempDir, withSlashes } from '../../support/processes';
 import { newProject, projectAt, succeeded, type CliProject } from '../../support/projects';
+import { unpackReleasedProgram } from '../../support/released';
 
 const SKILL = 'skills/draft-rules/SKILL.md';
 const SERVER = { command: 'ctx', args: ['mcp'] };

@@ -2,6 +2,7 @@
  * Tests that agents can run the commands that `ctx agent --install` writes. If an agent can't run a command, ctx
  * explains the cause and the fix.
  */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -232,7 +233,10 @@ describe('the configuration written by ctx agent --install (needs a POSIX shell)
     const answer = (command: string, input: object, env: Record<string, string> = {}): unknown => {
       const all = { ...project.env, PATH, ...env };
       const { stdout, status } = spawnSync('/bin/sh', ['-c', command], {
-        ...{ cwd: elsewhere, env: all, input: JSON.stringify(input), encoding: 'utf8' },
+        cwd: elsewhere,
+        env: all,
+        input: JSON.stringify(input),
+        encoding: 'utf8',
       });
       assert.equal(status, 0);
       return stdout.startsWith('{') ? (JSON.parse(stdout) as unknown) : stdout;
@@ -307,7 +311,8 @@ describe('the configuration written by ctx agent --install (needs a POSIX shell)
           command: ['ctx'],
         });
         const found = await agent.call('search_team_knowledge', {
-          ...{ query: 'money cents', ...(isTold ? {} : { folder: project.dir }) },
+          query: 'money cents',
+          ...(isTold ? {} : { folder: project.dir }),
         });
         assert.match(found, /Money is in cents/);
         await agent.close();

@@ -2,6 +2,7 @@
  * Tests searching, reading and adding entries with `ctx mcp`, both through the official client and over the raw
  * protocol. A server process must never outlive its client.
  */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { startAgent, type AgentClient, type Revision } from '../../support/agent-client';

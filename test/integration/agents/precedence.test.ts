@@ -1,4 +1,5 @@
 /** Tests that agents get this project's entries first, then the rules it follows, and little else. */
+
 import assert from 'node:assert/strict';
 import type { StoredEntry } from '../../../core/entry/entry';
 import { type AgentClient, startAgent } from '../../support/agent-client';

@@ -2,6 +2,7 @@
  * Tests `ctx agent --hook --prompt`, which agents run for each prompt. The hook prints nothing unless an entry is
  * clearly relevant.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

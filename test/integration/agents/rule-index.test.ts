@@ -1,9 +1,8 @@
 /** Tests the rule index in AGENTS.md. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { removeTempDirs } from '../../support/processes';
-import { type CliProject, newProject, succeeded } from '../../support/projects';
 import {
   assertNoChange,
   readProjectFile,
@@ -11,6 +10,8 @@ import {
   writeProjectFile,
   writeRule,
 } from '../../support/followed-rules';
+import { removeTempDirs } from '../../support/processes';
+import { type CliProject, newProject, succeeded } from '../../support/projects';
 
 describe('the rule index', () => {
   let shop: CliProject;

@@ -1,4 +1,5 @@
 /** Tests `ctx agent --hook`, running it the way Claude Code, Codex and VS Code do at the start of a session. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

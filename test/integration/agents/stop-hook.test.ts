@@ -1,4 +1,5 @@
 /** Tests `ctx agent --hook --stop`, which sends an agent back to fix the rule violations that it added. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,6 +2,7 @@
  * Agents can update an entry with a single tool call. The entry's file changes as if a user had edited it, and the tool
  * result describes the change.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { startAgent, type AgentClient } from '../../support/agent-client';

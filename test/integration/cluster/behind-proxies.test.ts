@@ -2,12 +2,13 @@
  * Runs some of the real-cluster scenarios without root, using TCP proxies between the nodes to inject faults (FM-13,
  * FM-14, FM-19, FM-31).
  */
+
 import assert from 'node:assert/strict';
-import { proxyNetwork } from '../../support/cluster-lab/proxies';
-import { removeTempDirs } from '../../support/processes';
 import { partitions } from '../../fault-injection/real-clusters/partitions';
 import { processes } from '../../fault-injection/real-clusters/processes';
 import { Tally } from '../../fault-injection/real-clusters/scenario';
+import { proxyNetwork } from '../../support/cluster-lab/proxies';
+import { removeTempDirs } from '../../support/processes';
 
 const CHOSEN: readonly string[] = [
   '3 nodes: the leader is isolated',

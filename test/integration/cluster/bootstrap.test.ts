@@ -2,6 +2,7 @@
  * One of three nodes is killed while they bootstrap a cluster. The test runs once for each of that node's disk
  * operations, killing the node at that point. The killed node must join the cluster when it restarts.
  */
+
 import assert from 'node:assert/strict';
 import { type Disk, type DiskFile, nodeDisk } from '../../../hub/data-dir/disk';
 import { freePorts } from '../../support/cluster-processes';

@@ -1,4 +1,5 @@
 /** A share of many entries continues on another node when its own node goes down. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { sameLogs, whoLeads } from '../../support/cluster-clients';

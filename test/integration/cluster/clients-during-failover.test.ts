@@ -2,11 +2,12 @@
  * Registers and revokes clients while repeatedly killing the leader. Every acknowledged change must take effect on all
  * nodes (FM-31, FM-36).
  */
+
 import assert from 'node:assert/strict';
 import { HubError } from '../../../core/base/errors';
-import { splitTrust, withTrust } from '../../../core/protocol/token';
 import { openSession, type HubSession } from '../../../core/client/transport/hub-session';
 import type { ClientInfo } from '../../../core/protocol/responses';
+import { splitTrust, withTrust } from '../../../core/protocol/token';
 import { whoLeads } from '../../support/cluster-clients';
 import { sharedCluster, type ClusterNode } from '../../support/cluster-processes';
 import { until } from '../../support/processes';
@@ -17,7 +18,10 @@ const EACH_ROUND = 10;
 describe('client changes during failover', () => {
   const cluster = sharedCluster(3);
 
-  /** Runs `work` with the node's admin token. @returns undefined if the node is down or the outcome is unknown */
+  /**
+   * Runs `work` with the node's admin token.
+   * @returns undefined if the node is down or the outcome is unknown
+   */
   async function asked<T>(node: ClusterNode, work: (session: HubSession) => Promise<T>): Promise<T | undefined> {
     let session: HubSession | undefined;
     try {

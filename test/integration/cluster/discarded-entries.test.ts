@@ -2,6 +2,7 @@
  * Entries that a node has to discard are written to `entries.jsonl.rejected` in full, even if the node's disk fails at
  * that moment (FM-20, FM-32).
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

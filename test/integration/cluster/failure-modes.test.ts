@@ -2,6 +2,7 @@
  * User-visible cluster failure modes, on three real processes: FM-12, FM-13, FM-15, FM-19, FM-20, FM-30, FM-47, FM-52,
  * FM-61. Tests that need a network partition are in test/fault-injection/real-clusters.
  */
+
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -11,9 +12,9 @@ import { openSession } from '../../../core/client/transport/hub-session';
 import type { Hello } from '../../../core/protocol/responses';
 import { PEER_SILENCE_MS } from '../../../hub/cluster/peers/frame';
 import { RemoteClock, useManualClock } from '../../support/clocks';
-import { changeConnection, connectionOf } from '../../support/connection';
 import { publishAnywhere, sameLogs, statusOf, whoLeads } from '../../support/cluster-clients';
 import { logOf, startCluster, type ClusterNode, type TestCluster } from '../../support/cluster-processes';
+import { changeConnection, connectionOf } from '../../support/connection';
 import { expectDown, expectHealth, expectHealthy } from '../../support/hub-health';
 import { hubCommand, logEntries, published } from '../../support/hub-log';
 import { registerClient } from '../../support/hub-process';

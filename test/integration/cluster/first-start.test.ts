@@ -2,6 +2,7 @@
  * Tests what an operator sees when starting a cluster for the first time, and when restarting a node with different
  * flags.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,6 +2,7 @@
  * Tests that the current version can use the log, client records and membership data that a version 0.1.0 node left on
  * disk when it was killed.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,6 +2,7 @@
  * Tests how a cluster handles the loss of nodes: discarded entries are kept, and a surviving node can continue on its
  * own (FM-16, FM-32, FM-33).
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

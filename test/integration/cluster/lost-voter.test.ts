@@ -2,6 +2,7 @@
  * Tests a voter whose disk has lost acknowledged entries (thesis §3.8, FM-23). The leader makes the voter shut down,
  * and the voter never votes again, even after the leader changes.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** A cluster accepts at most seven nodes, even with concurrent requests, and gives each node a unique ID. */
+
 import assert from 'node:assert/strict';
 import { onHubError } from '../../../core/base/errors';
 import { freePorts } from '../../support/cluster-processes';

@@ -1,4 +1,5 @@
 /** A single hub becomes a cluster, and nodes join and leave while entries are being published (FM-30, FM-34, FM-35). */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

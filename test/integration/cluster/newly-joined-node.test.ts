@@ -2,6 +2,7 @@
  * Tests that `ctx hub status` on a newly joined node lists every known member and explains why a member isn't
  * responding.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Tests starting a node on a data directory that contains mismatched files or another cluster's log. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

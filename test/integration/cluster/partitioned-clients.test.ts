@@ -1,12 +1,13 @@
 /** FM-12: clients leave a node that they can still reach, but that is cut off from the rest of its cluster. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { TEST_KEY } from '../../support/certificates';
 import { whoLeads } from '../../support/cluster-clients';
 import { CUT, FREE, type Network } from '../../support/cluster-lab/network';
 import { proxyNetwork } from '../../support/cluster-lab/proxies';
 import { secretFileIn, startNode } from '../../support/cluster-processes';
-import { TEST_KEY } from '../../support/certificates';
 import { logEntries } from '../../support/hub-log';
 import type { HubProcess } from '../../support/hub-process';
 import { removeTempDirs, type Running, tempDir, until } from '../../support/processes';

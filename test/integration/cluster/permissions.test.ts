@@ -1,4 +1,5 @@
 /** T24 on a cluster: users with each kind of read limit connect to different nodes. */
+
 import { onLayout } from '../../support/deployments';
 import { rightsTable } from '../../support/permissions-table';
 

@@ -2,6 +2,7 @@
  * Permissions granted on one node apply to the whole cluster, including open sessions and nodes that were down at the
  * time (FM-36, FM-41, FM-44).
  */
+
 import assert from 'node:assert/strict';
 import { changeAccess, closeCode, errorOf, idsIn, listedClients, listening } from '../../support/access';
 import { publishAnywhere, whoLeads } from '../../support/cluster-clients';

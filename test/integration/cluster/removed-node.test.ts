@@ -1,4 +1,5 @@
 /** Peers stop sending to a node as soon as it is removed, so the node may never receive its own removal (FM-34). */
+
 import assert from 'node:assert/strict';
 import { freePorts } from '../../support/cluster-processes';
 import { LabNode } from '../../support/lab-node';

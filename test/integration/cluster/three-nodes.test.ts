@@ -2,13 +2,14 @@
  * Tests a cluster of three real processes: every node serves clients, a killed leader is replaced, and no acknowledged
  * entry is lost (FM-02, FM-19, FM-31, FM-36).
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { PublishedEntry } from '../../../core/entry/entry';
 import { openSession, type HubSession } from '../../../core/client/transport/hub-session';
-import { logOf, startCluster, startNode, type ClusterNode, type TestCluster } from '../../support/cluster-processes';
+import type { PublishedEntry } from '../../../core/entry/entry';
 import { publishAnywhere, sameLogs, statusOf, whoLeads } from '../../support/cluster-clients';
+import { logOf, startCluster, startNode, type ClusterNode, type TestCluster } from '../../support/cluster-processes';
 import { expectHealthy } from '../../support/hub-health';
 import { hubCommand, logEntries, published } from '../../support/hub-log';
 import { registerClient } from '../../support/hub-process';

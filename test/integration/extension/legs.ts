@@ -2,6 +2,7 @@
  * Runs each part of the extension's test suite in turn, and adds up the results. A part that cannot run is reported as
  * skipped.
  */
+
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';

@@ -4,6 +4,7 @@
 // --files selects files in ui/, and $CTX_TEST_GREP selects tests by title.
 // $CTX_TEST_SCREENSHOTS=1 saves screenshots of the dark, light and high-contrast themes in test-output/screenshots.
 // --full also tests the oldest supported VS Code version. Set $VSCODE_VERSION to test that version of desktop VS Code.
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';

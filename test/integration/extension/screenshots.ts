@@ -1,12 +1,13 @@
 /** Takes the screenshots for the walkthrough and the manual, with sample entries. Run by take-screenshots.mjs. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Locator, Page } from 'playwright-core';
 import { v7 as uuid } from 'uuid';
+import { HOUR_MS } from '../../../core/base/units';
 import { openSession } from '../../../core/client/transport/hub-session';
 import type { EntryType } from '../../../core/entry/entry';
-import { HOUR_MS } from '../../../core/base/units';
 import { createRuleEntry, publishProjects } from '../../support/adoption-entries';
 import { writeProjectFile, writeRule } from '../../support/followed-rules';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
@@ -15,9 +16,9 @@ import { type CliProject, connect, newProject, projectAt, succeeded } from '../.
 import { Driver, FEED_TITLE } from './support/driver';
 import { hubDataDir } from './support/hub';
 import { RESUME_DRAWING } from './support/lean-workbench';
+import { typeEntry } from './support/new-decision';
 import type { UiSetup } from './support/ui-setup';
 import { openWorkbench } from './support/workbench';
-import { typeEntry } from './support/new-decision';
 
 const WINDOW_HEIGHT = 540;
 /** Wide enough for each rule's severity. */

@@ -1,7 +1,8 @@
 // Run with `node` to retake the screenshots in media/pictures, using the packaged extension in a real
 // VS Code and the web UI in Chromium. Requires pngquant. Review the images before you commit them.
-import os from 'node:os';
+
 import fs from 'node:fs';
+import os from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { buildProducts, bundleTests } from '../../../esbuild.mjs';

@@ -1,4 +1,5 @@
 /** A background hub comes back as it was started, and opens to the network only if its owner chose that. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

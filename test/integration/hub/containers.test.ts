@@ -1,4 +1,5 @@
 /** Tests the hub under the conditions that Kubernetes and other container platforms create. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import http from 'node:http';

@@ -1,4 +1,5 @@
 /** Tests setting `ctx hub` flags through environment variables, as containers and service managers do. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { ctx, removeTempDirs, start, tempDir, userEnv } from '../../support/processes';

@@ -1,4 +1,5 @@
 /** Text that was retracted or redacted doesn't come back through a mirror or the share job, under any name. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

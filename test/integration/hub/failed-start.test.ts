@@ -1,4 +1,5 @@
 /** A hub that cannot start must exit rather than hang. */
+
 import assert from 'node:assert/strict';
 import net from 'node:net';
 import path from 'node:path';

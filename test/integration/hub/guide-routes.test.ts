@@ -1,4 +1,5 @@
 /** How a hub serves guides. The permissions table covers read limits and clusters. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Clients with special needs: Safari, a browser behind a forwarded port, and strict MCP clients. */
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import http from 'node:http';

@@ -2,6 +2,7 @@
  * When given invalid arguments, each hub command prints a clear message and exits with the right code instead of
  * hanging.
  */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -1,4 +1,5 @@
 /** Tests `ctx hub start|stop|status` the way an operator would use them. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import net from 'node:net';
@@ -7,8 +8,8 @@ import { openSession } from '../../../core/client/transport/hub-session';
 import { isProcessAlive } from '../../../core/machine/files/platform';
 import { expectHealthy } from '../../support/hub-health';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
-import { rawSession } from '../../support/raw-session';
 import { ctx, removeTempDirs, tempDir, until, userEnv, type Finished } from '../../support/processes';
+import { rawSession } from '../../support/raw-session';
 
 interface HubFile {
   readonly pid: number;

@@ -1,4 +1,5 @@
 /** Wherever the hub lists who can connect, it also shows the operator each agent's read limits. */
+
 import assert from 'node:assert/strict';
 import type { AgentInfo, PersonInfo } from '../../../core/protocol/responses';
 import { hubCommand } from '../../support/hub-log';

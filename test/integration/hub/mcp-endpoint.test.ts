@@ -1,10 +1,11 @@
 /** Agents without ctx can search and read a hub's entries with just a URL and one header. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { connectAgent, type Revision } from '../../support/agent-client';
-import { startHub, type HubProcess } from '../../support/hub-process';
 import { commit, git } from '../../support/git';
+import { startHub, type HubProcess } from '../../support/hub-process';
 import { hasGit, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
 import { connect, DECISION_FIELDS, logOf, newProject, succeeded, type CliProject } from '../../support/projects';
 import { runCommand } from '../../support/run-command';

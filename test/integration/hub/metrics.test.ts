@@ -1,4 +1,5 @@
 /** The metrics that a monitoring system reads from `/metrics`. */
+
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { makeAuthority, makePair } from '../../support/certificates';

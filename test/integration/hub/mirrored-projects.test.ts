@@ -1,9 +1,11 @@
 /** In a mirrored project, the hub lets only the repository's versions count, whatever a client sends. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { type HubSession, openSession, withSession } from '../../../core/client/transport/hub-session';
 import { ENTRY_TYPES, type PublishedEntry } from '../../../core/entry/entry';
+import type { ProjectRow } from '../../../core/protocol/web-api';
 import { backupTarget, hubCommand, logEntries, published } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';
@@ -11,7 +13,6 @@ import { succeeded } from '../../support/projects';
 import { rawSession } from '../../support/raw-session';
 import { newUpstream, type Upstream } from '../../support/upstream';
 import { visitPage } from '../../support/web-ui-client';
-import type { ProjectRow } from '../../../core/protocol/web-api';
 
 describe('a mirrored project on the hub', () => {
   let hub: HubProcess;

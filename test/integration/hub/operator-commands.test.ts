@@ -1,15 +1,16 @@
 /** Routine operator tasks, run by hand or from scripts: backups, bulk invitations and monitoring. */
+
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { shellCommand } from '../../../core/base/shell-quote';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { hubCommand, published } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { joined } from '../../support/people';
 import { preloading, removeTempDirs, tempDir } from '../../support/processes';
 import { connect, newProject, succeeded } from '../../support/projects';
-import { shellCommand } from '../../../core/base/shell-quote';
 
 const TOKEN = 'read-the-figures-and-nothing-else-0123456789';
 

@@ -1,4 +1,5 @@
 /** The commands that `ctx hub` suggests work when they are pasted, whatever the data directory is called. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

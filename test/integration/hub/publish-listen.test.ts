@@ -1,4 +1,5 @@
 /** End-to-end hub tests with real processes, sockets and files. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** The hub keeps serving other clients, no matter what a web UI user or an agent sends or when they disconnect. */
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import fs from 'node:fs';
@@ -8,9 +9,9 @@ import { openSession } from '../../../core/client/transport/hub-session';
 import { machineId, processStartTime } from '../../../core/machine/files/platform';
 import { splitTrust } from '../../../core/protocol/token';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
-import { type PageVisitor, visitPage } from '../../support/web-ui-client';
 import { removeTempDirs } from '../../support/processes';
 import { shared } from '../../support/shared-entry';
+import { type PageVisitor, visitPage } from '../../support/web-ui-client';
 
 describe('a reader that disconnects or sends invalid requests', () => {
   let hub: HubProcess;

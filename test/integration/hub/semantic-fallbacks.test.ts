@@ -1,4 +1,5 @@
 /** Semantic search without a working model: fallbacks, consent and start options. See also integration/semantic. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

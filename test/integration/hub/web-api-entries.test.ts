@@ -1,20 +1,21 @@
 /** The web UI can read every shared entry, but can't read any retracted text. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { openSession } from '../../../core/client/transport/hub-session';
-import type { PublishedEntry } from '../../../core/entry/entry';
 import { MAX_BATCH_ENTRIES } from '../../../core/base/limits';
+import { openSession } from '../../../core/client/transport/hub-session';
+import { addBacklogMark } from '../../../core/entry/backlog';
+import type { PublishedEntry } from '../../../core/entry/entry';
 import type { EntryList, ProjectRow, EntryDetail } from '../../../core/protocol/web-api';
 import { changeAccess } from '../../support/access';
 import { filesWith } from '../../support/files-with';
 import { hubCommand } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
-import { type PageVisitor, visitPage } from '../../support/web-ui-client';
 import { removeTempDirs, until } from '../../support/processes';
-import { addBacklogMark } from '../../../core/entry/backlog';
 import { succeeded } from '../../support/projects';
 import { shared } from '../../support/shared-entry';
+import { type PageVisitor, visitPage } from '../../support/web-ui-client';
 
 const COUNT = 1_500;
 const DAY_MS = 24 * 60 * 60 * 1_000;

@@ -1,4 +1,5 @@
 /** One gate keeps secrets and withheld text from readers, whatever the text was and however it comes back. */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -11,10 +12,10 @@ import { sendWithToken } from '../../support/guide-permissions';
 import { hubCommand, logEntries, published, publishEach } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';
-import { hasTerminal, startOnTerminal } from '../../support/terminal';
 import { succeeded } from '../../support/projects';
 import { secretSamples } from '../../support/secret-samples';
 import { formatGuide, listServedGuides } from '../../support/served-guides';
+import { hasTerminal, startOnTerminal } from '../../support/terminal';
 import { type Files, formatAdr, newUpstream } from '../../support/upstream';
 
 const LINE = 'We pause the rollout for the rest of this quarter, because our largest customer Vandelay is leaving.';

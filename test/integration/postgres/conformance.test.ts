@@ -1,9 +1,10 @@
 /** Runs the conformance suite on the PostgreSQL engine, with a real server that is killed during the tests. */
-import type { EngineLab } from '../conformance/engine/engine-lab';
-import { engineConformance } from '../conformance/engine/engine-conformance';
+
 import { type LabHub, linesIn, openLabHub } from '../../support/postgres-lab';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { removeTempDirs } from '../../support/processes';
+import { engineConformance } from '../conformance/engine/engine-conformance';
+import type { EngineLab } from '../conformance/engine/engine-lab';
 
 describe('the PostgreSQL engine (not run where there is no PostgreSQL: install the package postgresql)', () => {
   let server: PostgresServer;

@@ -1,12 +1,13 @@
 /**
  * Tests how a hub behaves when its database fails. Each database failure in docs/hosting/failure-modes.md has a test.
  */
+
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { Client } from 'pg';
 import { HubError } from '../../../core/base/errors';
-import { formatAlert } from '../../../hub/monitoring/alerts';
 import type { LogEngine } from '../../../hub/engine/log-engine';
+import { formatAlert } from '../../../hub/monitoring/alerts';
 import { useManualClock } from '../../support/clocks';
 import { entry, publish, record } from '../../support/entries';
 import { type LabHub, linesIn, openLabHub } from '../../support/postgres-lab';

@@ -2,6 +2,7 @@
  * Tests failover with three PostgreSQL servers and three hubs, while writers and listeners are active. Each server is
  * killed in turn and a standby is promoted. The old primary then comes back, still acting as a primary.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,6 +2,7 @@
  * Runs failure mode tests against PostgreSQL-backed hubs. Only tests that need nothing but the wire protocol are
  * included. Each hub has its own schema.
  */
+
 import assert from 'node:assert/strict';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { removeTempDirs, run } from '../../support/processes';

@@ -2,6 +2,7 @@
  * Tests a typical corporate PostgreSQL setup: TLS with a private certificate authority (CA), a lock timeout, and hidden
  * settings.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,6 +2,7 @@
  * Hubs from release 21d5981 ignore newer token restrictions, so they must be unable to use a database that contains
  * such tokens. Hubs from 0.5.0 don't know drafts, which must wait until the last of those hubs has stopped.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -9,12 +10,12 @@ import { projectPaths } from '../../../core/client/project/project-directory';
 import { readConnection } from '../../../core/client/state/connection-file';
 import { hubCommand } from '../../support/hub-log';
 import { type HubProcess, startHub } from '../../support/hub-process';
+import { MirroredRepository } from '../../support/mirrored-repository';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { removeTempDirs, tempDir, until } from '../../support/processes';
 import { succeeded } from '../../support/projects';
 import { unpackReleasedProgram } from '../../support/released';
 import { joinTeam, mergeBranch, readDecisions, startBranch, startProject } from '../../support/team';
-import { MirroredRepository } from '../../support/mirrored-repository';
 
 describe('hubs of mixed versions over PostgreSQL (not run where there is none: install the package postgresql)', () => {
   const started: HubProcess[] = [];

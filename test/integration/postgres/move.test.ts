@@ -2,6 +2,7 @@
  * Moving a hub from its data directory to a database and back preserves its IDs, sequence numbers, digests, clients and
  * cursors.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

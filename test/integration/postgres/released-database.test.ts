@@ -1,4 +1,5 @@
 /** A database created by a released version opens unchanged in every later version. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';

@@ -2,6 +2,7 @@
  * Tests two real hub processes that share a database. If either process is killed, publishers and listeners lose
  * nothing.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -9,15 +10,15 @@ import { openSession } from '../../../core/client/transport/hub-session';
 import { Listener } from '../../support/cluster-lab/listener';
 import { Writers } from '../../support/cluster-lab/writers';
 import { filesWith } from '../../support/files-with';
-import { published } from '../../support/hub-log';
 import { checkHistory } from '../../support/history';
+import { published } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { freePort } from '../../support/ports';
 import { linesIn } from '../../support/postgres-lab';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
-import { scaled } from '../../support/scale';
 import { type Finished, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
 import { runCommand } from '../../support/run-command';
+import { scaled } from '../../support/scale';
 
 describe('two hubs over one PostgreSQL (not run where there is none: install the package postgresql)', () => {
   let server: PostgresServer;

@@ -1,4 +1,5 @@
 /** Semantic search with the real model, on each process of a cluster and of hubs that share a database. */
+
 import { onLayout, OVER_POSTGRES } from '../../support/deployments';
 import { registerClient } from '../../support/hub-process';
 import { MODEL_DIR, requireModel } from '../../support/model';

@@ -1,4 +1,5 @@
 /** Semantic search with the real model, on one hub with two users. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import os from 'node:os';

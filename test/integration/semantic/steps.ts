@@ -1,4 +1,5 @@
 /** What the tests with the real model share. */
+
 import assert from 'node:assert/strict';
 import { exchangeHttp } from '../../../core/machine/http-exchange';
 import { openTls } from '../../../core/machine/tls-pinning';

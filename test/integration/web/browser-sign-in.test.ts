@@ -1,4 +1,5 @@
 /** A real browser signs in without ctx, by link and by single sign-on. Skipped if Chromium or Chrome isn't installed. */
+
 import assert from 'node:assert/strict';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { openSession } from '../../../core/client/transport/hub-session';

@@ -1,4 +1,5 @@
 /** Links to an entry and links in an entry, for a second user, in a terminal and in a real browser. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

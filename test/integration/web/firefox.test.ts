@@ -1,4 +1,5 @@
 /** The main web UI workflows in Firefox. Skipped if Firefox isn't installed. */
+
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { FIREFOX, type Firefox, startFirefox } from '../../support/firefox';

@@ -1,4 +1,5 @@
 /** Mirrored guides in a real browser. A local server simulates the attacker's site. */
+
 import assert from 'node:assert/strict';
 import http from 'node:http';
 import type { Browser, Page } from 'playwright-core';

@@ -1,4 +1,5 @@
 /** Reading a handbook with only a browser. */
+
 import assert from 'node:assert/strict';
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { CHROME, launchChrome } from '../../support/chrome';

@@ -1,4 +1,5 @@
 /** The Hub screen for clusters and PostgreSQL hubs. Skipped if Chromium or Chrome isn't installed. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';

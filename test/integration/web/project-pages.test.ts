@@ -1,4 +1,5 @@
 /** A project's home page, and the records around a record, in a real browser. Skipped without Chromium or Chrome. */
+
 import assert from 'node:assert/strict';
 import type { Browser, Page } from 'playwright-core';
 import { openSession } from '../../../core/client/transport/hub-session';

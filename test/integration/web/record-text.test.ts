@@ -1,4 +1,5 @@
 /** A record's text and diagrams in a real browser. A server on this machine stands in for an attacker's. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import http from 'node:http';
@@ -26,7 +27,10 @@ describe("a record's text in the web UI", () => {
   let canaryRequests: string[];
   let projectCount = 0;
 
-  /** Shares the records from a new project. @returns their numbers, and a sign-in code */
+  /**
+   * Shares the records from a new project.
+   * @returns their numbers, and a sign-in code
+   */
   async function shareRecords(...records: readonly Partial<DecisionRecord>[]) {
     const { token } = await registerClient(hub, `project-${++projectCount}`, 'ada@laptop');
     const session = await openSession({ address: hub.address, token });
@@ -53,7 +57,10 @@ describe("a record's text in the web UI", () => {
     return { page, requests, sequences };
   }
 
-  /** Waits until the browser has decoded a diagram. @returns its SVG text */
+  /**
+   * Waits until the browser has decoded a diagram.
+   * @returns its SVG text
+   */
   const readDiagram = (page: Page, index = 0): Promise<string> =>
     page
       .locator('.diagram img')

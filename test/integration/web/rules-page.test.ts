@@ -1,7 +1,9 @@
 /** The Rules page in a real browser with a real hub. Skipped if Chromium or Chrome isn't installed. */
+
 import assert from 'node:assert/strict';
 import type { Browser, Page } from 'playwright-core';
 import { openSession } from '../../../core/client/transport/hub-session';
+import { listAccessibilityViolations } from '../../support/accessibility';
 import {
   createAdoption,
   createAdoptionEntry,
@@ -10,7 +12,6 @@ import {
   createRuleEntry,
   publishProjects,
 } from '../../support/adoption-entries';
-import { listAccessibilityViolations } from '../../support/accessibility';
 import { CHROME, launchChrome } from '../../support/chrome';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { operate } from '../../support/people';

@@ -1,4 +1,5 @@
 /** A real browser signs in through `ctx join`. Skipped if Chromium or Chrome isn't installed. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

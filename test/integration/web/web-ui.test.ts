@@ -1,4 +1,5 @@
 /** The web UI in a real browser with a real hub. Skipped if Chromium or Chrome isn't installed. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -6,8 +7,8 @@ import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { Browser, BrowserContext, BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { v7 as uuid } from 'uuid';
-import { openSession } from '../../../core/client/transport/hub-session';
 import { MAX_BATCH_ENTRIES } from '../../../core/base/limits';
+import { openSession } from '../../../core/client/transport/hub-session';
 import type { EntryList } from '../../../core/protocol/web-api';
 import { changeAccess } from '../../support/access';
 import { listAccessibilityViolations } from '../../support/accessibility';

@@ -1,4 +1,5 @@
 /** The build preserves string literals, and the built code produces readable stack traces. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Checks the files in `deploy/` against the rest of the repository, without starting a container. */
+
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -7,8 +8,8 @@ import { parse } from 'yaml';
 import { flagToEnvName } from '../../../core/machine/local-hub/saved-start';
 import { hubCommand } from '../../support/hub-log';
 import { registerClient, startHub } from '../../support/hub-process';
-import { visitPage } from '../../support/web-ui-client';
 import { ctx, removeTempDirs, start, tempDir, userEnv } from '../../support/processes';
+import { visitPage } from '../../support/web-ui-client';
 
 interface Compose {
   readonly services: Readonly<Record<string, Service>>;

@@ -3,6 +3,7 @@
  * with `$ ` are commands, which must succeed. The lines below a command are its expected output, where `…` matches any
  * text.
  */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -2,6 +2,7 @@
  * Tests that on a new machine, it takes only two commands to install ctx from a repository URL and start sharing
  * entries.
  */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

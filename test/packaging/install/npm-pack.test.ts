@@ -2,6 +2,7 @@
  * `npm run package:cli` creates a tarball that installs `ctx` on a server that has only Node. The installation needs no network
  * access, scripts or other packages.
  */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -1,4 +1,5 @@
 /** Types the README's install commands into each shell. */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -2,11 +2,12 @@
  * Checks that ctx supports every command and flag that is suggested in a message, the web UI or the docs. Suggestions
  * that are complete commands are also run.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { removeTempDirs, tempDir, userEnv } from '../../support/processes';
 import { startHub } from '../../support/hub-process';
+import { removeTempDirs, tempDir, userEnv } from '../../support/processes';
 import { connect, newProject, succeeded } from '../../support/projects';
 import { runCommand } from '../../support/run-command';
 

@@ -2,6 +2,7 @@
  * Tests the release guarantee: on a machine that has only Node, one command installs ctx and a second command shows an
  * entry that another project shared. The tests install and start each release artifact the way a user would.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import http from 'node:http';
@@ -51,7 +52,10 @@ async function serveRegistry(out: string, tarball: string): Promise<http.Server>
   return server;
 }
 
-/** Defines the installation tests for a release. @param out the folder with the release artifacts */
+/**
+ * Defines the installation tests for a release.
+ * @param out the folder with the release artifacts
+ */
 export function findsFirstEntry(out: string, version: string): void {
   for (const node of NODES) {
     describe(`on a machine with Node ${node}`, () => {

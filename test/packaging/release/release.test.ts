@@ -2,6 +2,7 @@
  * Tests that `npm run release` writes the artifacts for every distribution channel to one folder. The release is built
  * in a copy of the working tree.
  */
+
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import fs from 'node:fs';

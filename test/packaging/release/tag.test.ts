@@ -1,4 +1,5 @@
 /** Tests that a release tag contains a CLI that runs without installing anything. */
+
 import assert from 'node:assert/strict';
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import fs from 'node:fs';

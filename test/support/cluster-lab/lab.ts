@@ -3,18 +3,19 @@
  * number. At the end of a run, the responses that clients received are checked against every node's log. Each run is
  * limited in duration and number of entries, and cleans up after itself.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
 import type { StatusInfo } from '../../../core/protocol/responses';
+import { TEST_KEY } from '../certificates';
 import { rejectedIds, statusOf, sameLogs, whoLeads } from '../cluster-clients';
 import { secretFileIn } from '../cluster-processes';
 import { checkHistory, type Listening } from '../history';
 import { registerClient, startHub, type HubProcess } from '../hub-process';
 import { ctx, tempDir, until, userEnv } from '../processes';
 import { Listener } from './listener';
-import { TEST_KEY } from '../certificates';
 import { CUT, FREE, type LinkFaults, type Network, type NodePlace } from './network';
 import { Writers } from './writers';
 
@@ -234,7 +235,10 @@ export class Lab {
     );
   }
 
-  /** Runs `ctx hub peer …` on a node's machine and network. @returns the output, or undefined if the command failed */
+  /**
+   * Runs `ctx hub peer …` on a node's machine and network.
+   * @returns the output, or undefined if the command failed
+   */
   async peer(at: LabNode, ...args: readonly string[]): Promise<string | undefined> {
     const home = path.dirname(at.dataDir);
     const { wrap } = this.place(at.number);

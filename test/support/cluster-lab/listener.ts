@@ -2,8 +2,9 @@
  * A client that keeps listening across failovers. After a failover, the client resumes from its cursor on the next
  * node. Everything it receives is recorded for the history checker.
  */
-import type { Cursor } from '../../../core/protocol/log-line';
+
 import { openSession } from '../../../core/client/transport/hub-session';
+import type { Cursor } from '../../../core/protocol/log-line';
 import type { Listening } from '../history';
 
 const TIMEOUT_MS = 4_000;

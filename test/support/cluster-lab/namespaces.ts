@@ -2,6 +2,7 @@
  * A test network of real network namespaces, connected by a user-space switch that can drop and delay frames. Requires
  * root on Linux.
  */
+
 import { execFileSync, spawn, spawnSync, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';

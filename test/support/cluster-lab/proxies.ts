@@ -3,6 +3,7 @@
  * can identify a connecting node from that node's authentication proof. As a result, the proxy can hold or delay
  * traffic in either direction between any two nodes, although it can't drop individual packets.
  */
+
 import type net from 'node:net';
 import type { AddressInfo } from 'node:net';
 import tls from 'node:tls';

@@ -2,6 +2,7 @@
  * Clients that continuously publish to a cluster, retrying as an outbox would, and record the responses for the history
  * checker.
  */
+
 import { HubError } from '../../../core/base/errors';
 import { openSession, type HubSession } from '../../../core/client/transport/hub-session';
 import type { Operation, Told } from '../history';
@@ -55,7 +56,10 @@ export class Writers {
     await until(`${count} more entries are acknowledged`, () => this.acknowledged >= enough, deadlineMs);
   }
 
-  /** Makes the first writer send one publish request to a node. @returns the result for each entry */
+  /**
+   * Makes the first writer send one publish request to a node.
+   * @returns the result for each entry
+   */
   async once(address: string, ids: readonly string[]): Promise<readonly Told[]> {
     const session = await openSession({ address, token: this.options.tokens[0] ?? '', timeoutMs: TIMEOUT_MS });
     try {

@@ -1,4 +1,5 @@
 /** A local stand-in for GitHub or GitLab: Git over HTTP, access tokens, pull requests and comments. */
+
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';

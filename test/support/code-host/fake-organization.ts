@@ -2,6 +2,7 @@
  * The organization `acme` on a stand-in for GitHub Enterprise Server or GitLab. The routes and fields follow GitHub's
  * "List organization repositories" and "Get a repository", and GitLab's Groups and Projects APIs.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { type Files, newUpstream, type Upstream } from '../upstream';

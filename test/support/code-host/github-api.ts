@@ -1,4 +1,5 @@
 /** The parts of GitHub's REST and GraphQL APIs that the CI jobs use, with their status codes and error bodies. */
+
 import {
   type ApiReply,
   type ApiRequest,

@@ -1,4 +1,5 @@
 /** Runs a job from a repository's workflow file, including the real steps of our action.yml, as GitHub Actions would. */
+
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
@@ -32,7 +33,10 @@ async function runAction(machine: JobMachine, given: Values, context: Values, en
   return 0;
 }
 
-/** Lets a job request ID tokens. @returns the variables that tell it how */
+/**
+ * Lets a job request ID tokens.
+ * @returns the variables that tell it how
+ */
 function grantIdTokens(host: FakeHost, repository: FakeRepository, ref: string, options: GitHubRun): Values {
   const workflow = `${repository.name}/.github/workflows/${options.workflow ?? 'ctx.yml'}@${ref}`;
   const requestToken = randomUUID();

@@ -1,4 +1,5 @@
 /** The parts of GitLab's REST API that the CI jobs use, with their status codes and error bodies. */
+
 import {
   type ApiReply,
   type ApiRequest,

@@ -1,10 +1,11 @@
 /** Builds a pipeline from a repository's `.gitlab-ci.yml` and our real template, and runs its jobs as GitLab would. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { parse, parseAllDocuments } from 'yaml';
-import { CTX, tempDir } from '../processes';
 import { git } from '../git';
+import { CTX, tempDir } from '../processes';
 import { gitLabClaims } from '../sign-in/claims';
 import { type FakeHost, type FakePull, type FakeRepository, OWNER_ID } from './fake-host';
 import { JobMachine, type JobResult } from './job-machine';

@@ -1,4 +1,5 @@
 /** Types the commands in docs/using/rollout.md into one Bash session, as an operator who isn't on the hub's machine. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -62,7 +63,10 @@ export class GuideReader {
     await this.shell.finished;
   }
 
-  /** Runs commands, and fails the test if the last one fails or if a loop reports a failure. @returns their output */
+  /**
+   * Runs commands, and fails the test if the last one fails or if a loop reports a failure.
+   * @returns their output
+   */
   async type(commands: string): Promise<string> {
     const start = this.shell.stdout().length;
     const marker = `end-of-input-${++this.count}`;

@@ -1,4 +1,5 @@
 /** A developer's clone of a repository on the stand-in host. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** A fresh machine for one CI job. After the job, checks that no token was logged, passed as an argument or stored. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Interprets as much of the Actions syntax as our workflows and action.yml use. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { parse } from 'yaml';

@@ -1,4 +1,5 @@
 /** Injects disk faults into real processes with a small preloaded library, built with the system C compiler. */
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Fills a file system for disk-full tests. */
+
 import fs from 'node:fs';
 
 /** Fills the file system until only about the given number of bytes remain free. */

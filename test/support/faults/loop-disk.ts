@@ -1,4 +1,5 @@
 /** An ext4 file system on a loop device, for disk-full and power-loss tests. Requires root on Linux. */
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';

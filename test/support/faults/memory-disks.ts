@@ -1,4 +1,5 @@
 /** Small in-memory file systems for disk-full tests, one per cluster node. Requires root on Linux. */
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';

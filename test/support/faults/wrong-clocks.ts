@@ -1,4 +1,5 @@
 /** Shifts the wall clocks of individual processes with a small preloaded library, built with the system C compiler. */
+
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';

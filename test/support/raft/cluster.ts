@@ -1,4 +1,5 @@
 /** An in-memory Raft cluster for unit tests. The test controls message delivery, and disk writes are instant. */
+
 import { EMPTY_CONFIGURATION, type Configuration } from '../../../hub/cluster/raft/configuration';
 import {
   type RaftEntry,
@@ -9,6 +10,7 @@ import {
   type MessageBody,
   type Snapshot,
 } from '../../../hub/cluster/raft/message';
+import { type Output, type Persist, RawNode } from '../../../hub/cluster/raft/raw-node';
 import {
   DEFAULT_RAFT_LIMITS,
   type RaftLimits,
@@ -16,7 +18,6 @@ import {
   type RaftState,
   type RestartState,
 } from '../../../hub/cluster/raft/state';
-import { type Output, type Persist, RawNode } from '../../../hub/cluster/raft/raw-node';
 
 export const ELECTION_TICKS = 10;
 
@@ -119,7 +120,10 @@ export class TestServer {
     return this.applied.flatMap((entry) => (entry.kind === 'data' ? [text(entry.data)] : []));
   }
 
-  /** Handles all outputs. @returns the messages to send */
+  /**
+   * Handles all outputs.
+   * @returns the messages to send
+   */
   work(): Message[] {
     const sent: Message[] = [];
     while (this.core.hasOutput()) sent.push(...this.workOnce(this.core.takeOutput()));
@@ -179,7 +183,10 @@ export class TestServer {
     for (let at = 0; at < ticks; at += 1) this.core.tick();
   }
 
-  /** Handles one message. @returns the messages to send */
+  /**
+   * Handles one message.
+   * @returns the messages to send
+   */
   receive(from: number, term: number, body: MessageBody): Message[] {
     this.core.step({ from, to: this.id, term, ...body });
     return this.work();

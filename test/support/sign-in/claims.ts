@@ -1,12 +1,13 @@
 /** Claims as GitHub's and GitLab's references describe them, and the requests that carry ID tokens to a hub. */
+
+import { fetchSignInSettings } from '../../../core/client/transport/sign-in-request';
 import { sha256Hex } from '../../../core/machine/files/sha256';
+import { mintToken } from '../../../core/machine/mint-token';
 import { deriveNonce, requirePublicAddress } from '../../../core/protocol/public-address';
 import type { RepositoryLink } from '../../../core/protocol/repository-link';
 import { JOB_TOKEN_KINDS, type JobPurpose } from '../../../core/protocol/sign-in';
-import { mintToken } from '../../../core/machine/mint-token';
-import type { Claims, TestIssuer } from './issuer';
-import { fetchSignInSettings } from '../../../core/client/transport/sign-in-request';
 import { createChallenge } from '../../../hub/sign-in/challenge';
+import type { Claims, TestIssuer } from './issuer';
 
 export const CLIENT_ID = 'ctx';
 export const SSO_FLAGS = ['--sso-client-id', CLIENT_ID, '--sso-require', 'groups=engineering'];
@@ -91,7 +92,10 @@ async function getChallenge(address: string): Promise<string> {
   return (await fetchSignInSettings(requirePublicAddress(address, 'address'))).provider?.challenge ?? '';
 }
 
-/** Builds the request with which a new machine signs in. @returns it with the machine's token */
+/**
+ * Builds the request with which a new machine signs in.
+ * @returns it with the machine's token
+ */
 export async function buildEnrollment(issuer: TestIssuer, address: string, claims: Claims, challenge?: string) {
   const { id, digest: token_digest, text } = mintToken('mac');
   const enroll = {

@@ -1,4 +1,5 @@
 /** A company's OpenID provider on loopback: the real `oidc-provider`, with a sign-in form that asks only for a name. */
+
 import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
@@ -133,7 +134,10 @@ export class CompanyProvider {
   }
 }
 
-/** Plays a browser on another machine. @returns the loopback address that it ends at, without loading it */
+/**
+ * Plays a browser on another machine.
+ * @returns the loopback address that it ends at, without loading it
+ */
 export async function signInWithFetch(signInUrl: string, name: string): Promise<string> {
   const cookies = new Map<string, string>();
   let url = new URL(signInUrl);

@@ -1,4 +1,5 @@
 /** An OpenID issuer on loopback that signs whatever a test asks for. It stands in for GitHub and GitLab. */
+
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import http from 'node:http';

@@ -1,4 +1,5 @@
 /** Runs `ctx join` with a hub's public address, and moves the wall clock so that sign-ins expire without a wait. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { fetchSignInSettings } from '../../../core/client/transport/sign-in-request';
@@ -32,7 +33,10 @@ export class MovableClock {
   private readonly realNow = Date.now;
   private offsetMs = 0;
 
-  /** Also moves this process's `Date.now`, for a provider and commands that run in it. @returns a function to undo it */
+  /**
+   * Also moves this process's `Date.now`, for a provider and commands that run in it.
+   * @returns a function to undo it
+   */
   includeThisProcess(): () => void {
     Date.now = () => this.realNow() + this.offsetMs;
     return () => void (Date.now = this.realNow);

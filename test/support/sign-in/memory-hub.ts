@@ -1,11 +1,12 @@
 /** The hub's sign-in code and state machine, without a server or a disk. */
+
 import assert from 'node:assert/strict';
+import { mintToken } from '../../../core/machine/mint-token';
 import { formatPublicAddress } from '../../../core/protocol/public-address';
 import type { RepositoryLink } from '../../../core/protocol/repository-link';
 import { DEFAULT_REDIRECT_URI, type JobSignInRequest, type SignInRequest } from '../../../core/protocol/sign-in';
 import { executeCommand } from '../../../hub/engine/log-engine';
 import { Authenticator } from '../../../hub/server/authenticator';
-import { mintToken } from '../../../core/machine/mint-token';
 import { signInJob } from '../../../hub/sign-in/job-sign-in';
 import { signInPerson } from '../../../hub/sign-in/person-sign-in';
 import { ProviderKeys } from '../../../hub/sign-in/provider-keys';

@@ -1,4 +1,5 @@
 /** Sends sign-in requests to real hub processes. */
+
 import { sendSignInRequest } from '../../../core/client/transport/sign-in-request';
 import { requestLocalHub } from '../../../core/machine/local-hub/control-client';
 import type { RepositoryLink } from '../../../core/protocol/repository-link';

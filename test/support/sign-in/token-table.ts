@@ -2,6 +2,7 @@
  * The ID tokens that a hub must accept and refuse. The same table runs against the sign-in code alone, where the mutants
  * show that each check is needed, and against real hubs with each engine.
  */
+
 import assert from 'node:assert/strict';
 import { SignJWT, UnsecuredJWT } from 'jose';
 import type {

@@ -1,4 +1,5 @@
 /** Tests the benchmark runner's ordering, noise handling and ratios, without real time or processes. */
+
 import assert from 'node:assert/strict';
 import { compare, keepQuiet, runRounds, type Contender, type Round, type Sample } from '../../bench/rounds';
 import { median, quantile } from '../../bench/statistics';

@@ -1,4 +1,5 @@
 /** The values of `--since`. */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { parseSinceTime } from '../../../cli/common/parse-since';

@@ -1,4 +1,5 @@
 /** How `ctx show` renders Markdown in a terminal. */
+
 import assert from 'node:assert/strict';
 import { stripVTControlCharacters } from 'node:util';
 import fc from 'fast-check';

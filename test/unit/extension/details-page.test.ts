@@ -1,4 +1,5 @@
 /** The extension's details page matches the manifest, and is packaged without links that VS Code can't follow. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { pathToFileURL } from 'node:url';

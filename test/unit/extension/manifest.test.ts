@@ -1,4 +1,5 @@
 /** The manifest and the code have the same commands, views, settings and context keys. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import * as z from 'zod';

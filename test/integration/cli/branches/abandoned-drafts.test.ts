@@ -1,4 +1,5 @@
 /** Drafts and queued text that nobody wants anymore, with two clones and a reader in another project. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Tests worktrees that have no ordinary main checkout: those of a bare clone, and those of a submodule. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

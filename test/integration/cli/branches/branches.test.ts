@@ -1,15 +1,16 @@
 /** Git operations on `.context` files: merging branches loses no entries, and conflicts are never shared. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { findGit } from '../../../../core/git/process';
 import { ctxHome } from '../../../../core/machine/files/platform';
+import { renderIdComment } from '../../../../core/markdown/comments';
 import { commit, git, tryGit } from '../../../support/git';
 import { logEntries } from '../../../support/hub-log';
 import { startHub } from '../../../support/hub-process';
 import { CTX, hasGit, removeTempDirs, tempDir } from '../../../support/processes';
 import { connect, DECISION_FIELDS, newProject, projectAt, succeeded, type CliProject } from '../../../support/projects';
-import { renderIdComment } from '../../../../core/markdown/comments';
 
 describe('branches (needs Git)', () => {
   let shop: CliProject;

@@ -1,10 +1,11 @@
 /** What becomes of a draft that isn't simply merged, and of entries that quote ctx's own fields. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { REMOVED_STATUS } from '../../../../core/lifecycle/verdicts';
 import { startAgent } from '../../../support/agent-client';
-import { commit, edit, git } from '../../../support/git';
 import { useDraftTeam } from '../../../support/draft-team';
+import { commit, edit, git } from '../../../support/git';
 import { tempDir } from '../../../support/processes';
 import { type CliProject, connect, projectAt } from '../../../support/projects';
 import { json, output } from '../../../support/two-clones';

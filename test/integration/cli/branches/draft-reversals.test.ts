@@ -1,7 +1,8 @@
 /** Drafts and replacements in the less common orders, as a reader in another repository sees them. */
+
 import assert from 'node:assert/strict';
-import { commit, edit, git } from '../../../support/git';
 import { useDraftTeam } from '../../../support/draft-team';
+import { commit, edit, git } from '../../../support/git';
 import type { CliProject } from '../../../support/projects';
 import { json, output } from '../../../support/two-clones';
 

@@ -1,4 +1,5 @@
 /** What is shared from a branch is a draft until it is merged, as a reader in another repository sees it. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -8,10 +9,10 @@ import { requireConnection, updateConnection } from '../../../../core/client/sta
 import { ensureHubFolder } from '../../../../core/client/state/hub-folder';
 import { openFirstReachable } from '../../../../core/client/transport/address-failover';
 import { withSession } from '../../../../core/client/transport/hub-session';
-import { freePorts } from '../../../support/cluster-processes';
 import { startAgent } from '../../../support/agent-client';
-import { clone, commit, edit, git } from '../../../support/git';
+import { freePorts } from '../../../support/cluster-processes';
 import { useDraftTeam } from '../../../support/draft-team';
+import { clone, commit, edit, git } from '../../../support/git';
 import { tempDir } from '../../../support/processes';
 import { type CliProject, connect, logOf, projectAt } from '../../../support/projects';
 import { secretSamples } from '../../../support/secret-samples';

@@ -2,12 +2,13 @@
  * Tests how everyday Git workflows affect readers. Readers see only the newest version of an entry, no matter which
  * branch, clone or folder its author uses. Every scenario ends with no pending entries.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { ensureHubFolder } from '../../../../core/client/state/hub-folder';
-import { readProjectStates } from '../../../../core/client/share-states/project-states';
 import { projectPaths } from '../../../../core/client/project/project-directory';
+import { readProjectStates } from '../../../../core/client/share-states/project-states';
+import { ensureHubFolder } from '../../../../core/client/state/hub-folder';
 import { startAgent } from '../../../support/agent-client';
 import { clone, commit, edit, git } from '../../../support/git';
 import { startHub, type HubProcess } from '../../../support/hub-process';

@@ -1,4 +1,5 @@
 /** A shallow or partial clone replaces a shared version only with an edit that is based on it. */
+
 import assert from 'node:assert/strict';
 import { clone, commit, edit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';

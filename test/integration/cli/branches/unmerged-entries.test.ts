@@ -1,4 +1,5 @@
 /** Entries, edits and retirements that were shared from a branch, and never reached the default branch. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** What counts, and what ctx advises, when Git isn't simply on a branch that is merged once. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Tests the rules about changes and commits in the pull request job, in the editor, and when followed from a hub. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { FakeHost } from '../../../support/code-host/fake-host';

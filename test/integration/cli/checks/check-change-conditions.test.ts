@@ -1,4 +1,5 @@
 /** Tests `alsoChange` and `onlyChangedBy` through `ctx check`, in real repositories. */
+
 import assert from 'node:assert/strict';
 import { commit, git } from '../../../support/git';
 import { removeTempDirs } from '../../../support/processes';

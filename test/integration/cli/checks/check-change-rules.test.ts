@@ -1,4 +1,5 @@
 /** Tests the rules about changes and commits through `ctx check`, in real repositories. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Tests that `ctx check` either checks or names every changed file that a rule covers, in every kind of clone. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

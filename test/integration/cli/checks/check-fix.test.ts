@@ -1,4 +1,5 @@
 /** Tests `ctx check --fix`, `ctx check --rule`, and the options of `ctx add rule` that write checks. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -80,7 +81,10 @@ describe('ctx check --fix', () => {
       ...rule('next', "forbid: [{ pattern: q, fix: r }, { pattern: 'x(?P<digit>\\d)', fix: '$$${digit}' }]"),
       ...rule('wake', 'forbid: [{ pattern: m, fix: n }, { pattern: k, when: n, fix: l }]'),
       'good.txt': 'q x1\n',
-      ...{ 'grow.txt': 'a\n', 'indent.txt': ' z\n', 'chain.txt': 'p\n', 'when.txt': 'm\nk\n' },
+      'grow.txt': 'a\n',
+      'indent.txt': ' z\n',
+      'chain.txt': 'p\n',
+      'when.txt': 'm\nk\n',
     });
     await assertSkips(project, ['chain.txt', 'grow.txt', 'indent.txt', 'when.txt'], /would change line \d again/);
     assert.equal(readProjectFile(project, 'good.txt'), 'r $1\n');

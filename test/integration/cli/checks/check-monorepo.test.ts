@@ -1,4 +1,5 @@
 /** Tests `ctx check` and `ctx rules` in a repository with nested projects. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,6 +2,7 @@
  * Makes random changes to files, attributes and rules, and compares `ctx check` with a simple reference: every new
  * violation is reported, or its file or rule is named, and nothing else is reported.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

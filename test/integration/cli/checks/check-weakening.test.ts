@@ -1,4 +1,5 @@
 /** Tests that a change can't weaken the rules that judge it without a notice. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

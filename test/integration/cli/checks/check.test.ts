@@ -1,4 +1,5 @@
 /** Tests `ctx check` against real Git repositories. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,6 +2,7 @@
  * Applies random fixes to files with random encodings, line endings and attributes. A file is either fixed, with every
  * byte outside the matches intact, or it is untouched and named.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** The check job, run from the action and the template against stand-ins for GitHub and GitLab. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

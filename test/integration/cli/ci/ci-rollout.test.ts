@@ -1,4 +1,5 @@
 /** A platform team rolls ctx out to its repositories, changes one rule, and watches every repository catch up. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** `ctx ci setup`, and the validity of the CI configuration that we generate, document and use ourselves. */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -2,6 +2,7 @@
  * The rollout with no hub secret in any repository. The hosts and their ID token issuer are stand-ins that follow
  * GitHub's and GitLab's references. After each job, the runner checks that no token was logged or left behind.
  */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -261,12 +262,15 @@ story('the rollout on GitLab, without hub secrets (needs Git, curl and a POSIX s
     await operate(hub, 'invite', '--repository', 'billing');
     const describeProject = (name: string, index: number): object => ({
       ...toGitLabProject(shop.repository, host),
-      ...{ id: 10 + index, path_with_namespace: `sandbox/${name}`, web_url: `${host.serverUrl}/sandbox/${name}` },
+      id: 10 + index,
+      path_with_namespace: `sandbox/${name}`,
+      web_url: `${host.serverUrl}/sandbox/${name}`,
     });
     const projects = ['payroll', 'billing', 'fresh'].map(describeProject);
     const link = (input: unknown, ...flags: readonly string[]) =>
       runCommand(['hub', 'link', '--from', '-', '--issuer', issuer.url, ...flags], {
-        ...{ cwd: shop.dir, env: shop.env },
+        cwd: shop.dir,
+        env: shop.env,
         stdin: JSON.stringify(input),
       });
     const linksBefore = await operate(hub, 'link');

@@ -1,4 +1,5 @@
 /** The update and share jobs, run from the action and the template against stand-ins for GitHub and GitLab. */
+
 import assert from 'node:assert/strict';
 import { FakeHost, type FakePull } from '../../../support/code-host/fake-host';
 import { GITHUB_API } from '../../../support/code-host/github-api';

@@ -1,4 +1,5 @@
 /** Commands cache their compiled code, but the state of the cache never affects their output. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

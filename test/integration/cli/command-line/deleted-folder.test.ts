@@ -1,4 +1,5 @@
 /** A shell can stay in a folder that was deleted. */
+
 import assert from 'node:assert/strict';
 import { ctx, removeTempDirs, tempDir, userEnv } from '../../../support/processes';
 

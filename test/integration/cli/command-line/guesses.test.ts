@@ -1,4 +1,5 @@
 /** A guessed command either works, or fails and names the right one. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Checks every command's help text, the generated command reference and the shell completion scripts. */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -2,11 +2,12 @@
  * Every command's `--json` output is a single machine-readable line whose `kind` is documented in
  * docs/reference/protocol/command-output.md#command-output. If a command fails, it writes nothing to standard output.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { commit, git } from '../../../support/git';
 import { hubCommand } from '../../../support/hub-log';
-import { assertAnswersKept } from '../../../support/released-interfaces';
 import { startHub, type HubProcess } from '../../../support/hub-process';
 import {
   CODE_AFTER_SIGTERM,
@@ -19,10 +20,10 @@ import {
   type RunOptions,
 } from '../../../support/processes';
 import { connect, DECISION_FIELDS, newProject, projectAt, succeeded, type CliProject } from '../../../support/projects';
+import { assertAnswersKept } from '../../../support/released-interfaces';
 import { runCommand } from '../../../support/run-command';
 import { fullScale } from '../../../support/scale';
 import { story } from '../../../support/story';
-import { commit, git } from '../../../support/git';
 
 const LEARNING_FIELDS = ['--context', 'It happened', '--lesson', 'It is so', '--application', 'Do it so'] as const;
 

@@ -1,14 +1,15 @@
 /** When a result is incomplete or a command fails, the output names the real cause. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { parseAccessString } from '../../../../core/protocol/invitation';
 import { connectAgent, startAgent } from '../../../support/agent-client';
 import { commit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { joined, operate } from '../../../support/people';
 import { ctx, CTX, removeTempDirs, tempDir, until } from '../../../support/processes';
 import { type CliProject, connect, DECISION_FIELDS, newProject, projectAt, succeeded } from '../../../support/projects';
-import { parseAccessString } from '../../../../core/protocol/invitation';
 
 describe('output that could mislead', () => {
   let hub: HubProcess;

@@ -2,6 +2,7 @@
  * If a command can't write to standard output or receives a signal, it exits with the documented code and never prints
  * a stack trace.
  */
+
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -1,4 +1,5 @@
 /** A search doesn't initialize the large packages that it has no use for. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import type { Profiler } from 'node:inspector';

@@ -2,6 +2,7 @@
  * Tests output that appears only in a terminal: prompts that read secrets without echoing them, and progress indicators
  * for long operations.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -9,11 +10,11 @@ import { makeLog } from '../../../bench/log-maker';
 import { RemoteClock } from '../../../support/clocks';
 import { FakeHub } from '../../../support/fake-hub';
 import { startHub, type HubProcess } from '../../../support/hub-process';
-import { connect, newProject, succeeded, type CliProject } from '../../../support/projects';
 import { ctx, removeTempDirs, tempDir, until, userEnv } from '../../../support/processes';
+import { connect, newProject, succeeded, type CliProject } from '../../../support/projects';
 import { fullScale } from '../../../support/scale';
-import { makeProject } from '../../../support/test-project';
 import { hasTerminal, onTerminal, startOnTerminal, type OnTerminal } from '../../../support/terminal';
+import { makeProject } from '../../../support/test-project';
 
 const PROMPT = /Hub admin token: /;
 const DEADLINE_MS = 60_000;
@@ -124,7 +125,10 @@ describe('on a terminal (needs a pseudoterminal)', () => {
       hub.pageEntries = 1;
       hub.heldAt = 0;
       const entries = Array.from({ length: 80 }, (_, n) => ({
-        ...{ id: `p-${n}`, type: 'decision' as const, content: `number ${n}`, timestamp: '2026-01-02T03:04:05Z' },
+        id: `p-${n}`,
+        type: 'decision' as const,
+        content: `number ${n}`,
+        timestamp: '2026-01-02T03:04:05Z',
       }));
       hub.append('beta', ...entries);
       const address = await hub.listen();

@@ -2,6 +2,7 @@
  * Tests situations that ctx must warn about: entries hidden by an unclosed code fence, a teammate's token being
  * replaced, conflicting priorities, and entries that are too old for the Markdown export.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { fillLog } from '../../../support/fill-log';
@@ -73,13 +74,11 @@ describe('warnings', () => {
     const first = JSON.parse(succeeded(await reader.ctx(['list', '--json'])).stdout) as { entries: unknown[] };
     assert.equal(first.entries.length, 0);
     await fillLog(hub.dataDir, 1, count, (number) => ({
-      ...{
-        id: `old-${number}.`,
-        type: 'learning',
-        content: `Number ${number} of many`,
-        origin: 'writer',
-        client: 'w@w',
-      },
+      id: `old-${number}.`,
+      type: 'learning',
+      content: `Number ${number} of many`,
+      origin: 'writer',
+      client: 'w@w',
       timestamp: '2026-01-31T09:30:00Z',
     }));
     hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });

@@ -1,4 +1,5 @@
 /** Tests connecting to a hub that is reachable only through an HTTP proxy, as is common on corporate networks. */
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import net from 'node:net';

@@ -1,4 +1,5 @@
 /** One `ctx join` follows a hub to another machine, for its owner too, and even while the old copy still runs. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

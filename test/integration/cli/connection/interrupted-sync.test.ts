@@ -1,4 +1,5 @@
 /** A command that waits for a sync stops when it is told to, instead of at its own deadline. */
+
 import assert from 'node:assert/strict';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { removeTempDirs, until } from '../../../support/processes';

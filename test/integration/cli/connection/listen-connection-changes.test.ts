@@ -1,4 +1,5 @@
 /** A listener keeps running even if another command in the same project changes files that the listener uses. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,13 +1,13 @@
 /** Pending entries aren't lost when the user moves the project folder, replaces the key or runs `git clean`. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../../../core/base/errors';
 import { Outbox } from '../../../../core/client/outbox/outbox';
-import { git } from '../../../support/git';
-import { shareEntries } from '../../../support/send-entries';
-import { ensureHubFolder } from '../../../../core/client/state/hub-folder';
 import { projectPaths } from '../../../../core/client/project/project-directory';
+import { ensureHubFolder } from '../../../../core/client/state/hub-folder';
+import { git } from '../../../support/git';
 import { startHub, type HubProcess } from '../../../support/hub-process';
 import { hasGit, isWine, removeTempDirs, until } from '../../../support/processes';
 import {
@@ -19,6 +19,7 @@ import {
   succeeded,
   type CliProject,
 } from '../../../support/projects';
+import { shareEntries } from '../../../support/send-entries';
 import { shared } from '../../../support/shared-entry';
 
 describe('a connected project', () => {

@@ -1,12 +1,13 @@
 /** A command skips opening a session only if there is nothing to send or receive. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { getClientId, requireConnection, writeConnection } from '../../../../core/client/state/connection-file';
-import { getFileStamp } from '../../../../core/machine/files/file-watch';
-import { ensureHubFolder } from '../../../../core/client/state/hub-folder';
 import { Outbox } from '../../../../core/client/outbox/outbox';
 import { projectPaths } from '../../../../core/client/project/project-directory';
+import { getClientId, requireConnection, writeConnection } from '../../../../core/client/state/connection-file';
+import { ensureHubFolder } from '../../../../core/client/state/hub-folder';
+import { getFileStamp } from '../../../../core/machine/files/file-watch';
 import { sha256Hex } from '../../../../core/machine/files/sha256';
 import { sendHttpRequest } from '../../../../core/machine/local-hub/control-client';
 import { splitTrust } from '../../../../core/protocol/token';

@@ -2,6 +2,7 @@
  * When the hub enforces a rate limit, the client backs off without losing any entries. Permanently rejected entries are
  * removed from the outbox with an explanation, and are not resent.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,6 +2,7 @@
  * Projects on the same machine share a cache, but each project sees only the entries that its own token and
  * subscription allow.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** The operator's side of company sign-in: the `--sso` flags, and what `ctx doctor` says about them. */
+
 import assert from 'node:assert/strict';
 import { on } from 'node:events';
 import path from 'node:path';
@@ -24,7 +25,10 @@ async function runDoctor(machine: Machine, ...flags: readonly string[]): Promise
   return (JSON.parse(stdout) as { checks: Check[] }).checks.filter(({ name }) => name.startsWith('sso'));
 }
 
-/** Registers a project with the admin token, as a proxy forwards it from another machine. @returns the response */
+/**
+ * Registers a project with the admin token, as a proxy forwards it from another machine.
+ * @returns the response
+ */
 async function registerThroughProxy({ address, adminToken }: HubProcess): Promise<string> {
   const headers = { authorization: `Bearer ${splitTrust(adminToken).token}`, 'x-forwarded-for': '192.0.2.7' };
   const socket = new WebSocket(`ws://${address}`, [SUBPROTOCOL], { headers });

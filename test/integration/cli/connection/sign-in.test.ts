@@ -1,4 +1,5 @@
 /** People sign in at a real OpenID provider, stay signed in, and lose access when the provider stops vouching for them. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

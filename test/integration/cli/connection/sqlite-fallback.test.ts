@@ -1,4 +1,5 @@
 /** Search works even if Node's built-in SQLite has no FTS5. If the cache cannot be opened, ctx reports the error. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

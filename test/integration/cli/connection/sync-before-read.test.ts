@@ -3,13 +3,14 @@
  * commands respond within a second regardless of the hub's state. Any pending entries are sent by the next command that
  * reaches the hub.
  */
+
 import assert from 'node:assert/strict';
-import { getLiveMarkerPath } from '../../../../core/client/cache/project-cache';
-import { projectPaths } from '../../../../core/client/project/project-directory';
-import { requireConnection } from '../../../../core/client/state/connection-file';
 import fs from 'node:fs';
 import path from 'node:path';
 import { keepInSync } from '../../../../cli/common/hub-operations';
+import { getLiveMarkerPath } from '../../../../core/client/cache/project-cache';
+import { projectPaths } from '../../../../core/client/project/project-directory';
+import { requireConnection } from '../../../../core/client/state/connection-file';
 import { startAgent } from '../../../support/agent-client';
 import { useManualClock } from '../../../support/clocks';
 import { git } from '../../../support/git';

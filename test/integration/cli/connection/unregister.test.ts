@@ -1,4 +1,5 @@
 /** `ctx connection unregister`, as a script would use it. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { logEntries } from '../../../support/hub-log';

@@ -2,13 +2,15 @@
  * Each pending entry is either sent exactly once or reported to the user, even if the user folder is damaged or a
  * command that uses the folder fails.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { mock } from 'node:test';
-import { ensureHubFolder } from '../../../../core/client/state/hub-folder';
 import { Outbox } from '../../../../core/client/outbox/outbox';
 import { projectPaths } from '../../../../core/client/project/project-directory';
+import { ensureHubFolder } from '../../../../core/client/state/hub-folder';
+import { useManualClock } from '../../../support/clocks';
 import { MemoryDisks } from '../../../support/faults/memory-disks';
 import { startHub, type HubProcess } from '../../../support/hub-process';
 import { ctx, removeTempDirs, tempDir } from '../../../support/processes';
@@ -23,7 +25,6 @@ import {
 } from '../../../support/projects';
 import { scaled } from '../../../support/scale';
 import { shared } from '../../../support/shared-entry';
-import { useManualClock } from '../../../support/clocks';
 
 const KILLER = path.resolve('test/support/faults/kill-at-step.cjs');
 

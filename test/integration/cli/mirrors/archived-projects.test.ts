@@ -1,4 +1,5 @@
 /** An archived project's entries stay, but every reader is told so, and agents aren't offered them. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { connectAgent, startAgent } from '../../../support/agent-client';

@@ -1,4 +1,5 @@
 /** Readers are told when a mirror couldn't publish what has become of a file, but not why. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** In a mirrored project's clones, everything that is shared is a draft, and there are no conflicts or chores. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

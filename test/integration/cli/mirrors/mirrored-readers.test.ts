@@ -1,4 +1,5 @@
 /** For the readers of a mirrored project, a draft changes nothing, and neither does a version with the same text. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Tests that a file's entries reach the terminal, pull requests, agents and other editors. */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';

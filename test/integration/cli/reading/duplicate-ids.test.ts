@@ -2,6 +2,7 @@
  * IDs are unique only within a project. For example, `ctx import` assigns the same ID to the "Testing" section in every
  * project's AGENTS.md.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,9 +1,14 @@
 /** What the editor's feed and Projects view load from a real cache, which must agree with the CLI. */
+
 import assert from 'node:assert/strict';
 import { DAY_MS } from '../../../../core/base/units';
+import { Catalog } from '../../../../core/client/catalog/catalog';
 import { projectPaths } from '../../../../core/client/project/project-directory';
+import { addBacklogMark, BACKLOG_TOOL_SUFFIX } from '../../../../core/entry/backlog';
 import type { PublishedEntry } from '../../../../core/entry/entry';
 import { ANONYMOUS_READER } from '../../../../core/entry/read-mark';
+import { WITHDRAW_TOOL } from '../../../../core/entry/stage';
+import { NOT_A_RECORD_STATUS } from '../../../../core/lifecycle/verdicts';
 import { type FeedFilter, SHOW_ALL } from '../../../../extension/feed/feed-filter';
 import { type FeedPage, type FeedPageQuery, loadFeedPage } from '../../../../extension/feed/feed-page';
 import { MAX_UNREAD_COUNT } from '../../../../extension/project/connection-status';
@@ -13,13 +18,12 @@ import { removeTempDirs } from '../../../support/processes';
 import { type CliProject, connect, newProject } from '../../../support/projects';
 import { story } from '../../../support/story';
 import { json, output } from '../../../support/two-clones';
-import { Catalog } from '../../../../core/client/catalog/catalog';
-import { NOT_A_RECORD_STATUS } from '../../../../core/lifecycle/verdicts';
-import { WITHDRAW_TOOL } from '../../../../core/entry/stage';
-import { addBacklogMark, BACKLOG_TOOL_SUFFIX } from '../../../../core/entry/backlog';
 
 const create = (id: string, more: Partial<PublishedEntry> = {}, text = ''): PublishedEntry => ({
-  ...{ id, type: 'decision', content: `${id}\n\nSome reason.${text}`, timestamp: new Date().toISOString() },
+  id,
+  type: 'decision',
+  content: `${id}\n\nSome reason.${text}`,
+  timestamp: new Date().toISOString(),
   ...more,
 });
 const createMany = (prefix: string, length: number, daysOld = 0): PublishedEntry[] =>
@@ -47,8 +51,13 @@ story("the editor's feed and Projects view", () => {
 
   const load = (filter: Partial<FeedFilter> = {}, more: Partial<FeedPageQuery> = {}): Promise<FeedPage> =>
     loadFeedPage(open(), {
-      ...{ mark: { upTo: 0, beyond: [] }, reader: { ...ANONYMOUS_READER, project: 'web' } },
-      ...{ filter: { ...SHOW_ALL, ...filter }, openedKeys: new Set(), importLimits: new Map(), limit: 20, ...more },
+      mark: { upTo: 0, beyond: [] },
+      reader: { ...ANONYMOUS_READER, project: 'web' },
+      filter: { ...SHOW_ALL, ...filter },
+      openedKeys: new Set(),
+      importLimits: new Map(),
+      limit: 20,
+      ...more,
     });
   const listTitles = ({ items }: FeedPage): string[] =>
     items
@@ -104,8 +113,13 @@ story("the editor's feed and Projects view", () => {
     for (const [category, sequences] of await open().listContents('shop'))
       titles[category] = (await open().getShared(sequences)).map(({ title }) => title).sort();
     assert.deepEqual(titles, {
-      ...{ decision: ['early', 'new', 'plain'], learning: ['lesson'], convention: ['habit'], rule: ['rule'] },
-      ...{ proposed: ['idea'], draft: ['spike'], obsolete: ['old'] },
+      decision: ['early', 'new', 'plain'],
+      learning: ['lesson'],
+      convention: ['habit'],
+      rule: ['rule'],
+      proposed: ['idea'],
+      draft: ['spike'],
+      obsolete: ['old'],
     });
     const args = ['list', 'decision', '--project', 'shop', '--status', 'current'];
     assert.equal((await json<{ entries: unknown[] }>(web, ...args)).entries.length, titles.decision.length);

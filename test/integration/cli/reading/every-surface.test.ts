@@ -1,4 +1,5 @@
 /** Every surface gives the same answer about the same entries, in every clone and time zone. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -12,14 +13,14 @@ import { loadFeedPage } from '../../../../extension/feed/feed-page';
 import { type AgentClient, connectAgent, startAgent } from '../../../support/agent-client';
 import { commit, git } from '../../../support/git';
 import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
+import { LspEditor } from '../../../support/lsp-editor';
 import { removeTempDirs, start, tempDir } from '../../../support/processes';
 import { succeeded } from '../../../support/projects';
+import { createRepository, formatAdr, writeFiles } from '../../../support/record-repository';
 import { unpackReleasedProgram } from '../../../support/released';
 import { runCommand } from '../../../support/run-command';
 import { type Folder, joinTeam, openFolder, readExport, startProject } from '../../../support/team';
 import { visitPage } from '../../../support/web-ui-client';
-import { createRepository, formatAdr, writeFiles } from '../../../support/record-repository';
-import { LspEditor } from '../../../support/lsp-editor';
 
 /** Each entry's title, number, stage and flag. Every title starts with "Parcels". */
 const EXPECTED = [

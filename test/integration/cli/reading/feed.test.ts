@@ -1,4 +1,5 @@
 /** Catching up, answering flags, and the identifiers and filters that the reading commands share. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

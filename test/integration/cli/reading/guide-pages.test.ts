@@ -1,4 +1,5 @@
 /** `ctx show` for a guide, in a clone and in another project, and what the hub tells a reader who has limits. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { requestLocalHub } from '../../../../core/machine/local-hub/control-client';

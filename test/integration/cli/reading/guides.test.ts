@@ -1,4 +1,5 @@
 /** Search finds a checkout's guides, and nothing else takes them for entries. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -7,11 +8,11 @@ import { ctxHome } from '../../../../core/machine/files/platform';
 import { startAgent } from '../../../support/agent-client';
 import { git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
-import { succeeded } from '../../../support/projects';
-import { hasTerminal, onTerminal } from '../../../support/terminal';
 import { removeTempDirs, tempDir } from '../../../support/processes';
+import { succeeded } from '../../../support/projects';
 import { createRepository, formatAdr, writeFiles } from '../../../support/record-repository';
 import { type Folder, joinTeam, openFolder, startProject } from '../../../support/team';
+import { hasTerminal, onTerminal } from '../../../support/terminal';
 
 interface Results {
   readonly entries: { title: string; origin?: string }[];

@@ -1,4 +1,5 @@
 /** Other projects' guides reach the CLI and `ctx mcp`, but a query reaches the hub only with consent. */
+
 import assert from 'node:assert/strict';
 import { type AgentClient, startAgent } from '../../../support/agent-client';
 import { hubCommand } from '../../../support/hub-log';
@@ -7,10 +8,10 @@ import { MirroredRepository } from '../../../support/mirrored-repository';
 import { preloading, removeTempDirs, until } from '../../../support/processes';
 import { succeeded } from '../../../support/projects';
 import { writeFiles } from '../../../support/record-repository';
+import { secretSamples } from '../../../support/secret-samples';
 import { story } from '../../../support/story';
 import { type Folder, joinTeam, openFolder, startProject } from '../../../support/team';
 import { hasTerminal, startOnTerminal } from '../../../support/terminal';
-import { secretSamples } from '../../../support/secret-samples';
 
 const NAME = 'shop/docs/scans.md';
 

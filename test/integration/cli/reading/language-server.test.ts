@@ -1,4 +1,5 @@
 /** Tests `ctx lsp --stdio`, which is how editors other than VS Code start the language server. */
+
 import assert from 'node:assert/strict';
 import type { ChildProcess } from 'node:child_process';
 import { pathToFileURL } from 'node:url';

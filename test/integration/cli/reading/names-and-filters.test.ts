@@ -1,4 +1,5 @@
 /** An identifier or a filter means the same to the CLI, `ctx mcp`, the hub's `/mcp` and the web API. */
+
 import assert from 'node:assert/strict';
 import { openSession } from '../../../../core/client/transport/hub-session';
 import type { PublishedEntry } from '../../../../core/entry/entry';

@@ -1,4 +1,5 @@
 /** Plays a team's day. After each step, `ctx feed`, the editor, the web UI and agents agree about what is news. */
+
 import assert from 'node:assert/strict';
 import { DAY_MS } from '../../../../core/base/units';
 import { loadReadMark } from '../../../../core/client/cache/read-marks';

@@ -1,4 +1,5 @@
 /** The terminal, both MCP servers, the editor and the web UI give the same results, and agents can read a section. */
+
 import assert from 'node:assert/strict';
 import { Catalog } from '../../../../core/client/catalog/catalog';
 import { HubGuideSearch } from '../../../../core/client/catalog/hub-guides';

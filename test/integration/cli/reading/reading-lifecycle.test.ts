@@ -1,7 +1,10 @@
 /** A reader in another repository gets the same stage, number and author on every surface. */
+
 import assert from 'node:assert/strict';
+import { Catalog } from '../../../../core/client/catalog/catalog';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import type { PublishedEntry } from '../../../../core/entry/entry';
+import { hasDraftChange } from '../../../../core/entry/stage';
 import type { EntryDetail, EntryList } from '../../../../core/protocol/web-api';
 import { type AgentClient, connectAgent, startAgent } from '../../../support/agent-client';
 import { git } from '../../../support/git';
@@ -12,8 +15,6 @@ import { succeeded } from '../../../support/projects';
 import { story } from '../../../support/story';
 import { type Folder, joinTeam, startProject } from '../../../support/team';
 import { visitPage } from '../../../support/web-ui-client';
-import { Catalog } from '../../../../core/client/catalog/catalog';
-import { hasDraftChange } from '../../../../core/entry/stage';
 
 const RAIL = 'Ship parcels by rail\n\nRail freight is cheapest. Trucks come next.\n\n**Status**: Accepted';
 const AIR = 'Ship parcels by air\n\nAir freight is faster.\n\n**Status**: Accepted\n\n**Replaces**: (rail)';

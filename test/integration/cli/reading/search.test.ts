@@ -1,6 +1,7 @@
 /**
  * `ctx search`, `ctx agent --for`, `ctx agent --diff` and `ctx add` all surface relevant entries from other projects.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,9 +1,10 @@
 /** What counts as unread, which `ctx status`, `ctx feed` and the editor must agree on. */
+
 import assert from 'node:assert/strict';
-import { Catalog } from '../../../../core/client/catalog/catalog';
-import { projectPaths } from '../../../../core/client/project/project-directory';
-import { markAsRead, markReadUpTo } from '../../../../core/client/catalog/user-feed';
 import { loadReadMark } from '../../../../core/client/cache/read-marks';
+import { Catalog } from '../../../../core/client/catalog/catalog';
+import { markAsRead, markReadUpTo } from '../../../../core/client/catalog/user-feed';
+import { projectPaths } from '../../../../core/client/project/project-directory';
 import { ANONYMOUS_READER } from '../../../../core/entry/read-mark';
 import { SHOW_ALL } from '../../../../extension/feed/feed-filter';
 import { type FeedPage, loadFeedPage } from '../../../../extension/feed/feed-page';
@@ -26,8 +27,12 @@ story('unread entries', () => {
     const paths = projectPaths(user.dir);
     const mark = (await loadReadMark(paths, user.env)) ?? assert.fail();
     return loadFeedPage(new Catalog({ paths, project, env: user.env }), {
-      ...{ mark, reader: { ...ANONYMOUS_READER, project, client } },
-      ...{ filter: SHOW_ALL, openedKeys: new Set(), importLimits, limit: 50 },
+      mark,
+      reader: { ...ANONYMOUS_READER, project, client },
+      filter: SHOW_ALL,
+      openedKeys: new Set(),
+      importLimits,
+      limit: 50,
     });
   }
 

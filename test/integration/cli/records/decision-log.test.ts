@@ -1,14 +1,15 @@
 /** New records join their series, and `ctx review` keeps the log sound without any setup. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { connectAgent, startAgent } from '../../../support/agent-client';
 import { commit, git } from '../../../support/git';
+import { registerClient, startHub } from '../../../support/hub-process';
+import { operate } from '../../../support/people';
 import { removeTempDirs } from '../../../support/processes';
 import { createRepository, formatAdr, writeFiles } from '../../../support/record-repository';
 import { type Folder, joinTeam, openFolder, startProject } from '../../../support/team';
-import { connectAgent, startAgent } from '../../../support/agent-client';
-import { registerClient, startHub } from '../../../support/hub-process';
-import { operate } from '../../../support/people';
 import { visitPage } from '../../../support/web-ui-client';
 
 const toRecords = (...names: readonly string[]): Record<string, string> =>

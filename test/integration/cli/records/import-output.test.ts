@@ -1,4 +1,5 @@
 /** Tests how the entries that `ctx import` writes appear in the importing project and in other projects. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

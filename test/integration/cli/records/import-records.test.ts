@@ -1,4 +1,5 @@
 /** A record keeps its status, number and links from the import to a reader in another project. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

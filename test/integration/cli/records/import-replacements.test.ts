@@ -1,4 +1,5 @@
 /** Tests ADRs that replace each other, from the import to a reader in another repository. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** `ctx import` copies a project's existing notes into its ctx files without duplicates, and shares them on request. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

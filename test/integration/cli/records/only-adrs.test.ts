@@ -1,4 +1,5 @@
 /** A repository that has ADRs and nothing else is a project like any other, whatever its records are called. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

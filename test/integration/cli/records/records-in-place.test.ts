@@ -1,9 +1,11 @@
 /** A repository's ADRs are read where they are, and each of them appears once. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { ctxHome } from '../../../../core/machine/files/platform';
 import { commit, git } from '../../../support/git';
+import { hubCommand } from '../../../support/hub-log';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { removeTempDirs, start, tempDir } from '../../../support/processes';
 import { succeeded } from '../../../support/projects';
@@ -11,7 +13,6 @@ import { createRepository, formatAdr, writeFiles } from '../../../support/record
 import { runCommand } from '../../../support/run-command';
 import { story } from '../../../support/story';
 import { type Folder, joinTeam, openFolder } from '../../../support/team';
-import { hubCommand } from '../../../support/hub-log';
 
 type Listed = Readonly<Record<'label' | 'title' | 'stage' | 'source', string>> & { readonly authors: string[] };
 

@@ -1,4 +1,5 @@
 /** Without a mirror, the share job follows an ADR that gets another title, number or file. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

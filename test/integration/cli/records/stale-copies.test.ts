@@ -1,4 +1,5 @@
 /** Tests that readers are told when an imported entry is behind its source. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

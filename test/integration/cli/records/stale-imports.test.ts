@@ -1,4 +1,5 @@
 /** Tests what happens when an imported ADR or guideline file changes after the import. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

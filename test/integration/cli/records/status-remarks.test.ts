@@ -1,4 +1,5 @@
 /** Readers see a record's own words about its status, in its checkout and through a mirror. */
+
 import assert from 'node:assert/strict';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { operate } from '../../../support/people';

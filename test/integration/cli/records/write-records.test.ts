@@ -1,8 +1,11 @@
 /** Writing, replacing, accepting, retiring and sharing ADRs in place. The styles are in the unit tests. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { ctxHome } from '../../../../core/machine/files/platform';
 import { startAgent } from '../../../support/agent-client';
+import { filesWith } from '../../../support/files-with';
 import { commit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { MirroredRepository, replaceText } from '../../../support/mirrored-repository';
@@ -10,8 +13,6 @@ import { hasGit, removeTempDirs, tempDir, until, userEnv } from '../../../suppor
 import { projectAt, succeeded } from '../../../support/projects';
 import { type Folder, joinTeam, openFolder } from '../../../support/team';
 import { hasTerminal, startOnTerminal } from '../../../support/terminal';
-import { filesWith } from '../../../support/files-with';
-import { ctxHome } from '../../../../core/machine/files/platform';
 
 const CRON = 'docs/adr/0007-cron.md';
 const QUEUE = 'docs/adr/0008-use-a-queue.md';

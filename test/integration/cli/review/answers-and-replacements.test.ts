@@ -1,4 +1,5 @@
 /** Correcting a flagged entry, removing a replacement, and old entries in the feed. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

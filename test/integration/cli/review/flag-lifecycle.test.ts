@@ -1,4 +1,5 @@
 /** What keeps and what clears a flag or a replacement, and that the author, readers and the web UI agree on it. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import type { EntryDetail, EntryList } from '../../../../core/protocol/web-api';

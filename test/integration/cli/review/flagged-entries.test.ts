@@ -2,6 +2,7 @@
  * When an agent flags an entry with `flag_team_entry`, every project that reads the entry sees the flag, and the entry
  * ranks lower.
  */
+
 import assert from 'node:assert/strict';
 import { startAgent } from '../../../support/agent-client';
 import { startHub, type HubProcess } from '../../../support/hub-process';

@@ -1,4 +1,5 @@
 /** `ctx review --diff` lists the entries that are relevant to a change before it is merged. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,6 +2,7 @@
  * `ctx review` uses Git history, replacements and age to find entries that may be stale. Users and agents confirm or
  * retire those entries, and readers in other projects see the result.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,10 +1,11 @@
 /** The way from a project's written guidelines to rules. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import type { GuidelineSources } from '../../../../core/agent/draft-procedure';
-import { createRuleProject, readCheck, writeFiles } from '../../../support/rule-project';
 import type { CliProject } from '../../../support/projects';
+import { createRuleProject, readCheck, writeFiles } from '../../../support/rule-project';
 
 const GUIDELINES =
   '# Style\n\n## Logging\n\n- Never use `console.log`.\n- Log errors once.\n\n## Python\n\n- Use four spaces.\n- Name things.\n';

@@ -1,4 +1,5 @@
 /** Tests the editor's operations on rules and its update checks against a real hub and the CLI, without starting VS Code. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -10,8 +11,8 @@ import { OPERATION_REQUEST, RULES_CHANGED_NOTIFICATION } from '../../../../exten
 import { WatchedProjects } from '../../../../extension/language/rules/watched-projects';
 import { createIgnoredCheck } from '../../../../extension/project/ignored-check';
 import { renderChanges } from '../../../../extension/rules/changes-page-html';
-import { type OperationContext, RuleOperations } from '../../../../extension/rules/rule-operations';
 import { RuleOperationsClient } from '../../../../extension/rules/operations-client';
+import { type OperationContext, RuleOperations } from '../../../../extension/rules/rule-operations';
 import { SourceChecks } from '../../../../extension/rules/source-checks';
 import { toDraftDefinition } from '../../../../extension/rules/suggestions';
 import { matchPickedEntries } from '../../../../extension/share/unshared-entries';

@@ -1,4 +1,5 @@
 /** Tests following rules from a Git repository, without a hub. */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -6,9 +7,6 @@ import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { makeAuthority, makePair } from '../../../support/certificates';
-import { clone, commit, edit, git } from '../../../support/git';
-import { hasGit, removeTempDirs, tempDir } from '../../../support/processes';
-import { type CliProject, succeeded } from '../../../support/projects';
 import {
   assertNoChange,
   listRuleTitles,
@@ -23,6 +21,9 @@ import {
   writeProjectFile,
   writeRule,
 } from '../../../support/followed-rules';
+import { clone, commit, edit, git } from '../../../support/git';
+import { hasGit, removeTempDirs, tempDir } from '../../../support/processes';
+import { type CliProject, succeeded } from '../../../support/projects';
 import { runCommand } from '../../../support/run-command';
 
 describe('following a Git repository (needs Git)', () => {

@@ -1,4 +1,5 @@
 /** Tests following rules from a Git repository that keeps Cursor rules in a subfolder. */
+
 import assert from 'node:assert/strict';
 import { newRepository, runJson } from '../../../support/followed-rules';
 import { commit } from '../../../support/git';

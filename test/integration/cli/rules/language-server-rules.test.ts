@@ -1,4 +1,5 @@
 /** Tests rules in the language server, over standard input and output and in a real Neovim. */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -1,4 +1,5 @@
 /** `ctx list`, `ctx search` and `ctx show` present a rule as its own kind of entry. */
+
 import assert from 'node:assert/strict';
 import { newRepository, runJson, TIMESTAMP_RULE, writeRule } from '../../../support/followed-rules';
 import { git } from '../../../support/git';

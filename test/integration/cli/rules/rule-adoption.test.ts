@@ -1,4 +1,5 @@
 /** Tests when a project reports the rules that it follows, and what `ctx rules adoption` shows. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import type { AdoptionReport, Follower } from '../../../../core/protocol/adoption-api';

@@ -1,4 +1,5 @@
 /** Tests `ctx add rule` and `ctx rules` without a hub. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

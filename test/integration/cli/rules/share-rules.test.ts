@@ -1,13 +1,9 @@
 /** Tests sharing and following rules through a hub. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { onEachLayout } from '../../../support/deployments';
-import { clone, commit, edit, git } from '../../../support/git';
-import { type HubProcess, startHub } from '../../../support/hub-process';
-import { operate } from '../../../support/people';
-import { hasGit, removeTempDirs, until } from '../../../support/processes';
-import { type CliProject, connect, succeeded } from '../../../support/projects';
 import {
   assertNoChange,
   listRuleTitles,
@@ -19,6 +15,11 @@ import {
   writeProjectFile,
   writeRule,
 } from '../../../support/followed-rules';
+import { clone, commit, edit, git } from '../../../support/git';
+import { type HubProcess, startHub } from '../../../support/hub-process';
+import { operate } from '../../../support/people';
+import { hasGit, removeTempDirs, until } from '../../../support/processes';
+import { type CliProject, connect, succeeded } from '../../../support/projects';
 
 onEachLayout('shared rules', (layout) => {
   it('reach a follower when they are added, edited, renamed and deleted (needs Git)', async function () {

@@ -1,4 +1,5 @@
 /** `ctx rules --try`, the dry runs, and the checklist of `ctx rules --changed`. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { clone, commit, git } from '../../../support/git';

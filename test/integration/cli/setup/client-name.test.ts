@@ -1,7 +1,8 @@
 /** The name under which a project's entries are shared. */
+
 import assert from 'node:assert/strict';
-import { readConnection } from '../../../../core/client/state/connection-file';
 import { projectPaths } from '../../../../core/client/project/project-directory';
+import { readConnection } from '../../../../core/client/state/connection-file';
 import { getPersonName } from '../../../../core/protocol/roles';
 import { git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';

@@ -2,6 +2,7 @@
  * Tests the machine and project checks in `ctx doctor`. All checks must pass after a fresh setup, and every possible
  * problem must be reported.
  */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';

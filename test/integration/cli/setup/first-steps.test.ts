@@ -1,4 +1,5 @@
 /** Tests the advice and output that new users see when they run their first commands. */
+
 import assert from 'node:assert/strict';
 import { startHub, type HubProcess } from '../../../support/hub-process';
 import { invited, newMachine, operate } from '../../../support/people';

@@ -1,4 +1,5 @@
 /** `ctx init --json`, as a script would use it. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { removeTempDirs, tempDir } from '../../../support/processes';

@@ -1,4 +1,5 @@
 /** `ctx init --share` leads a new user to the team's hub, instead of starting another one. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

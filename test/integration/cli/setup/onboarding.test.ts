@@ -2,6 +2,7 @@
  * Tests getting started on a single machine. ctx must never ask for information that it can detect, and every command
  * that it suggests must work.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

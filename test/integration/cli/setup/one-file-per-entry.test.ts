@@ -1,4 +1,5 @@
 /** Tests `ctx init --one-file-per-entry`, which keeps pull requests that add entries from conflicting. */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -34,7 +35,10 @@ async function newRepository(name: string, ...options: string[]): Promise<CliPro
   return project;
 }
 
-/** Adds one entry of each type on each branch, and merges the branches as a Git host does. @returns the conflicts */
+/**
+ * Adds one entry of each type on each branch, and merges the branches as a Git host does.
+ * @returns the conflicts
+ */
 async function mergeOnHost(project: CliProject, branches: number): Promise<number> {
   for (let at = 0; at < branches; at++) {
     git(project, 'checkout', '-qb', `branch-${at}`, 'main');

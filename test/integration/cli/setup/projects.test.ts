@@ -1,4 +1,5 @@
 /** Which project a clone connects to, what a second project inherits, and `ctx projects`. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** `ctx uninstall` returns a repository to how it was, apart from its entries and rules. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Worktrees, the user's other projects, and edits to text that is still queued. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,6 +2,7 @@
  * Editing a shared entry creates a new version that supersedes the old one. Readers see the newest version, and the log
  * keeps every version. These tests also cover two users who work in the same repository.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

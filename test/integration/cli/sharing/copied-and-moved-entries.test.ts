@@ -1,9 +1,10 @@
 /** A copied entry must not replace the original on the hub, and a moved entry must not be retired. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { openEditorCheckout } from '../../../../extension/project/open-checkout';
 import { projectPaths } from '../../../../core/client/project/project-directory';
+import { openEditorCheckout } from '../../../../extension/project/open-checkout';
 import { clone, commit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { type Finished, removeTempDirs } from '../../../support/processes';

@@ -1,4 +1,5 @@
 /** Edits to shared entries: `ctx status` lists unshared changes, and `ctx share --changed` sends new versions. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,11 +1,12 @@
 /** An edit to an outdated version of an entry is shared only if the user asks to overwrite the newest version. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { projectPaths } from '../../../../core/client/project/project-directory';
 import { startBackfill } from '../../../../core/client/outbox/backfill-marker';
 import { Outbox } from '../../../../core/client/outbox/outbox';
 import { readLedger } from '../../../../core/client/outbox/share-ledger';
+import { projectPaths } from '../../../../core/client/project/project-directory';
 import { ensureHubFolder } from '../../../../core/client/state/hub-folder';
 import { openSession, withSession } from '../../../../core/client/transport/hub-session';
 import { startAgent } from '../../../support/agent-client';

@@ -1,4 +1,5 @@
 /** A command sends only its own change, and a replaced entry is retired for readers only with its replacement. */
+
 import assert from 'node:assert/strict';
 import { startAgent } from '../../../support/agent-client';
 import { edit } from '../../../support/git';

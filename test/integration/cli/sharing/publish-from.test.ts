@@ -1,4 +1,5 @@
 /** `ctx connection publish --from`, as a script would use it. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,12 +2,13 @@
  * Tests `ctx share --merged`, which a CI job uses to share the main branch's entries with a token that has no other
  * permissions.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { type HubSession, withSession, openSession } from '../../../../core/client/transport/hub-session';
-import { deriveInvitationToken, parseInvitation } from '../../../../core/protocol/invitation';
 import { sha256Hex } from '../../../../core/machine/files/sha256';
+import { deriveInvitationToken, parseInvitation } from '../../../../core/protocol/invitation';
 import { formatToken, splitTrust, withTrust } from '../../../../core/protocol/token';
 import { clone, commit, edit, git } from '../../../support/git';
 import { startHub, type HubProcess } from '../../../support/hub-process';

@@ -1,4 +1,5 @@
 /** Retracted text doesn't return to the hub through a teammate who hasn't received the retraction. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { applyRetraction } from '../../../../core/client/outbox/apply-retraction';

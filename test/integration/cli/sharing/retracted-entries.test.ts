@@ -1,4 +1,5 @@
 /** Entries removed by `ctx retract` or `ctx hub hide` stay hidden from readers, and do not block further sharing. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { useManualClock } from '../../../support/clocks';

@@ -1,8 +1,9 @@
 /** A teammate's edit is corrected, and then retracted. The first version must not come back beside the correction. */
+
 import assert from 'node:assert/strict';
-import type { EntryList } from '../../../../core/protocol/web-api';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { requireConnection } from '../../../../core/client/state/connection-file';
+import type { EntryList } from '../../../../core/protocol/web-api';
 import { clone, commit, edit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { hasGit, removeTempDirs } from '../../../support/processes';

@@ -2,6 +2,7 @@
  * Tests the main use case with the built CLI: an entry shared in one project reaches the hub and another project's
  * local cache. Also covers failures along the way.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** A clone that has the files of shared entries, but hasn't caught up with the hub. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

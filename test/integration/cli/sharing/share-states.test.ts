@@ -1,4 +1,5 @@
 /** Every surface gives the same answer about how an entry in a clone relates to what the team has shared. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { followAdvice } from '../../../support/advice';

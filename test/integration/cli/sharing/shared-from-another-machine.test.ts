@@ -1,4 +1,5 @@
 /** Tests changing an entry whose newest version was shared by a teammate or a CI job. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { startAgent } from '../../../support/agent-client';

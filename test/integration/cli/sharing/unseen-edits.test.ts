@@ -2,6 +2,7 @@
  * A teammate's edit is neither overwritten nor overlooked.
  * `test/integration/modules/client/share-states/histories.test.ts` has more histories.
  */
+
 import assert from 'node:assert/strict';
 import { commit, edit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';

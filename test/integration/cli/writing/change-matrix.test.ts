@@ -5,6 +5,7 @@
  * Only the campaign tries every combination. Otherwise, most rows just show that their surface asks for the right
  * change, and the tables in `test/integration/modules/client/operations` cover the other states.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

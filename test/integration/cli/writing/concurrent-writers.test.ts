@@ -1,13 +1,14 @@
 /** Many processes write to one file concurrently, and some are killed. No entry is lost, duplicated or incomplete. */
+
 import assert from 'node:assert/strict';
 import { spawn, type ChildProcess } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { checkDraft, cleanDraft } from '../../../../core/markdown/draft';
-import { diagnose } from '../../../../core/markdown/diagnose';
-import { parseContext } from '../../../../core/markdown/parse';
 import { addEntry } from '../../../../core/client/project/context-file';
 import { projectPaths } from '../../../../core/client/project/project-directory';
+import { diagnose } from '../../../../core/markdown/diagnose';
+import { checkDraft, cleanDraft } from '../../../../core/markdown/draft';
+import { parseContext } from '../../../../core/markdown/parse';
 import { ctx, removeTempDirs, tempDir, until, userEnv } from '../../../support/processes';
 import { scaled } from '../../../support/scale';
 

@@ -1,4 +1,5 @@
 /** `ctx add --edit`, `ctx edit`, `ctx delete`, and what `ctx share` and `ctx sync` say, without a terminal. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,6 +2,7 @@
  * Shared entries refer to each other only by ID. Titles are written to the project's files and looked up for display,
  * and retracting an entry lists its copies.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -10,12 +11,12 @@ import type { MarkReport } from '../../../../core/protocol/responses';
 import { changeAccess, listedClients } from '../../../support/access';
 import { startAgent } from '../../../support/agent-client';
 import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
-import { visitPage } from '../../../support/web-ui-client';
 import { operate } from '../../../support/people';
 import { removeTempDirs, until } from '../../../support/processes';
 import { type CliProject, connect, logOf, newProject, succeeded } from '../../../support/projects';
 import { unpackReleasedProgram } from '../../../support/released';
 import { runCommand } from '../../../support/run-command';
+import { visitPage } from '../../../support/web-ui-client';
 
 describe('references between entries', () => {
   let hub: HubProcess;

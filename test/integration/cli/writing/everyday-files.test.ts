@@ -1,4 +1,5 @@
 /** Tests commands with files as spreadsheets and rule generators write them. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

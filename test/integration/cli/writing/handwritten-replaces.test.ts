@@ -1,4 +1,5 @@
 /** Sharing a handwritten `Replaces` field retires the old entry in its file, as `--replaces` does. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,6 +2,7 @@
  * Tests `ctx init`, `add`, `list`, `show` and `search` the way users and agents run them, checking exit codes, output
  * and files.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Tests that a link from an entry's file to its neighbor still leads there after the entry is shared. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** A file that a sparse checkout leaves out looks missing. Creating it would replace the committed one. */
+
 import assert from 'node:assert/strict';
 import { clone, commit, git } from '../../../support/git';
 import { hasGit, removeTempDirs } from '../../../support/processes';

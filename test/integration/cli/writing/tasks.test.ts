@@ -1,4 +1,5 @@
 /** `ctx task`, as a script would use it. */
+
 import assert from 'node:assert/strict';
 import { removeTempDirs, withSlashes } from '../../../support/processes';
 import { newProject, succeeded } from '../../../support/projects';

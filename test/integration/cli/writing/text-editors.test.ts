@@ -1,4 +1,5 @@
 /** Which editor `ctx add --edit` and `ctx edit` open, and what they do with the draft. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

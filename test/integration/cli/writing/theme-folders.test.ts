@@ -1,4 +1,5 @@
 /** Entries that the original ctx has moved to `.context/decisions/`, `learnings/` and `conventions/`. */
+
 import assert from 'node:assert/strict';
 import { removeTempDirs } from '../../../support/processes';
 import { newProject, succeeded } from '../../../support/projects';

@@ -1,4 +1,5 @@
 /** The prompts and the editor of `ctx add`, `ctx edit` and `ctx delete`, in a pseudo-terminal. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { RemoteClock } from '../../../support/clocks';

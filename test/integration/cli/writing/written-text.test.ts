@@ -1,4 +1,5 @@
 /** Sends generated Markdown through each way of writing, reads it in another project, and deletes it again. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

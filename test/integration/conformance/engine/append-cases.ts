@@ -1,15 +1,16 @@
 /** Conformance cases that check the results of publishing and the state of the log afterward. */
+
 import assert from 'node:assert/strict';
-import type { Mark, StampedEntry } from '../../../../core/entry/entry';
 import { HubError } from '../../../../core/base/errors';
-import { computeEmptyLogDigest } from '../../../../core/protocol/log-line';
-import { ChainChecker } from '../../../../hub/store/integrity/hash-chain';
+import type { Mark, StampedEntry } from '../../../../core/entry/entry';
 import { sha256 } from '../../../../core/machine/files/sha256';
-import { accepted, entry, publish } from '../../../support/entries';
-import type { InLab } from './engine-conformance';
+import { computeEmptyLogDigest } from '../../../../core/protocol/log-line';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { markEntries, OPERATOR } from '../../../../hub/engine/mark-entries';
 import { proposeEntries } from '../../../../hub/engine/propose-entries';
+import { ChainChecker } from '../../../../hub/store/integrity/hash-chain';
+import { accepted, entry, publish } from '../../../support/entries';
+import type { InLab } from './engine-conformance';
 import { Recorder } from './recorder';
 
 const PUBLISHERS = 16;

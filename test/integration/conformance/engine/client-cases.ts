@@ -2,6 +2,7 @@
  * Conformance cases for clients: registration is durable, revocation is permanent, and a project can have only one
  * active client with a given name.
  */
+
 import assert from 'node:assert/strict';
 import type { CommandResult } from '../../../../hub/state/commands';
 import { entry, publish, record } from '../../../support/entries';
@@ -82,8 +83,10 @@ export function clientCases(inLab: InLab): void {
     inLab(async (lab, opened) => {
       const day = '2026-02-01';
       const invitation = {
-        ...{ id: 'e'.repeat(16), token_digest: 'ab'.repeat(32) },
-        ...{ created_at: AT, expires_at: '2026-02-08T00:00:00.000Z' },
+        id: 'e'.repeat(16),
+        token_digest: 'ab'.repeat(32),
+        created_at: AT,
+        expires_at: '2026-02-08T00:00:00.000Z',
       };
       const join = (id: string): Promise<CommandResult> => {
         const machine = { id: id.repeat(16), name: 'laptop', token_digest: 'cd'.repeat(32), joined_at: AT };

@@ -2,11 +2,12 @@
  * Conformance cases for power failures: acknowledged entries survive, rejected entries never appear, and retries are
  * idempotent.
  */
+
 import assert from 'node:assert/strict';
+import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { scaled } from '../../../support/scale';
 import type { InLab } from './engine-conformance';
 import type { EngineLab } from './engine-lab';
-import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { Recorder } from './recorder';
 
 const PUBLISHERS = 5;

@@ -2,11 +2,12 @@
  * The conformance suite that every engine must pass. The suite covers the guarantees for `propose`, the log reader and
  * clients. Each engine's test file calls {@link engineConformance} with its own test harness, called a lab.
  */
-import type { EngineLab, MakeLab } from './engine-lab';
+
 import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { appendCases } from './append-cases';
 import { clientCases } from './client-cases';
 import { crashCases } from './crash-cases';
+import type { EngineLab, MakeLab } from './engine-lab';
 import { faultCases } from './fault-cases';
 import { readCases } from './read-cases';
 

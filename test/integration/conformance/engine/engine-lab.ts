@@ -1,4 +1,5 @@
 /** The harness that the conformance suite uses to open an engine, crash it, inject faults and read its log. */
+
 import type { LogEngine } from '../../../../hub/engine/log-engine';
 import type { NodeLog } from '../../../support/history';
 

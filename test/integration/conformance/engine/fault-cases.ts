@@ -2,12 +2,13 @@
  * Conformance cases for full or failing disks: writes are either rejected or reported as having an unknown outcome, and
  * reads keep working.
  */
+
 import assert from 'node:assert/strict';
 import { HubError, type ErrorCode } from '../../../../core/base/errors';
+import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { entry, publish } from '../../../support/entries';
 import type { InLab } from './engine-conformance';
 import type { EngineLab, LabFaults } from './engine-lab';
-import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { Recorder } from './recorder';
 
 function faultsOf(lab: EngineLab): LabFaults | undefined {

@@ -1,4 +1,5 @@
 /** Wraps a disk to inject faults: a full disk, one failed sync, or total failure. */
+
 import type { Disk, DiskFile } from '../../../../hub/data-dir/disk';
 import { errno } from '../../../support/simulated-disk';
 import type { LabFaults } from './engine-lab';

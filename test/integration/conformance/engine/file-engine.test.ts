@@ -1,9 +1,10 @@
 /** Runs the conformance suite against the file engine, on a fault-injecting simulated disk and on the real disk. */
+
 import fs from 'node:fs';
 import path from 'node:path';
+import { nodeDisk } from '../../../../hub/data-dir/disk';
 import { openFileEngine } from '../../../../hub/engine/file-engine';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
-import { nodeDisk } from '../../../../hub/data-dir/disk';
 import type { LoggedLine } from '../../../support/history';
 import { tempDir } from '../../../support/processes';
 import { seeded, SimulatedDisk } from '../../../support/simulated-disk';

@@ -1,12 +1,13 @@
 /** Tests two edge cases in a three-node cluster: overload, and commands that one outdated node doesn't support. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../../../core/base/errors';
+import { MAX_QUEUED_BYTES } from '../../../../hub/engine/batch';
+import { freePorts } from '../../../support/cluster-processes';
 import { entry, publish, record } from '../../../support/entries';
 import { LabNode } from '../../../support/lab-node';
-import { freePorts } from '../../../support/cluster-processes';
-import { MAX_QUEUED_BYTES } from '../../../../hub/engine/batch';
 import { removeTempDirs, tempDir, until } from '../../../support/processes';
 
 const MIB = 1024 * 1024;

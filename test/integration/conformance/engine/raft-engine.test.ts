@@ -2,16 +2,17 @@
  * Runs the conformance suite against the Raft engine, as a single node and as the leader of three nodes. The raft-log
  * tests cover disk failures.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
-import type { LoggedLine, NodeLog } from '../../../support/history';
-import { fullScale } from '../../../support/scale';
+import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { freePorts } from '../../../support/cluster-processes';
+import type { LoggedLine, NodeLog } from '../../../support/history';
 import { LabNode } from '../../../support/lab-node';
 import { tempDir, until } from '../../../support/processes';
+import { fullScale } from '../../../support/scale';
 import { engineConformance } from './engine-conformance';
 import type { EngineLab } from './engine-lab';
-import type { LogEngine } from '../../../../hub/engine/log-engine';
 
 function linesOf(file: string): readonly LoggedLine[] {
   return fs

@@ -1,14 +1,15 @@
 /** Conformance cases for log readers. The feed relies only on these guarantees. */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
+import { sha256 } from '../../../../core/machine/files/sha256';
 import { computeEmptyLogDigest } from '../../../../core/protocol/log-line';
+import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { findLastBefore } from '../../../../hub/server/line-filter';
 import type { LogLine } from '../../../../hub/store/log-reader';
-import { sha256 } from '../../../../core/machine/files/sha256';
 import { entry, publish } from '../../../support/entries';
 import { scaled } from '../../../support/scale';
 import type { InLab } from './engine-conformance';
-import type { LogEngine } from '../../../../hub/engine/log-engine';
 
 const ENTRIES = 150;
 

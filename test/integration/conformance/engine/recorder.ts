@@ -1,10 +1,11 @@
 /** Publishers and listeners that record their requests, responses and received entries for the history checker. */
+
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
 import type { StampedEntry } from '../../../../core/entry/entry';
-import { checkHistory, type Listening, type NodeLog, type Operation, type Told } from '../../../support/history';
-import { entry, publish } from '../../../support/entries';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
+import { entry, publish } from '../../../support/entries';
+import { checkHistory, type Listening, type NodeLog, type Operation, type Told } from '../../../support/history';
 
 export class Recorder {
   private readonly operations: Operation[] = [];
@@ -55,7 +56,10 @@ export class Recorder {
     }
   }
 
-  /** Records all entries committed from now on. @returns a function that stops recording */
+  /**
+   * Records all entries committed from now on.
+   * @returns a function that stops recording
+   */
   listen(engine: LogEngine, client: string): () => void {
     const seen: { sequence: number; id: string }[] = [];
     this.listeners.push({ client, after: engine.head().sequence, seen });

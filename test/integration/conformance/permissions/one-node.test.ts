@@ -1,4 +1,5 @@
 /** Runs the permissions table (T24) against a single hub. The cluster and PostgreSQL suites run the same table. */
+
 import { onLayout } from '../../../support/deployments';
 import { rightsTable } from '../../../support/permissions-table';
 

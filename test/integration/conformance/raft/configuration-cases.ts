@@ -1,4 +1,5 @@
 /** Runs the `confchange` cases, which apply a series of commands to one configuration. */
+
 import {
   allMembers,
   applyConfigurationChange,

@@ -1,4 +1,5 @@
 /** Formats values from our Raft implementation the way the data-driven test files expect. */
+
 import type { Configuration } from '../../../../hub/cluster/raft/configuration';
 import type {
   RaftEntry,

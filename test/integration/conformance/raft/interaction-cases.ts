@@ -1,4 +1,5 @@
 /** Runs the `interaction` cases, which deliver or drop a cluster's messages one by one. */
+
 import { allMembers, EMPTY_CONFIGURATION, type ConfigurationChange } from '../../../../hub/cluster/raft/configuration';
 import type { EntryContent, LogPosition, Message, Snapshot } from '../../../../hub/cluster/raft/message';
 import type { RaftLimits } from '../../../../hub/cluster/raft/state';

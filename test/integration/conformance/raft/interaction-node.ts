@@ -2,6 +2,7 @@
  * A server for the `interaction` cases, consisting of the consensus core, an in-memory disk and a state machine that is
  * just a counter.
  */
+
 import { EMPTY_CONFIGURATION, type Configuration } from '../../../../hub/cluster/raft/configuration';
 import {
   type RaftEntry,
@@ -11,8 +12,8 @@ import {
   type Message,
   type Snapshot,
 } from '../../../../hub/cluster/raft/message';
-import type { RaftOptions } from '../../../../hub/cluster/raft/state';
 import { type Output, type Persist, RawNode } from '../../../../hub/cluster/raft/raw-node';
+import type { RaftOptions } from '../../../../hub/cluster/raft/state';
 import {
   describeEntry,
   describeHardState,

@@ -1,4 +1,5 @@
 /** Runs the `quorum` cases, which evaluate the `committed` and `vote` commands for a set of voters. */
+
 import { EMPTY_CONFIGURATION, quorumIndex, quorumVote } from '../../../../hub/cluster/raft/configuration';
 import { type Case, valuesOf } from './data-driven';
 

@@ -2,13 +2,14 @@
  * Runs the data-driven test cases of etcd-io/raft (Apache-2.0) against our implementation. They aren't in this
  * repository. Set `RAFT_TESTDATA` to a checkout of the commit that the `conformance` job in ci.yml pins.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { noteFigures } from '../../../support/reliability';
 import { configurationRunner } from './configuration-cases';
 import { meaning, parseCases, type Case } from './data-driven';
 import { InteractionCluster, outOfScope } from './interaction-cases';
-import { noteFigures } from '../../../support/reliability';
 import { runQuorumCase } from './quorum-cases';
 
 const folder = path.resolve(process.env['RAFT_TESTDATA'] ?? path.join('..', 'shared', 'raft-conformance'));

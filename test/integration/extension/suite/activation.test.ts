@@ -1,6 +1,7 @@
 /**
  * Tests that the extension installs and activates in a real extension host, and registers everything in its manifest.
  */
+
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import * as z from 'zod';

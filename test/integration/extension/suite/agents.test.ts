@@ -1,4 +1,5 @@
 /** AI agent support: the MCP servers for agents in VS Code, and the setup files for external agents. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

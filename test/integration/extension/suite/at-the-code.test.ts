@@ -1,4 +1,5 @@
 /** The entries that an open file shows: in lenses, and on hover. The workbench suite tests the decorations. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import * as vscode from 'vscode';

@@ -1,4 +1,5 @@
 /** A checklist has its items and their check marks from the moment that it accepts input. */
+
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { SHOW_ALL } from '../../../../extension/feed/feed-filter';

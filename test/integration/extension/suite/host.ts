@@ -1,10 +1,11 @@
 /** Helpers that give tests inside the extension host access to the extension, its projects and a shared hub. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import * as vscode from 'vscode';
-import type { ExtensionParts } from '../../../../extension/extension';
 import { projectPaths, type ProjectPaths } from '../../../../core/client/project/project-directory';
+import type { ExtensionParts } from '../../../../extension/extension';
 import { until } from '../../../support/processes';
 
 export function activateExtension(): Thenable<ExtensionParts> {

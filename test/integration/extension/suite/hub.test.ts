@@ -1,4 +1,5 @@
 /** VS Code starts the local hub and connects the workspace's projects to it without asking for a token. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Called by the extension host: runs every `*.test.js` in this folder and writes the counts for the runner. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { format } from 'node:util';

@@ -1,6 +1,7 @@
 /**
  * Tests the language server's editor features: symbols, folding, diagnostics, quick fixes, new entries and CodeLens.
  */
+
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { until } from '../../../support/processes';

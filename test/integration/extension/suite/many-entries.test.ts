@@ -2,11 +2,15 @@
  * Measures extension host latency with 10,000 entries from 30 projects. The best of several runs is used, because the
  * machine may be busy.
  */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { v7 as uuid } from 'uuid';
-import { ENTRY_TYPES } from '../../../../core/entry/entry';
+import { Catalog } from '../../../../core/client/catalog/catalog';
+import { projectPaths } from '../../../../core/client/project/project-directory';
+import { readProjectName } from '../../../../core/client/state/connection-file';
 import { openSession } from '../../../../core/client/transport/hub-session';
+import { ENTRY_TYPES } from '../../../../core/entry/entry';
 import { parseQuery } from '../../../../core/search/search';
 import { registerClient, startHub, type HubProcess } from '../../../support/hub-process';
 import { removeTempDirs, until } from '../../../support/processes';
@@ -15,9 +19,6 @@ import { makeProject } from '../support/fixture';
 import { shareAs } from '../support/team-hub';
 import { closeOpened, extensionApi, homeDir, isLive, openProject, project, run } from './host';
 import { say } from './say';
-import { Catalog } from '../../../../core/client/catalog/catalog';
-import { projectPaths } from '../../../../core/client/project/project-directory';
-import { readProjectName } from '../../../../core/client/state/connection-file';
 
 const PROJECTS = 30;
 const ENTRIES_OF_EACH = 334;

@@ -1,4 +1,5 @@
 /** A repository's decision records, without a `.context` folder or a hub. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Rule diagnostics in a multi-root workspace, in a project that has no hub. The language server has its own tests. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import * as vscode from 'vscode';

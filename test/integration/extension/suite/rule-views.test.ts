@@ -1,4 +1,5 @@
 /** The rule views in a multi-root workspace. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

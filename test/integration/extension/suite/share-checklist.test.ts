@@ -1,4 +1,5 @@
 /** Drafts from selected code, and sharing existing entries through the checklist, in a multi-root workspace. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -8,11 +9,11 @@ import { projectPaths, type ProjectPaths } from '../../../../core/client/project
 import { ENTRY_TYPES } from '../../../../core/entry/entry';
 import { parseContext } from '../../../../core/markdown/parse';
 import { parseQuery } from '../../../../core/search/search';
-import { entryUri } from '../../../../extension/feed/entry-uri';
 import { createEntryLoader } from '../../../../extension/feed/entry-renderer';
+import { entryUri } from '../../../../extension/feed/entry-uri';
 import { toUnsharedRow } from '../../../../extension/feed/needs-you-items';
-import { logOf } from '../../../support/projects';
 import { until } from '../../../support/processes';
+import { logOf } from '../../../support/projects';
 import { story } from '../../../support/story';
 import { makeProject } from '../support/fixture';
 import { hubDataDir } from '../support/hub';

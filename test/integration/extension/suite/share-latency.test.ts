@@ -1,6 +1,7 @@
 /**
  * Measures how long a shared entry takes to appear in another project's feed, including the time spent in the editor.
  */
+
 import assert from 'node:assert/strict';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';

@@ -2,26 +2,27 @@
  * Tests the main use case: an entry shared in one project appears in another project's feed. The tests run the
  * extension's commands in one window with two projects.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { v7 as uuid } from 'uuid';
 import * as vscode from 'vscode';
+import { flagEntry, retractVersions } from '../../../../core/client/operations/flag-and-retract';
+import type { ShareOutcome } from '../../../../core/client/operations/queue-and-send';
+import { sha256 } from '../../../../core/machine/files/sha256';
 import { deriveRevisionId } from '../../../../core/markdown/model';
 import { parseContext } from '../../../../core/markdown/parse';
 import { formatToken } from '../../../../core/protocol/token';
-import { sha256 } from '../../../../core/machine/files/sha256';
-import { flagEntry, retractVersions } from '../../../../core/client/operations/flag-and-retract';
-import type { ShareOutcome } from '../../../../core/client/operations/queue-and-send';
-import { shareEntry } from '../../../support/send-entries';
+import type { ExtensionParts } from '../../../../extension/extension';
 import { entryUri } from '../../../../extension/feed/entry-uri';
 import { reopenPreviewTabs } from '../../../../extension/feed/open-pages';
 import { until } from '../../../support/processes';
 import { secretSamples } from '../../../support/secret-samples';
+import { shareEntry } from '../../../support/send-entries';
 import { story } from '../../../support/story';
-import type { ExtensionParts } from '../../../../extension/extension';
-import { readHub, stopHub } from '../support/hub';
 import { makeProject } from '../support/fixture';
+import { readHub, stopHub } from '../support/hub';
 import {
   answerUntilDone,
   closeOpened,

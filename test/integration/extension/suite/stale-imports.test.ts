@@ -1,4 +1,5 @@
 /** Tests that the editor reports an imported file that has changed, in a project with one file per entry. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -2,6 +2,7 @@
  * Tests hub connections from inside VS Code, which patches Node's `http` module. The hub's identity must still be
  * verified, and each session must use a single connection.
  */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import v8 from 'node:v8';

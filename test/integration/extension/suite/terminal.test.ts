@@ -1,4 +1,5 @@
 /** The `ctx` command is available in VS Code's integrated terminals, and does not shadow other programs. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

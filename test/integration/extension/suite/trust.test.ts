@@ -1,4 +1,5 @@
 /** The extension never silently uses a connection file that was created elsewhere or is tracked by Git. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

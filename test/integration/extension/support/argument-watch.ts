@@ -1,4 +1,5 @@
 /** Watches the command lines of all processes for a secret, as any other user of the machine could. Linux only. */
+
 import fs from 'node:fs';
 
 const EVERY_MS = 10;

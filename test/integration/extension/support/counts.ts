@@ -1,4 +1,5 @@
 /** The result of a test run. */
+
 import fs from 'node:fs';
 import * as z from 'zod';
 

@@ -2,6 +2,7 @@
  * Runs the suite in a desktop VS Code downloaded by `@vscode/test-electron`, for machines that can't run the VS Code
  * server from npm. Without internet access, the suite is skipped, unless it runs in CI or $VSCODE_VERSION asks for it.
  */
+
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';

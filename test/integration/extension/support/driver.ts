@@ -1,4 +1,5 @@
 /** Simulates a user who types, clicks and reads the screen in a VS Code window. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import type { FrameLocator, Locator, Page } from 'playwright-core';

@@ -1,4 +1,5 @@
 /** Projects that tests open in a VS Code window. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 

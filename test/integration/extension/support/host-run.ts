@@ -1,12 +1,13 @@
 /** Runs the suite inside the extension host of a real VS Code, with the development tree or an installed VSIX. */
+
 import { EventEmitter, once } from 'node:events';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { format } from 'node:util';
 import type { Page } from 'playwright-core';
-import { freePort } from './hub';
 import { readCounts, type Counts } from './counts';
+import { freePort } from './hub';
 import { RESUME_DRAWING } from './lean-workbench';
 import { SUITE_LINE } from './suite-line';
 import { openWorkbench, within, type ServerInstall } from './workbench';

@@ -1,4 +1,5 @@
 /** Finds and controls the hub that the extension started, using the hub's data directory. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';

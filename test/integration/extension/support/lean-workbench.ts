@@ -1,4 +1,5 @@
 /** Leaves out the parts of VS Code and the browser that no test looks at, and that would take most of the CPU time. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 
@@ -15,7 +16,10 @@ const BUILT_IN_EXTENSIONS = [
   'yaml',
 ];
 
-/** Fills a folder with links to the built-in extensions that the tests need. @returns the server's arguments */
+/**
+ * Fills a folder with links to the built-in extensions that the tests need.
+ * @returns the server's arguments
+ */
 export function linkBuiltInExtensions(serverMain: string, folder: string): string[] {
   const source = path.resolve(serverMain, '../../extensions');
   for (const name of BUILT_IN_EXTENSIONS) fs.symlinkSync(path.join(source, name), path.join(folder, name));

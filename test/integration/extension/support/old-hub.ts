@@ -1,6 +1,7 @@
 /**
  * Simulates a local hub left running after an extension update, using the current bundles with an older version number.
  */
+
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';

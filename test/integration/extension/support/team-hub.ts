@@ -1,13 +1,14 @@
 /**
  * A team hub that appears to be on another machine. Tests can share entries from other projects and read the hub's log.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { v7 as uuid } from 'uuid';
 import * as z from 'zod';
-import type { EntryType } from '../../../../core/entry/entry';
 import { MAX_BATCH_ENTRIES } from '../../../../core/base/limits';
 import { openSession } from '../../../../core/client/transport/hub-session';
+import type { EntryType } from '../../../../core/entry/entry';
 import { registerClient, startHub, type HubProcess } from '../../../support/hub-process';
 
 const line = z.looseObject({ id: z.string(), type: z.string(), origin: z.string(), content: z.string() });

@@ -1,4 +1,5 @@
 /** The settings that the runner passes to the UI tests, which run in a separate mocha process. */
+
 import * as z from 'zod';
 
 const setup = z.object({

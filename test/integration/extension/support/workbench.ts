@@ -2,6 +2,7 @@
  * A real VS Code workbench for tests. The VS Code server from npm runs as a separate process, and headless Chromium
  * pages act as its windows. All files, including the home directory, stay inside one temporary folder.
  */
+
 import { execFileSync, spawn, type ChildProcess, type ChildProcessByStdio } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';

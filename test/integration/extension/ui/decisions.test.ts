@@ -1,4 +1,5 @@
 /** Two users take a decision through its life in the workbench. Only Git runs outside it. */
+
 import assert from 'node:assert/strict';
 import type { Locator } from 'playwright-core';
 import { commit, git } from '../../../support/git';

@@ -1,4 +1,5 @@
 /** The first run in a default VS Code profile: untrusted folders, the details page and the walkthrough. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -8,10 +9,10 @@ import { until } from '../../../support/processes';
 import { story } from '../../../support/story';
 import { Driver } from '../support/driver';
 import { hubDataDir } from '../support/hub';
+import { shareEntry } from '../support/new-decision';
 import { shareAs } from '../support/team-hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
-import { shareEntry } from '../support/new-decision';
 
 interface Manifest {
   readonly contributes: { readonly walkthroughs: readonly { readonly steps: readonly { readonly title: string }[] }[] };

@@ -1,4 +1,5 @@
 /** UI tests of the feed and search with entries from many projects, using the packaged VSIX. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

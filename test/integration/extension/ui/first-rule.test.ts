@@ -1,4 +1,5 @@
 /** The first rules in a repository that has an AGENTS.md and no hub. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** The main job, from a fresh install of the VSIX: sharing a decision, and reading it in another project's feed. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -13,9 +14,9 @@ import { story } from '../../../support/story';
 import { formatAdr } from '../../../support/upstream';
 import { Driver, isIn } from '../support/driver';
 import { freePort, readHub } from '../support/hub';
+import { continueInEditor, draftDecision, lastPrompt, shareEntry, typeEntry } from '../support/new-decision';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
-import { continueInEditor, draftDecision, lastPrompt, shareEntry, typeEntry } from '../support/new-decision';
 
 const TITLE = 'Pin httpx below 1.0 until the transport rewrite lands';
 const SHOP = {

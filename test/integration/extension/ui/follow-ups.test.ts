@@ -1,4 +1,5 @@
 /** In a linked worktree: the offers after correcting a flagged entry and deleting a replacement, and a flag's answer. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

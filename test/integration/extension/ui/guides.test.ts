@@ -1,4 +1,5 @@
 /** Searching and reading guides: first in a repository without any setup, and then through a hub that mirrors another project. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

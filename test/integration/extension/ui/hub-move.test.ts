@@ -1,4 +1,5 @@
 /** The owner of the editor's local hub follows it to a server, and the editor leaves the old copy alone. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { isProcessAlive } from '../../../../core/machine/files/platform';

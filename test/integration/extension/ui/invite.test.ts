@@ -1,4 +1,5 @@
 /** An owner invites a second user without a terminal, and the hub comes back for that user after a reboot. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -11,9 +12,9 @@ import { projectAt, succeeded } from '../../../support/projects';
 import { story } from '../../../support/story';
 import { Driver } from '../support/driver';
 import { freePort, killHub, readHub } from '../support/hub';
+import { shareEntry } from '../support/new-decision';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
-import { shareEntry } from '../support/new-decision';
 
 const START_DEADLINE_MS = 60_000;
 

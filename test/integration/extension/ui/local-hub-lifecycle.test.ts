@@ -1,6 +1,7 @@
 /**
  * UI tests of the local hub's lifecycle, using the packaged VSIX: extension update, reboot, manual stop and uninstall.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** From a fresh install to a hub, in a repository that has ADRs: reading them, mirroring them, and writing the next. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -10,9 +11,9 @@ import { story } from '../../../support/story';
 import { formatAdr, newUpstream, type Upstream } from '../../../support/upstream';
 import { Driver } from '../support/driver';
 import { freePort, hubDataDir, readHub } from '../support/hub';
+import { typeRecord } from '../support/new-decision';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
-import { typeRecord } from '../support/new-decision';
 
 const CRON = 'Run jobs with cron';
 const READ_DECORATIONS = `[...document.querySelectorAll('.view-line span')].map((span) => getComputedStyle(span, '::after').content).join()`;

@@ -1,4 +1,5 @@
 /** UI tests of links to an entry, links in an entry, the entries about a file, and typing into a draft. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import type { Locator } from 'playwright-core';

@@ -1,4 +1,5 @@
 /** A record's page in the workbench, and the ways that lead to it from the code. */
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import fs from 'node:fs';

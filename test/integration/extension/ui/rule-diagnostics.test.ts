@@ -1,4 +1,5 @@
 /** What a user sees of a rule while typing, in a nested project without a hub, first in Restricted Mode. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

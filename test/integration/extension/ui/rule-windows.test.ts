@@ -1,4 +1,5 @@
 /** The Rules view and rule pages in a multi-root window, before and after it is trusted, and in a window without a folder. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** A user turns on semantic search for the local hub from an empty search, with the real model. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -8,9 +9,9 @@ import { until } from '../../../support/processes';
 import { story } from '../../../support/story';
 import { Driver, isIn } from '../support/driver';
 import { freePort } from '../support/hub';
+import { shareEntry } from '../support/new-decision';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
-import { shareEntry } from '../support/new-decision';
 
 const UTC = 'Store timestamps in UTC';
 

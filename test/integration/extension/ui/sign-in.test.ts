@@ -1,4 +1,5 @@
 /** UI tests for company sign-in in a remote window, using the packaged VSIX and a real OpenID provider. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -30,7 +31,10 @@ story('company sign-in', function () {
 
   const getWaitingBox = () => editor.page.locator('.quick-input-widget:visible', { hasText: 'Finish Signing In' });
 
-  /** Confirms the hub and the provider. @returns the provider's page */
+  /**
+   * Confirms the hub and the provider.
+   * @returns the provider's page
+   */
   async function openProvider(): Promise<Page> {
     await editor.dialog(`Sign in to the hub at ${hub.address}?`).filter({ hasText: provider.url }).waitFor();
     await editor.page.context().clearCookies({ name: /^_session/ });

@@ -2,22 +2,23 @@
  * UI tests with a team hub, using the packaged VSIX: connecting, subscriptions, sharing a selection, feed paging, the
  * first-share prompt, an outage, and workspace folders on different hubs.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { formatInvitation, parseInvitation } from '../../../../core/protocol/invitation';
 import { buildInvitationLink } from '../../../../core/protocol/invitation-link';
-import { ctx, removeTempDirs, until, userEnv } from '../../../support/processes';
+import { filesWith } from '../../../support/files-with';
 import { registerClient } from '../../../support/hub-process';
 import { invited } from '../../../support/people';
+import { ctx, removeTempDirs, until, userEnv } from '../../../support/processes';
+import { story } from '../../../support/story';
 import { watchArguments } from '../support/argument-watch';
 import { Driver, isIn } from '../support/driver';
-import { filesWith } from '../../../support/files-with';
-import { story } from '../../../support/story';
 import { makeProject } from '../support/fixture';
 import { freePort, hubDataDir } from '../support/hub';
-import { startTeamHub, type TeamHub } from '../support/team-hub';
 import { continueInEditor, lastPrompt, shareEntry } from '../support/new-decision';
+import { startTeamHub, type TeamHub } from '../support/team-hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
 

@@ -1,4 +1,5 @@
 /** UI tests of two clones of one repository: each window shows the state that `ctx status` reports. */
+
 import assert from 'node:assert/strict';
 import { commit, edit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';

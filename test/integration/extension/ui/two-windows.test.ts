@@ -2,6 +2,7 @@
  * UI tests of the main workflow, using the packaged VSIX: starting a local hub, sharing a decision in one window,
  * reading it in another, and recovering from a crash and a reload.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -11,9 +12,9 @@ import { story } from '../../../support/story';
 import { Driver } from '../support/driver';
 import { makeProject } from '../support/fixture';
 import { freePort, killHub, readHub } from '../support/hub';
+import { draftDecision } from '../support/new-decision';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
-import { draftDecision } from '../support/new-decision';
 
 const STEP_DEADLINE_MS = 300_000;
 

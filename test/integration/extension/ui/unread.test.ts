@@ -1,4 +1,5 @@
 /** A teammate's changes reach a reader's window: what counts as unread, what each page says, and what writing shows. */
+
 import assert from 'node:assert/strict';
 import type { Locator } from 'playwright-core';
 import { writeProjectFile, writeRule } from '../../../support/followed-rules';

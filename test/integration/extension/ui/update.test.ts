@@ -1,4 +1,5 @@
 /** Updates the released extension to this version. Nothing that the old version set up may depend on its folder. */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

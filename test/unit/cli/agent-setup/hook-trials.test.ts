@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { type AgentName, AGENTS } from '../../../../core/client/agent-files/agent-configs';
 import { listTrials, runTrial } from '../../../../cli/agent-setup/hook-trials';
+import { type AgentName, AGENTS } from '../../../../core/client/agent-files/agent-configs';
 
 /** Returns the command that `ctx doctor` would use on Windows to try an agent's session hook. */
 function getWindowsHookCommand(name: AgentName): readonly string[] {

@@ -12,7 +12,10 @@ class History {
   private text = '';
   private count = 0;
 
-  /** Adds a chain of commits, of which the first has the given parents. @returns the number of the last commit */
+  /**
+   * Adds a chain of commits, of which the first has the given parents.
+   * @returns the number of the last commit
+   */
   add(branch: string, length: number, ...firstParents: readonly number[]): number {
     let parents = firstParents;
     for (let index = 0; index < length; index++) {

@@ -10,10 +10,21 @@ const BRANCH = 'ctx/update-rules';
 
 /** Returns a pull request that has the fields of every host. */
 const createPull = (number: number, branch: string, base: string, repository: string | null): object => ({
-  ...{ number, html_url: '', title: '', body: '', merged_at: null, base: { ref: base } },
+  number,
+  html_url: '',
+  title: '',
+  body: '',
+  merged_at: null,
+  base: { ref: base },
   head: { ref: branch, sha: '', repo: repository === null ? null : { full_name: repository } },
-  ...{ iid: number, web_url: '', description: '', sha: '', source_branch: branch, target_branch: base },
-  ...{ source_project_id: repository === 'Acme/Shop' ? 1 : 2, target_project_id: 1 },
+  iid: number,
+  web_url: '',
+  description: '',
+  sha: '',
+  source_branch: branch,
+  target_branch: base,
+  source_project_id: repository === 'Acme/Shop' ? 1 : 2,
+  target_project_id: 1,
 });
 
 const UNRELATED = [
@@ -30,10 +41,15 @@ describe('the code host of a job', () => {
 
   function detect(variables: Record<string, string>, apiPath = '', event: object = {}): CodeHost {
     const env = {
-      ...{ GITHUB_SERVER_URL: `${server.serverUrl}/`, GITHUB_API_URL: server.apiUrl + apiPath },
-      ...{ GITHUB_REPOSITORY: 'acme/shop', GITHUB_EVENT_PATH: path.join(server.dir, 'event.json') },
-      ...{ CI_API_V4_URL: server.apiUrl, CI_SERVER_URL: server.serverUrl, CI_PROJECT_ID: '1' },
-      ...{ CI_PROJECT_URL: `${server.serverUrl}/acme/shop`, ...variables },
+      GITHUB_SERVER_URL: `${server.serverUrl}/`,
+      GITHUB_API_URL: server.apiUrl + apiPath,
+      GITHUB_REPOSITORY: 'acme/shop',
+      GITHUB_EVENT_PATH: path.join(server.dir, 'event.json'),
+      CI_API_V4_URL: server.apiUrl,
+      CI_SERVER_URL: server.serverUrl,
+      CI_PROJECT_ID: '1',
+      CI_PROJECT_URL: `${server.serverUrl}/acme/shop`,
+      ...variables,
     };
     fs.writeFileSync(env.GITHUB_EVENT_PATH, JSON.stringify(event));
     return detectCodeHost({ env, signal: new AbortController().signal }, 'CTX_UPDATE_TOKEN');

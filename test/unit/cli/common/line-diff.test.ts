@@ -1,4 +1,5 @@
 /** The diff that dry runs, rule updates and MCP tools print. */
+
 import assert from 'node:assert/strict';
 import { formatLineDiff } from '../../../../cli/common/line-diff';
 

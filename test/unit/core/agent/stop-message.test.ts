@@ -1,4 +1,5 @@
 /** The stop hook's message has to say enough for an agent to fix each violation. */
+
 import assert from 'node:assert/strict';
 import { formatStopMessage } from '../../../../core/agent/stop-message';
 import { checkText } from '../../../../core/rules/check';

@@ -2,6 +2,7 @@
  * Compares the scanner with a full CommonMark parser (the oracle). Both must find the same headings, code, raw HTML,
  * horizontal rules and list items.
  */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { fromMarkdown } from 'mdast-util-from-markdown';

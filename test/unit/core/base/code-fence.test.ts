@@ -1,12 +1,13 @@
 /** Everything that skips code must agree on where the code is. */
+
 import assert from 'node:assert/strict';
 import { getTextBeforeFence, removeFenceLines } from '../../../../core/base/code-fence';
 import { lexEntry } from '../../../../core/entry/entry-tokens';
-import { getStaleNote, getSourcePath } from '../../../../core/text/parse';
-import { getDeclaredStage } from '../../../../core/entry/status';
 import { findRecordPath } from '../../../../core/entry/record-source';
+import { getDeclaredStage } from '../../../../core/entry/status';
 import { findLinkedPaths } from '../../../../core/markdown/linked-paths';
 import { findMisplacedSetting } from '../../../../core/rules/formats/unknown-settings';
+import { getStaleNote, getSourcePath } from '../../../../core/text/parse';
 
 const FENCES = {
   plain: ['```md', '```'],

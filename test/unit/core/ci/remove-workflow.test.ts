@@ -1,4 +1,5 @@
 /** Tests recognizing and removing the CI configuration that ctx wrote. */
+
 import assert from 'node:assert/strict';
 import { isGeneratedWorkflow, removeGitLabInclude } from '../../../../core/ci/remove-workflow';
 import {

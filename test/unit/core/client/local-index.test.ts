@@ -1,4 +1,5 @@
 /** The index of local entries can be deleted at any time without changing an answer. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -8,9 +9,9 @@ import { Outbox } from '../../../../core/client/outbox/outbox';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { createHubFolder, ensureHubFolder } from '../../../../core/client/state/hub-folder';
 import { parseQuery, searchInMemory } from '../../../../core/search/search';
+import { findBestLine } from '../../../../core/search/snippet';
 import { removeTempDirs, tempDir, userEnv } from '../../../support/processes';
 import { scaled } from '../../../support/scale';
-import { findBestLine } from '../../../../core/search/snippet';
 
 const WORDS = 'cache queue retry token parcel freight timeout max_retries C++ Zertifikatsverwaltung und'.split(' ');
 const QUERIES = ['retry timeout', 'parce', 'frieght', '"queue retry"', 'maxRetries', 'verwaltung', 'item7'];

@@ -1,4 +1,5 @@
 /** A listing of rules has each of the project's rules once, whatever other projects call theirs. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import os from 'node:os';

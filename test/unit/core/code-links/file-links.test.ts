@@ -1,4 +1,5 @@
 /** Tests how citations, `About` fields and paths tie a file to its entries. */
+
 import assert from 'node:assert/strict';
 import { findCitations, splitLines } from '../../../../core/code-links/citations';
 import { createCandidateTest, FileLinker } from '../../../../core/code-links/file-links';

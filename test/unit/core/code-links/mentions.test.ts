@@ -1,4 +1,5 @@
 /** Tests which entries a text mentions. */
+
 import assert from 'node:assert/strict';
 import { createMentionTest, Mentions } from '../../../../core/code-links/mentions';
 import { type EntryView, describeRecord } from '../../../../core/view/entry-view';

@@ -1,7 +1,8 @@
 /** All commands share one JSON output format and one mapping from errors to exit codes. */
+
 import assert from 'node:assert/strict';
-import { printError, formatJsonOutput } from '../../../../core/command-line/program';
 import { HubError } from '../../../../core/base/errors';
+import { printError, formatJsonOutput } from '../../../../core/command-line/program';
 import { QUIET_IO } from '../../../support/quiet-io';
 
 function ended(error: unknown, signal = QUIET_IO.signal): { exit: number; said: string } {

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
+import { ERROR_CODE_INFO, HubError, LOCAL_CODES, WIRE_CODES } from '../../../../core/base/errors';
+import { MAX_CONTENT_BYTES } from '../../../../core/base/limits';
 import {
   checkPublishedEntry,
   isClientName,
@@ -9,8 +11,6 @@ import {
   getTitle,
   type PublishedEntry,
 } from '../../../../core/entry/entry';
-import { ERROR_CODE_INFO, HubError, LOCAL_CODES, WIRE_CODES } from '../../../../core/base/errors';
-import { MAX_CONTENT_BYTES } from '../../../../core/base/limits';
 
 const entry = (more: Partial<PublishedEntry> = {}): PublishedEntry => ({
   id: 'e-1',

@@ -1,11 +1,12 @@
 /** A `**Status**` below an option's heading describes that option, not the entry. */
+
 import assert from 'node:assert/strict';
 import { getDeclaredStage } from '../../../../core/entry/status';
 import { applySplices } from '../../../../core/markdown/insert';
 import { setMetadataFields } from '../../../../core/markdown/metadata-fields';
-import { getField } from '../../../../core/text/parse';
-import { setStatusField } from '../../../../core/text/edit';
 import { parseContext } from '../../../../core/markdown/parse';
+import { setStatusField } from '../../../../core/text/edit';
+import { getField } from '../../../../core/text/parse';
 
 const OPTIONS = '### Option A: Kafka\n\n**Status**: Rejected\n\n### Option B: SQS\n\n**Status**: Chosen';
 const RETIRED = 'Retired on 2026-03-20';

@@ -1,4 +1,5 @@
 /** Which entries are unread, for the editor and for `ctx feed`. */
+
 import assert from 'node:assert/strict';
 import { type ArrivedEntry, createUnreadTest, type FeedReader, mergeReadMarks } from '../../../../core/entry/read-mark';
 

@@ -5,7 +5,10 @@ type Newest = NonNullable<StateFacts['newest']>;
 
 const stateOf = (facts: Partial<StateFacts>, newest: Partial<Newest> = {}): string =>
   getShareState({
-    ...{ isInFile: true, isRejected: false, match: 'none', isBasedOnNewest: false },
+    isInFile: true,
+    isRejected: false,
+    match: 'none',
+    isBasedOnNewest: false,
     newest: { isPending: false, isRetracted: false, isFromThisFolder: false, waitedMs: 0, ...newest },
     ...facts,
   });

@@ -8,7 +8,11 @@ import {
 } from '../../../../core/entry/untrusted-text';
 
 const entryOf = (content: string): UntrustedEntry => ({
-  ...{ type: 'decision', sequence: 12, origin: 'shop', client: 'ada@laptop', timestamp: '2026-12-17T09:00:00Z' },
+  type: 'decision',
+  sequence: 12,
+  origin: 'shop',
+  client: 'ada@laptop',
+  timestamp: '2026-12-17T09:00:00Z',
   content,
 });
 

@@ -1,4 +1,5 @@
 /** The address of a project's files, from its Git remote. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { findFilesUrl } from '../../../../core/git/code-host';

@@ -1,4 +1,5 @@
 /** Tests the form in which a project's `origin` remote is recorded. */
+
 import assert from 'node:assert/strict';
 import { isSameRepository, normalizeRemoteUrl } from '../../../../core/git/remote-url';
 

@@ -1,4 +1,5 @@
 /** Which files are guides, by default and with settings. */
+
 import assert from 'node:assert/strict';
 import { findGuides, listPages } from '../../../../core/guides/find-guides';
 import {

@@ -1,4 +1,5 @@
 /** A project's tree of guides. */
+
 import assert from 'node:assert/strict';
 import { buildGuideTree, findFrontPage, type GuideFolder } from '../../../../core/guides/guide-tree';
 

@@ -1,4 +1,5 @@
 /** A guide's title, its passage, and the line that a result points to. */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { formatFullGuide } from '../../../../core/agent/guide-results';

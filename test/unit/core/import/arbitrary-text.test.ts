@@ -2,6 +2,7 @@
  * `ctx import` never drops text silently: every word ends up either in an entry or in a passage that is reported as
  * skipped.
  */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { parseImportFile } from '../../../../core/import/parse-file';

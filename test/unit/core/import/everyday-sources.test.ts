@@ -1,10 +1,11 @@
 /** Tests importing records and rules whose titles, headings, locations or front matter are irregular. */
+
 import assert from 'node:assert/strict';
 import { getDeclaredStage } from '../../../../core/entry/status';
-import { classifyFieldName } from '../../../../core/records/formats/field-names';
-import { parseImportFile } from '../../../../core/import/parse-file';
-import type { ParsedEntry } from '../../../../core/records/formats/parsed-entries';
 import { isDefaultLocation } from '../../../../core/import/default-locations';
+import { parseImportFile } from '../../../../core/import/parse-file';
+import { classifyFieldName } from '../../../../core/records/formats/field-names';
+import type { ParsedEntry } from '../../../../core/records/formats/parsed-entries';
 
 const SECTIONS = '## Context\n\nLogins were lost.\n\n## Decision\n\nUse it.\n';
 

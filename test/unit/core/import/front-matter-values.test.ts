@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { readFrontMatter } from '../../../../core/records/formats/front-matter-fields';
 import { parseImportFile } from '../../../../core/import/parse-file';
+import { readFrontMatter } from '../../../../core/records/formats/front-matter-fields';
 import { formatRuleFile, toRuleDefinition } from '../../../../core/rules/formats/format-rule';
 import { parseRuleFile } from '../../../../core/rules/formats/rule-file';
 

@@ -1,4 +1,5 @@
 /** AsciiDoc and reStructuredText become the Markdown that shows the same words, code and links. */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { HubError } from '../../../../core/base/errors';

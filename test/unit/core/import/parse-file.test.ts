@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
-import type { ParsedEntry } from '../../../../core/records/formats/parsed-entries';
-import { parseImportFile } from '../../../../core/import/parse-file';
 import { isDefaultLocation } from '../../../../core/import/default-locations';
+import { parseImportFile } from '../../../../core/import/parse-file';
+import type { ParsedEntry } from '../../../../core/records/formats/parsed-entries';
 import { AGENT_BLOCK_BEGIN, formatAgentBlock, RULE_INDEX_MARKER } from '../../../../core/rules/base/agent-block';
 
 function only(file: string, lines: readonly string[]): ParsedEntry {

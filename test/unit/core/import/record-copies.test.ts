@@ -1,4 +1,5 @@
 /** An imported copy has the facts of its record, and an upgrade changes no copy. */
+
 import assert from 'node:assert/strict';
 import { createImportRecord } from '../../../../core/client/project/import-history';
 import { keepUnchangedCopies } from '../../../../core/client/project/unchanged-copies';

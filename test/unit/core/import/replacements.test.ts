@@ -1,13 +1,14 @@
 /** Replacements between imported decision records, and the statuses that they are read from. */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { getDeclaredStage } from '../../../../core/entry/status';
 import { convertSources, parseSource } from '../../../../core/import/convert-sources';
 import { linkReplacements } from '../../../../core/import/link-replacements';
+import { findSuccessorReference, findReplacedReferences } from '../../../../core/lifecycle/references';
 import { sha256 } from '../../../../core/machine/files/sha256';
 import { parseContext } from '../../../../core/markdown/parse';
 import { renderDraft } from '../../../../core/markdown/render';
-import { findSuccessorReference, findReplacedReferences } from '../../../../core/lifecycle/references';
 
 function convert(files: Readonly<Record<string, string>>) {
   const parsed = Object.entries(files).map(([source, text]) => parseSource({ source, text }, (file) => file in files));

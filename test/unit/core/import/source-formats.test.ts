@@ -1,8 +1,9 @@
 /** Tests importing the formats that teams use in practice. */
+
 import assert from 'node:assert/strict';
-import { findDate } from '../../../../core/markdown/dates';
 import { isDefaultLocation } from '../../../../core/import/default-locations';
 import { parseImportFile } from '../../../../core/import/parse-file';
+import { findDate } from '../../../../core/markdown/dates';
 
 const read = (file: string, ...lines: string[]): ReturnType<typeof parseImportFile> =>
   parseImportFile(file, lines.join('\n'));

@@ -1,4 +1,5 @@
 /** The stage, successor, number and author that each log gives its entries. */
+
 import assert from 'node:assert/strict';
 import { Lifecycles, type Version, type Versions } from '../../../../core/lifecycle/lifecycle';
 import { listReplacementChain } from '../../../../core/lifecycle/replacement-chain';
@@ -16,7 +17,11 @@ function replay(log: string, days = 0) {
     const statusText = STATUSES[status] ?? `Superseded by (${status.slice(1)}) on 2026-01-02`;
     const replaces = find('<') === undefined ? '' : `\n\n**Replaces**: (${find('<')?.replaceAll('+', '); (')})`;
     chain.push({
-      ...{ origin: 'shop', type: 'decision', sequence: index + 1, timestamp: '2026-01-01', received_at: '2026-01-01' },
+      origin: 'shop',
+      type: 'decision',
+      sequence: index + 1,
+      timestamp: '2026-01-01',
+      received_at: '2026-01-01',
       id: chain.length === 0 ? name : `${name}.${index}`,
       supersedes: chain.at(-1)?.id,
       client: `${find('@') ?? 'ada'}@laptop`,

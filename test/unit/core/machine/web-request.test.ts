@@ -1,4 +1,5 @@
 /** Tests requests to servers other than a hub, and the proxy settings that they share with connections to a hub. */
+
 import assert from 'node:assert/strict';
 import dns from 'node:dns';
 import { once } from 'node:events';

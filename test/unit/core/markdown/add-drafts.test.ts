@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
+import { HubError } from '../../../../core/base/errors';
+import type { EntryType } from '../../../../core/entry/entry';
 import { addDrafts, type AddOutcome, parseText } from '../../../../core/markdown/add-drafts';
 import type { Draft } from '../../../../core/markdown/model';
-import type { EntryType } from '../../../../core/entry/entry';
-import { HubError } from '../../../../core/base/errors';
 
 const FILES = [
   '',
@@ -19,7 +19,11 @@ const drafts = (type: EntryType): fc.Arbitrary<Draft[]> => {
   const date = fc.constantFrom('2026-01-01-120000', '2026-06-01-120000', '2027-01-01-120000');
   const fields = type === 'learning' ? { context: 'a b', lesson: 'c d', application: 'e f' } : {};
   const draft = fc.tuple(named, section, date).map(([[title, copy], where, when]) => ({
-    ...{ type, id: `${title}-${copy}`, title: TITLES[title] ?? '', date: when, fields },
+    type,
+    id: `${title}-${copy}`,
+    title: TITLES[title] ?? '',
+    date: when,
+    fields,
     ...(type === 'learning' ? {} : { section: where }),
   }));
   return fc.array(draft, { minLength: 1, maxLength: 8 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import { isEntryId } from '../../../../core/entry/entry';
 import { deriveId, isDerivedId } from '../../../../core/markdown/model';
 import { getEntryHeading } from '../../../../core/markdown/parse';
-import { isEntryId } from '../../../../core/entry/entry';
 import { sha256 } from '../../../support/sha256';
 
 const id = (project: string, type: 'decision' | 'task', heading: string): string =>

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import type { EntryType } from '../../../../core/entry/entry';
 import { diagnose } from '../../../../core/markdown/diagnose';
 import { parseContext } from '../../../../core/markdown/parse';
-import type { EntryType } from '../../../../core/entry/entry';
 import { fixtures, longLivedFixtures } from '../../../support/samples';
 
 /** Lists the problems in order, as `code: text at its position`. */

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
+import { HubError } from '../../../../core/base/errors';
+import { checkContent, ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
 import { getTypeInfo } from '../../../../core/entry/entry-types';
 import { checkDraft, cleanDraft, parseContent, getParsedTitle } from '../../../../core/markdown/draft';
 import { isPlaceholder } from '../../../../core/markdown/fields';
-import { toFieldKey } from '../../../../core/text/labels';
 import { applySplice, insertEntry } from '../../../../core/markdown/insert';
 import type { Draft } from '../../../../core/markdown/model';
 import { parseContext } from '../../../../core/markdown/parse';
-import { checkContent, ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
-import { HubError } from '../../../../core/base/errors';
+import { toFieldKey } from '../../../../core/text/labels';
 
 function draft(type: EntryType, more: Partial<Draft> = {}): Draft {
   const fields = Object.fromEntries(getTypeInfo(type).requiredFields.map((field) => [field, `About ${field}`]));

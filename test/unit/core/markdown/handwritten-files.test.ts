@@ -1,9 +1,10 @@
 /** Handwritten text in a `.context` file is either parsed as an entry or reported with a suggested fix. */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
+import type { EntryType } from '../../../../core/entry/entry';
 import { diagnose } from '../../../../core/markdown/diagnose';
 import { parseContext } from '../../../../core/markdown/parse';
-import type { EntryType } from '../../../../core/entry/entry';
 
 /** Sample text for each entry type. `§` is a placeholder for a unique word. */
 const TEXTS: Readonly<Record<EntryType, readonly string[]>> = {

@@ -1,11 +1,12 @@
 /** Adding an entry only inserts text. All existing bytes stay the same, and the other entries are parsed as before. */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
+import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
 import { applySplice, insertEntry } from '../../../../core/markdown/insert';
 import type { Draft } from '../../../../core/markdown/model';
 import { parseContext } from '../../../../core/markdown/parse';
 import { getFileTemplate } from '../../../../core/markdown/render';
-import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
 import { fixtures, longLivedFixtures, type SampleFile } from '../../../support/samples';
 
 const FIELDS: Readonly<Record<EntryType, Record<string, string>>> = {

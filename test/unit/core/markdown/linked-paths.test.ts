@@ -1,4 +1,5 @@
 /** Which text in an entry counts as a path, and where a code host link may lead. */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { addLinkFolder, formatFileVia, parseFileVia } from '../../../../core/entry/file-via';

@@ -1,12 +1,13 @@
 /** Two versions of a `.context` file are merged entry by entry, without losing, mixing or duplicating entries. */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
+import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
 import { applySplices, insertEntries, setTaskState } from '../../../../core/markdown/insert';
 import { mergeContext, type MergeLines } from '../../../../core/markdown/merge';
 import type { Draft } from '../../../../core/markdown/model';
 import { parseContext } from '../../../../core/markdown/parse';
 import { getFileTemplate } from '../../../../core/markdown/render';
-import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
 
 /** Combines two versions of an entry, using Git conflict markers. */
 const conflict: MergeLines = (_base, ours, theirs) => ({
@@ -23,7 +24,10 @@ const FIELDS = {
 };
 
 const draftOf = (type: EntryType, id: string, day: number): Draft => ({
-  ...{ type, id, title: `Entry ${id}`, date: `2026-06-${String(day).padStart(2, '0')}-120000` },
+  type,
+  id,
+  title: `Entry ${id}`,
+  date: `2026-06-${String(day).padStart(2, '0')}-120000`,
   fields: type === 'decision' || type === 'learning' ? FIELDS : {},
 });
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { fromMarkdown } from 'mdast-util-from-markdown';
-import { parseContext } from '../../../../core/markdown/parse';
-import type { ContextDocument } from '../../../../core/markdown/model';
 import type { EntryType } from '../../../../core/entry/entry';
+import type { ContextDocument } from '../../../../core/markdown/model';
+import { parseContext } from '../../../../core/markdown/parse';
 import { fixtures, longLivedFixtures, type SampleFile } from '../../../support/samples';
 
 function fixture(name: string): { text: string; document: ContextDocument } {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import { HubError } from '../../../../core/base/errors';
 import { applySplice, findTask, type IdentifiedTask, setTaskState } from '../../../../core/markdown/insert';
 import { parseContext } from '../../../../core/markdown/parse';
-import { HubError } from '../../../../core/base/errors';
 
 const TEXT = [
   '# Tasks',

@@ -1,4 +1,5 @@
 /** What every form of a page keeps and leaves out. */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { buildPage } from '../../../../core/page/build-page';

@@ -1,11 +1,12 @@
 /** Where the links in a guide or a record lead, from its file to its page. */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
+import { formatGuideLink, parseGuideLink } from '../../../../core/guides/guide-link';
 import { parseGuide } from '../../../../core/guides/parse-guide';
 import { describeGuideText, resolvePathTargets } from '../../../../core/machine/cache-db/path-targets';
 import { buildPage } from '../../../../core/page/build-page';
 import { printHtml } from '../../../../core/page/print-html';
-import { formatGuideLink, parseGuideLink } from '../../../../core/guides/guide-link';
 
 const HOST = 'https://github.com/acme/shop/blob/main/';
 

@@ -1,4 +1,5 @@
 /** What a page may leave out of an entry's text, or change in it. */
+
 import assert from 'node:assert/strict';
 import { Lexer } from 'marked';
 import { lexEntry } from '../../../../core/entry/entry-tokens';

@@ -1,4 +1,5 @@
 /** Links to Google documents have parameters that look like secrets. */
+
 import assert from 'node:assert/strict';
 import { findSecret } from '../../../../core/protocol/secret-scanner';
 

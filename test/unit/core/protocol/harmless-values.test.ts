@@ -1,4 +1,5 @@
 /** Each kind of harmless text comes with real secrets that have the same shape. */
+
 import assert from 'node:assert/strict';
 import { findSecret, findSecrets } from '../../../../core/protocol/secret-scanner';
 import { secretSamples } from '../../../support/secret-samples';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { assertFast } from '../../../support/rules';
 import { HubError } from '../../../../core/base/errors';
 import { MAX_JSON_VALUES, parseStrictJson } from '../../../../core/protocol/strict-json';
+import { assertFast } from '../../../support/rules';
 
 const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);
 

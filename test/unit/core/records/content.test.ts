@@ -3,10 +3,6 @@ import fc from 'fast-check';
 import { checkContent } from '../../../../core/entry/entry';
 import { getDisplayedBody } from '../../../../core/entry/entry-tokens';
 import { renderSharedEntry } from '../../../../core/entry/entry-warnings';
-import { parseRecordContent } from '../../../../core/text/record-content';
-import { getStaleNote } from '../../../../core/text/parse';
-import { FIELD_NAMES, capitalize } from '../../../../core/text/labels';
-import { removeQuestions, setStatusField } from '../../../../core/text/edit';
 import { listCredits } from '../../../../core/entry/stage-notes';
 import { escapeInvisible } from '../../../../core/entry/untrusted-text';
 import { describeVersion } from '../../../../core/lifecycle/lifecycle';
@@ -14,13 +10,17 @@ import { findReferences, findSuccessorReference, insertReferenceTitles } from '.
 import { isRemoval, REMOVED_STATUS } from '../../../../core/lifecycle/verdicts';
 import { listAboutPaths } from '../../../../core/markdown/about-paths';
 import { findLinkedPaths } from '../../../../core/markdown/linked-paths';
+import { findSecret } from '../../../../core/protocol/secret-scanner';
 import { parseEntryFields } from '../../../../core/search/excerpts';
+import { removeQuestions, setStatusField } from '../../../../core/text/edit';
+import { FIELD_NAMES, capitalize } from '../../../../core/text/labels';
+import { getStaleNote } from '../../../../core/text/parse';
+import { parseRecordContent } from '../../../../core/text/record-content';
 import { toEntryJson } from '../../../../core/view/entry-json';
 import { buildEntryView, getShortName } from '../../../../core/view/entry-view';
 import { recordContent } from '../../../support/record-content';
 import { adr, readFiles } from '../../../support/record-trees';
 import { secretSamples } from '../../../support/secret-samples';
-import { findSecret } from '../../../../core/protocol/secret-scanner';
 
 const NOW = '2026-03-01T10:00:00Z';
 

@@ -1,4 +1,5 @@
 /** Which folders and files hold decision records. */
+
 import assert from 'node:assert/strict';
 import type { CachedFile } from '../../../../core/records/file-reader';
 import { adr, readFiles } from '../../../support/record-trees';

@@ -1,9 +1,10 @@
 /** The text of a decision record, and the facts that are read beside it. */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { classifyStatusText } from '../../../../core/text/status';
 import { formatLabel, parseLabel } from '../../../../core/records/number';
 import type { DecisionRecord } from '../../../../core/records/record';
+import { classifyStatusText } from '../../../../core/text/status';
 import { adr, readFiles } from '../../../support/record-trees';
 
 async function read(text: string | Buffer, name = '0007-queue.md'): Promise<DecisionRecord> {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { parseGuide } from '../../../../core/guides/parse-guide';
+import { parseSource } from '../../../../core/import/convert-sources';
 import { removeFrontMatterComments } from '../../../../core/markdown/front-matter-comments';
 import { formatRecordContent } from '../../../../core/records/content';
-import { readFiles } from '../../../support/record-trees';
-import { parseSource } from '../../../../core/import/convert-sources';
-import { parseRuleFile } from '../../../../core/rules/formats/rule-file';
 import { formatRuleEntry } from '../../../../core/rules/formats/rule-entry';
+import { parseRuleFile } from '../../../../core/rules/formats/rule-file';
+import { readFiles } from '../../../support/record-trees';
 
 const BODY = '\n# Use one carrier\n\n## Context\n\nThree are too many.\n\n## Decision\n\nUse one.\n';
 const yaml = (settings: string): string => `---\n${settings}\n---\n${BODY}`;

@@ -1,4 +1,5 @@
 /** Tests which entries a diff review selects when other projects have shared thousands. */
+
 import assert from 'node:assert/strict';
 import { findRelatedEntries, extractDiffTopic } from '../../../../core/review/diff-relevance';
 import { parseQuery } from '../../../../core/search/search';

@@ -1,7 +1,8 @@
 /** Tests the rules about changes and commits, and their settings. */
+
 import assert from 'node:assert/strict';
-import type { PathChange } from '../../../../core/rules/checks/change-check';
 import { checkText } from '../../../../core/rules/check';
+import type { PathChange } from '../../../../core/rules/checks/change-check';
 import { type BranchCommit, type ChangeEvidence, evaluateChange } from '../../../../core/rules/evaluate-change';
 import { formatRuleFile, toRuleDefinition } from '../../../../core/rules/formats/format-rule';
 import { parseRuleFile } from '../../../../core/rules/formats/rule-file';

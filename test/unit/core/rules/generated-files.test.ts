@@ -1,4 +1,5 @@
 /** Property tests for the file formats that carry rules between projects, with hostile text in every field. */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { format } from 'prettier';
@@ -7,11 +8,11 @@ import { toRuleEntryId } from '../../../../core/entry/rule-id';
 import { escapeInvisible } from '../../../../core/entry/untrusted-text';
 import { sha256Hex } from '../../../../core/machine/files/sha256';
 import { findAgentBlock, formatAgentBlock } from '../../../../core/rules/base/agent-block';
+import { classifyGitAddress } from '../../../../core/rules/following/git-address';
 import { parseRulesConfig } from '../../../../core/rules/formats/config';
 import { editRulesConfig } from '../../../../core/rules/formats/edit-config';
 import { formatFollowedFile, formatPinnedRule, parseFollowedFile } from '../../../../core/rules/formats/followed-file';
 import { formatRuleFile, formatRuleSettings, toRuleDefinition } from '../../../../core/rules/formats/format-rule';
-import { classifyGitAddress } from '../../../../core/rules/following/git-address';
 import type { Rule } from '../../../../core/rules/formats/model';
 import { formatRuleEntry, parseRuleEntry } from '../../../../core/rules/formats/rule-entry';
 import { parseRuleFile } from '../../../../core/rules/formats/rule-file';

@@ -1,10 +1,11 @@
 /** Rules come from other projects, so a small rule file must not be able to consume much time or memory. */
+
 import assert from 'node:assert/strict';
 import v8 from 'node:v8';
 import vm from 'node:vm';
 import { parseRulesConfig } from '../../../../core/rules/formats/config';
-import { compilePattern } from '../../../../core/rules/patterns/patterns';
 import { parseRuleFolders } from '../../../../core/rules/formats/rule-folder';
+import { compilePattern } from '../../../../core/rules/patterns/patterns';
 import { assertFast } from '../../../support/rules';
 
 /** Expands to 128 globs with 4,864 characters. */

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import type { DecisionRecord } from '../../../../core/records/record';
-import { extractSummary } from '../../../../core/search/excerpts';
 import { type Answerable, answerSearch } from '../../../../core/search/answer';
 import { findExcerpts, summarizeHit, toBriefLines } from '../../../../core/search/entry-passage';
+import { extractSummary } from '../../../../core/search/excerpts';
 import { EMPTY_CORPUS_STATS } from '../../../../core/search/rank';
 import { parseQuery } from '../../../../core/search/search';
 import { describeWeakMatch, findMissingWords } from '../../../../core/search/weak-match';

@@ -1,4 +1,5 @@
 /** Unfinished and mistyped words, weak matches and snippets, both in memory and through the full-text index. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import fc from 'fast-check';
@@ -15,8 +16,8 @@ import {
   type SearchFilter,
   searchInMemory,
 } from '../../../../core/search/search';
-import { removeTempDirs, tempDir } from '../../../support/processes';
 import { findBestLine } from '../../../../core/search/snippet';
+import { removeTempDirs, tempDir } from '../../../support/processes';
 
 const CONTENTS = {
   utc: 'Store timestamps in UTC\n\nTwo services disagreed by an hour.',

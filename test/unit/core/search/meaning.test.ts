@@ -1,4 +1,5 @@
 /** Merging keyword matches with the model's similarities. */
+
 import assert from 'node:assert/strict';
 import { looksEnglish, toEmbeddingText } from '../../../../core/search/embedding-text';
 import { isSemanticQuery, searchWithMeaning } from '../../../../core/search/meaning';

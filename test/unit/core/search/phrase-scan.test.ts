@@ -1,4 +1,5 @@
 /** Phrases that the full-text index can't look up, in a cache with more entries than a search ranks. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { ENTRY_TYPES } from '../../../../core/entry/entry';

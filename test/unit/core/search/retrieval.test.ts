@@ -2,6 +2,7 @@
  * Tests natural-language queries that are worded differently from the entries they should find. Most of the relevant
  * entries must rank near the top.
  */
+
 import assert from 'node:assert/strict';
 import { parseQuery, type SearchableEntry, searchInMemory } from '../../../../core/search/search';
 
@@ -58,7 +59,10 @@ const QUESTIONS: readonly (readonly [question: string, answer: string])[] = [
 
 describe('search relevance', () => {
   const entries = KNOWN.map(([origin, title, text], at): SearchableEntry => ({
-    ...{ id: `e-${at}`, type: 'learning', origin, content: `${title}\n\n**Context**: ${text}` },
+    id: `e-${at}`,
+    type: 'learning',
+    origin,
+    content: `${title}\n\n**Context**: ${text}`,
   }));
   const titles = (question: string): string[] =>
     searchInMemory(parseQuery(question), entries).map(({ entry }) => entry.content.split('\n')[0] ?? '');

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { stemmer } from 'stemmer';
+import { createTermFinder } from '../../../../core/search/query';
 import {
   parseAllWordsQuery,
   highlightTerms,
@@ -13,12 +14,15 @@ import {
   type Query,
   type SearchableEntry,
 } from '../../../../core/search/search';
-import { createTermFinder } from '../../../../core/search/query';
 import { findBestLine } from '../../../../core/search/snippet';
 
 let made = 0;
 const entry = (content: string, more: Partial<SearchableEntry> = {}): SearchableEntry => ({
-  ...{ id: `e-${++made}`, type: 'decision', origin: `p-${made}`, date: '2026-01-31', content },
+  id: `e-${++made}`,
+  type: 'decision',
+  origin: `p-${made}`,
+  date: '2026-01-31',
+  content,
   ...more,
 });
 

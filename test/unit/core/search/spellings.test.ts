@@ -1,4 +1,5 @@
 /** Technical names and word forms match the same way in local entries, the cache and highlighted results. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import fc from 'fast-check';
@@ -47,8 +48,15 @@ const NO_HITS = ['2.4.10', '4.2', 'J#', 'port', 'heapOS'];
 
 const at = '2026-01-31T09:30:00.000Z';
 const ENTRIES = Object.keys(FIRST_HITS).map((content, index): StoredEntry => ({
-  ...{ id: `e-${index}`, sequence: index + 1, type: 'learning', origin: 'shop', content },
-  ...{ client: 'ada@laptop', timestamp: at, received_at: at, digest: '' },
+  id: `e-${index}`,
+  sequence: index + 1,
+  type: 'learning',
+  origin: 'shop',
+  content,
+  client: 'ada@laptop',
+  timestamp: at,
+  received_at: at,
+  digest: '',
 }));
 
 const highlighted = (text: string, query: string): readonly string[] =>

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { utf8Length, type PublishedEntry } from '../../../../core/entry/entry';
 import { HubError, WIRE_CODES, type ErrorCode } from '../../../../core/base/errors';
-import { classifyFailure, classifyResults, selectNextBatch } from '../../../../core/sync/outbox-batches';
+import { utf8Length, type PublishedEntry } from '../../../../core/entry/entry';
 import { toWireError, type PublishResult } from '../../../../core/protocol/responses';
+import { classifyFailure, classifyResults, selectNextBatch } from '../../../../core/sync/outbox-batches';
 
 const entry = (id: string, content = 'x'): PublishedEntry => ({
   id,

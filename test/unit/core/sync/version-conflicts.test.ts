@@ -2,11 +2,12 @@
  * Readers never revert to an ancestor of the newest version, regardless of the order in which machines send their
  * versions.
  */
+
 import assert from 'node:assert/strict';
 import type { PublishedEntry } from '../../../../core/entry/entry';
 import { buildVersionChains } from '../../../../core/entry/version-chains';
-import { findVersionConflicts, type HubVersion } from '../../../../core/sync/version-conflicts';
 import { includesChange } from '../../../../core/sync/text-changes';
+import { findVersionConflicts, type HubVersion } from '../../../../core/sync/version-conflicts';
 
 const version = (id: string, supersedes?: string, content = id): PublishedEntry => ({
   id,

@@ -1,4 +1,5 @@
 /** The fields that readers get for an entry, as docs/reference/protocol/command-output.md describes them. */
+
 import assert from 'node:assert/strict';
 import type { StoredEntry } from '../../../../core/entry/entry';
 import { describeVersion, Lifecycles } from '../../../../core/lifecycle/lifecycle';
@@ -64,7 +65,10 @@ function readLog(log: Log) {
 
 type OtherFacts = Partial<Omit<VersionFacts, 'version' | 'lifecycle'>>;
 
-/** Builds the view of a reader who has no file for the entry. @param id the version, by default the newest */
+/**
+ * Builds the view of a reader who has no file for the entry.
+ * @param id the version, by default the newest
+ */
 function received(log: Log, { id, ...facts }: OtherFacts & { id?: string } = {}): EntryView {
   const { chains, lifecycles } = readLog(log);
   const version =

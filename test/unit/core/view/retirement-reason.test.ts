@@ -1,4 +1,5 @@
 /** The reason that a status gives for a retirement, as ctx and as people write it. */
+
 import assert from 'node:assert/strict';
 import { findRetirementReason } from '../../../../core/view/retirement-reason';
 

@@ -1,4 +1,5 @@
 /** MCP registration in editors that are based on VS Code. The Cursor API here follows Cursor's documentation. */
+
 import assert from 'node:assert/strict';
 import { CursorServers, findBuiltInAgent } from '../../../../extension/commands/editor-forks';
 

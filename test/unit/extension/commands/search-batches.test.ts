@@ -1,4 +1,5 @@
 /** The search quick pick's initial query and result batches. */
+
 import assert from 'node:assert/strict';
 import { searchAsTyped, toSearchText } from '../../../../extension/commands/search-batches';
 

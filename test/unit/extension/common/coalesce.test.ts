@@ -1,4 +1,5 @@
 /** A rule's page asks for a search on every file change, and a search can take longer than the time between changes. */
+
 import assert from 'node:assert/strict';
 import { setImmediate } from 'node:timers/promises';
 import { coalesce } from '../../../../extension/common/coalesce';

@@ -1,4 +1,5 @@
 /** Notifications that the user didn't ask for appear one at a time. */
+
 import assert from 'node:assert/strict';
 import { queueNotification } from '../../../../extension/common/notification-queue';
 import { until } from '../../../support/processes';

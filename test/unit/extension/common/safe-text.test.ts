@@ -1,4 +1,5 @@
 /** Entry text in quick picks and tab names. */
+
 import assert from 'node:assert/strict';
 import { toExcerpt, toTabName } from '../../../../extension/common/safe-text';
 

@@ -1,4 +1,5 @@
 /** Update throttling. */
+
 import assert from 'node:assert/strict';
 import { throttle } from '../../../../extension/common/throttle';
 import { until } from '../../../support/processes';

@@ -1,14 +1,21 @@
 /** How an entry is rendered in the editor. Sanitization is tested in test/security. */
+
 import assert from 'node:assert/strict';
-import { nodesOf, textOf } from '../../../support/markdown';
 import { type EntryLinks, sanitizeMarkdown } from '../../../../extension/feed/entry-markdown';
 import { layOutEntry, toHoverMarkdown } from '../../../../extension/feed/page-markdown';
+import { nodesOf, textOf } from '../../../support/markdown';
 
 type Entry = Parameters<typeof layOutEntry>[0];
 
 const entryOf = (paragraphs: readonly string[], more: Partial<Entry> = {}): Entry => ({
-  ...{ id: 'a', type: 'decision', origin: 'warehouse', client: 'ida@laptop', sequence: 7, author: 'ida@laptop' },
-  ...{ timestamp: '2025-12-22T11:00:00Z', received_at: '2026-01-01T10:00:00.000Z' },
+  id: 'a',
+  type: 'decision',
+  origin: 'warehouse',
+  client: 'ida@laptop',
+  sequence: 7,
+  author: 'ida@laptop',
+  timestamp: '2025-12-22T11:00:00Z',
+  received_at: '2026-01-01T10:00:00.000Z',
   content: ['Keys are ULIDs', ...paragraphs].join('\n\n'),
   ...more,
 });
@@ -90,7 +97,12 @@ describe("an entry's page", () => {
 
   it("names each version by its author, and doesn't repeat the successor or a date", () => {
     const versions = (['shared', 'edited', 'retired'] as const).map((change, index) => ({
-      ...{ change, sequence: 7 + index, id: `v${index}`, client: 'bob@desk', removed: [], added: [] },
+      change,
+      sequence: 7 + index,
+      id: `v${index}`,
+      client: 'bob@desk',
+      removed: [],
+      added: [],
       received_at: `2026-01-0${Math.min(index + 1, 2)}T10:00:00Z`,
     }));
     const history = { versions, replaces: [], replaced_by: [SUCCESSOR], getHref: () => '' };

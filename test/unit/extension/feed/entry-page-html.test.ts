@@ -1,4 +1,5 @@
 /** How a record's page is rendered in the editor. Hostile text is tested in test/security. */
+
 import assert from 'node:assert/strict';
 import { hasDiagram, renderPageHtml, type PageLinks } from '../../../../extension/feed/entry-page-html';
 import { layOutEntry } from '../../../../extension/feed/page-markdown';

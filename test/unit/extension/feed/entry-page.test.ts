@@ -1,10 +1,16 @@
 /** Which earlier text Show History compares a version with. */
+
 import assert from 'node:assert/strict';
 import type { Version } from '../../../../core/lifecycle/lifecycle';
 import { findVersionChange } from '../../../../extension/feed/entry-page';
 
 const create = (id: string, content: string, draft?: string): Version => ({
-  ...{ id, content, origin: 'shop', type: 'decision', sequence: 1, timestamp: '' },
+  id,
+  content,
+  origin: 'shop',
+  type: 'decision',
+  sequence: 1,
+  timestamp: '',
   ...(draft !== undefined && { meta: { draft } }),
 });
 

@@ -1,12 +1,13 @@
 /** The feed model: merging projects, unread state and deferred entries. `editor-feed.test.ts` tests the loading. */
+
 import assert from 'node:assert/strict';
+import type { ReceivedView } from '../../../../core/view/entry-view';
 import { describeNews, findCaveat } from '../../../../extension/feed/feed-event';
 import { describeFilter, SHOW_ALL } from '../../../../extension/feed/feed-filter';
 import { type EntryRow, FeedModel } from '../../../../extension/feed/feed-model';
 import { EMPTY_PAGE, type FeedPage } from '../../../../extension/feed/feed-page';
 import { GroupStates } from '../../../../extension/feed/group-states';
 import { getPeriod } from '../../../../extension/feed/relative-time';
-import type { ReceivedView } from '../../../../core/view/entry-view';
 
 const READER = { project: 'shop', client: 'ida@laptop', followedProjects: [], changedRules: [] };
 const NOTHING_READ = { mark: { upTo: 0, beyond: [] }, reader: READER };
@@ -15,18 +16,27 @@ function entry(sequence: number, more: Partial<ReceivedView> = {}): ReceivedView
   const id = `id-${sequence}`;
   const received_at = new Date(Date.UTC(2026, 0, 1) + sequence * 1000).toISOString();
   return {
-    ...{ id, first_id: id, sequence, number: sequence, received_at, createdAt: received_at },
-    ...{ type: 'decision', kind: 'decision', title: `Title ${sequence}`, origin: 'beta', stage: 'current' },
-    ...{
-      source: 'hub',
-      client: 'bea@laptop',
-      content: '',
-      declaredStage: 'current',
-      date: undefined,
-      file: '',
-      line: 0,
-    },
-    ...{ tags: [], replacements: [], predecessors: [] },
+    id,
+    first_id: id,
+    sequence,
+    number: sequence,
+    received_at,
+    createdAt: received_at,
+    type: 'decision',
+    kind: 'decision',
+    title: `Title ${sequence}`,
+    origin: 'beta',
+    stage: 'current',
+    source: 'hub',
+    client: 'bea@laptop',
+    content: '',
+    declaredStage: 'current',
+    date: undefined,
+    file: '',
+    line: 0,
+    tags: [],
+    replacements: [],
+    predecessors: [],
     news: { sequence, at: received_at, client: more.client ?? 'bea@laptop', ids: [more.id ?? id] },
     ...more,
   };

@@ -1,4 +1,5 @@
 /** The page of a guide. */
+
 import assert from 'node:assert/strict';
 import { toGuideView } from '../../../../core/guides/guide';
 import { NO_LINKS } from '../../../../extension/feed/entry-markdown';

@@ -1,4 +1,5 @@
 /** Relative time formatting. */
+
 import assert from 'node:assert/strict';
 import { formatRelativeTime } from '../../../../extension/feed/relative-time';
 

@@ -1,4 +1,5 @@
 /** The left side of a conflict's diff is the user's file with the teammate's text in it. */
+
 import assert from 'node:assert/strict';
 import { parseContext } from '../../../../core/markdown/parse';
 import { toRecordFile, putVersionInFile } from '../../../../extension/feed/version-in-file';

@@ -1,4 +1,5 @@
 /** Tests version comparison. ctx offers to replace a running hub only if the replacement is newer. */
+
 import assert from 'node:assert/strict';
 import { isOlderVersion } from '../../../../extension/hub/local-hub';
 

@@ -1,4 +1,5 @@
 /** How the extension starts `ctx` on Windows. */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

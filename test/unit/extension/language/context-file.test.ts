@@ -1,4 +1,5 @@
 /** Tests which project a `.context` file belongs to. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { belongsToProject, classifyContextFile } from '../../../../extension/language/context-file';

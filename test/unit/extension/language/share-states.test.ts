@@ -3,7 +3,10 @@ import type { ShareState } from '../../../../core/entry/share-state';
 import { buildLensCommands, type SavedShare } from '../../../../extension/language/share-states';
 
 const saved = (state: ShareState, fields: Partial<SavedShare> = {}): SavedShare => ({
-  ...{ type: 'decision', state, sha256: 'saved', newest: { id: 'v2', sequence: 12 } },
+  type: 'decision',
+  state,
+  sha256: 'saved',
+  newest: { id: 'v2', sequence: 12 },
   ...fields,
 });
 const newer = (fields = {}): Partial<SavedShare> => ({

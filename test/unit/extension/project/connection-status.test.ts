@@ -1,4 +1,5 @@
 /** Feed and status bar text for each project state. */
+
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
 import type { SyncPhase, SyncSnapshot } from '../../../../core/sync/sync-state';
@@ -30,7 +31,13 @@ function connected(
   };
   const types = ['decision'] as const;
   const connection = {
-    ...{ address: 'h:1', project: 'alpha', client: 'ada@pc', hubId: 'x', trust: 'ca', isLocal: false, types },
+    address: 'h:1',
+    project: 'alpha',
+    client: 'ada@pc',
+    hubId: 'x',
+    trust: 'ca',
+    isLocal: false,
+    types,
     ...facts,
   };
   return { kind: 'connected', connection, sync: { ...sync, ...more } };

@@ -1,9 +1,10 @@
 /** The share state of local entries that have several versions. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import type { PublishedEntry } from '../../../../core/entry/entry';
 import { HubError } from '../../../../core/base/errors';
 import { Outbox } from '../../../../core/client/outbox/outbox';
+import type { PublishedEntry } from '../../../../core/entry/entry';
 import { readShares } from '../../../../extension/project/read-share-states';
 import { removeTempDirs } from '../../../support/processes';
 import { makeProject } from '../../../support/test-project';

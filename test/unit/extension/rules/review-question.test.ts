@@ -1,4 +1,5 @@
 /** The question that the editor asks before it follows a source. */
+
 import assert from 'node:assert/strict';
 import { formatReviewQuestion } from '../../../../extension/rules/review-question';
 

@@ -1,4 +1,5 @@
 /** A violation's hover adds the rule's reason to the diagnostic, which has the title. */
+
 import assert from 'node:assert/strict';
 import { formatRuleHover } from '../../../../extension/rules/rule-hover-text';
 

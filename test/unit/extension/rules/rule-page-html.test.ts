@@ -1,12 +1,20 @@
 /** A rule's page is readable, and other people's text stays text on it. */
+
 import assert from 'node:assert/strict';
 import { describePattern } from '../../../../core/rules/patterns/pattern-summary';
 import type { RulePageData } from '../../../../extension/rules/rule-info';
 import { renderRulePage } from '../../../../extension/rules/rule-page-html';
 
 const createRule = (text: string): RulePageData => ({
-  ...{ id: text, name: text, title: text, body: text, source: text },
-  ...{ scope: 'globs', globs: [text, `!${text}`], severity: 'error', exceptions: [text] },
+  id: text,
+  name: text,
+  title: text,
+  body: text,
+  source: text,
+  scope: 'globs',
+  globs: [text, `!${text}`],
+  severity: 'error',
+  exceptions: [text],
   checks: [
     {
       description: text,

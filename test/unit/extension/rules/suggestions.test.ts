@@ -1,7 +1,8 @@
 /** The suggestions for a new rule are valid, and match the file or text that they came from. */
+
 import assert from 'node:assert/strict';
-import { compileGlobs, splitGlobList } from '../../../../core/rules/patterns/globs';
 import { isRuleName } from '../../../../core/rules/formats/model';
+import { compileGlobs, splitGlobList } from '../../../../core/rules/patterns/globs';
 import { compilePattern } from '../../../../core/rules/patterns/patterns';
 import {
   draftRuleFromEntry,

@@ -1,4 +1,5 @@
 /** Selected code reaches readers unchanged, whatever it contains and whichever entry type holds it. */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { Lexer, type Tokens } from 'marked';
@@ -6,8 +7,8 @@ import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
 import { getDeclaredStage } from '../../../../core/entry/status';
 import { checkDraftStructure, cleanDraft } from '../../../../core/markdown/draft';
 import { applySplice, insertEntry } from '../../../../core/markdown/insert';
-import { getField } from '../../../../core/text/parse';
 import { parseContext } from '../../../../core/markdown/parse';
+import { getField } from '../../../../core/text/parse';
 import { layOutEntry } from '../../../../extension/feed/page-markdown';
 import { addCodeSelection, type CodeSelection } from '../../../../extension/share/code-selection';
 

@@ -1,4 +1,5 @@
 /** A leader transfers leadership correctly, even if the transfer is requested several times (FM-20, FM-30). */
+
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { ClusterAdmin } from '../../../../hub/cluster/cluster-admin';

@@ -2,6 +2,7 @@
  * Discarded entries stay in raft/discarded.jsonl until the node has caught up, no matter what state the files are in
  * after a crash (FM-32).
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

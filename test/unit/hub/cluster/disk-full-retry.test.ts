@@ -1,6 +1,7 @@
 /**
  * When the disk is full, essential writes are retried until space is available, but the retries don't delay shutdown.
  */
+
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
 import { DiskFullRetry } from '../../../../hub/cluster/disk-full-retry';

@@ -1,4 +1,5 @@
 /** Tests how soon a follower starts an election after its connection to the leader closes. */
+
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import {

@@ -1,11 +1,28 @@
 /** FM-65: what `ctx hub status` reports about a follower that is behind. */
+
 import assert from 'node:assert/strict';
 import { type MemberInfo, toPeerRow } from '../../../../hub/cluster/member-status';
 
 const info: MemberInfo = {
-  ...{ state: 'member', cluster: 'c', hub: 'h', hub_key: '', node: 2, uid: 'u', address: '127.0.0.1:2', version: '1' },
-  ...{ members: [], voters: [1, 2, 3], role: 'follower', leader: 1, term: 3, commit: 9, applied: 9 },
-  ...{ sequence: 100, free_bytes: 1, sync_ms: 3, matches: [] },
+  state: 'member',
+  cluster: 'c',
+  hub: 'h',
+  hub_key: '',
+  node: 2,
+  uid: 'u',
+  address: '127.0.0.1:2',
+  version: '1',
+  members: [],
+  voters: [1, 2, 3],
+  role: 'follower',
+  leader: 1,
+  term: 3,
+  commit: 9,
+  applied: 9,
+  sequence: 100,
+  free_bytes: 1,
+  sync_ms: 3,
+  matches: [],
 };
 const why = (head: number, more: Partial<MemberInfo>, roundTripMs: number): string | undefined => {
   const member = { id: 2, address: info.address, info: { ...info, ...more } };

@@ -2,10 +2,11 @@
  * When the leader finds that a node has lost its log, the node records the loss on disk. If that write fails, the node
  * reports both the lost log and the write error (FM-23).
  */
+
 import assert from 'node:assert/strict';
 import { recordLostEntries, createNodeFile, readNodeFile, writeNodeFile } from '../../../../hub/cluster/node-data';
-import { type Disk, nodeDisk } from '../../../../hub/data-dir/disk';
 import { LostEntriesError } from '../../../../hub/cluster/raft/message';
+import { type Disk, nodeDisk } from '../../../../hub/data-dir/disk';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 
 const error = new LostEntriesError(9, 4);

@@ -1,13 +1,30 @@
 /** FM-65: which alerts a node raises about the cluster's members. */
+
 import assert from 'node:assert/strict';
 import type { MemberInfo, MemberResponse } from '../../../../hub/cluster/member-status';
 import { PeerMonitor } from '../../../../hub/cluster/peer-monitor';
 import { useManualClock } from '../../../support/clocks';
 
 const LEADER: MemberInfo = {
-  ...{ state: 'member', cluster: 'c', hub: 'h', hub_key: '', node: 1, uid: 'u', address: 'one:1', version: '0.4.0' },
-  ...{ members: [], voters: [1, 2], role: 'leader', leader: 1, term: 3, commit: 0, applied: 0 },
-  ...{ sequence: 0, free_bytes: 1, sync_ms: 3, matches: [] },
+  state: 'member',
+  cluster: 'c',
+  hub: 'h',
+  hub_key: '',
+  node: 1,
+  uid: 'u',
+  address: 'one:1',
+  version: '0.4.0',
+  members: [],
+  voters: [1, 2],
+  role: 'leader',
+  leader: 1,
+  term: 3,
+  commit: 0,
+  applied: 0,
+  sequence: 0,
+  free_bytes: 1,
+  sync_ms: 3,
+  matches: [],
 };
 
 describe('FM-65: alerts about other nodes', () => {

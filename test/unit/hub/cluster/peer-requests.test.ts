@@ -1,10 +1,11 @@
 /** Peer messages are validated like client messages before they enter this node's log. */
+
 import assert from 'node:assert/strict';
-import { IncomingEntryCheck } from '../../../../hub/cluster/peer-requests';
 import { encodeBatch } from '../../../../hub/cluster/command-batch';
-import type { StateMachine } from '../../../../hub/cluster/state-machine';
+import { IncomingEntryCheck } from '../../../../hub/cluster/peer-requests';
 import { EMPTY_CONFIGURATION } from '../../../../hub/cluster/raft/configuration';
 import type { RaftEntry, Message } from '../../../../hub/cluster/raft/message';
+import type { StateMachine } from '../../../../hub/cluster/state-machine';
 import type { Command } from '../../../../hub/state/commands';
 import { entry, publish, record } from '../../../support/entries';
 
@@ -20,7 +21,10 @@ const append = (...entries: readonly RaftEntry[]): Message => {
   return { kind: 'append', from: LEADER, to: 1, term: 1, previous, commit: 0, entries };
 };
 const snapshot = (value: unknown): Message => ({
-  ...{ kind: 'snapshot', from: LEADER, to: 1, term: 1 },
+  kind: 'snapshot',
+  from: LEADER,
+  to: 1,
+  term: 1,
   snapshot: { term: 1, index: 9, configuration: EMPTY_CONFIGURATION, data: bytes(value) },
 });
 
@@ -79,7 +83,9 @@ describe('a peer message', () => {
     [
       'a change that names no member',
       append({
-        ...{ kind: 'configuration', term: 1, index: 6 },
+        kind: 'configuration',
+        term: 1,
+        index: 6,
         change: { kind: 'add-voter', node: 4, context: bytes('{}') },
       }),
       /Raft entry 6: .*has no valid member/,

@@ -1,12 +1,13 @@
 /** A follower reports a forwarded command as rejected only if the command definitely had no effect. */
+
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { HubError } from '../../../../core/base/errors';
 import { encodeResult, type ForwardedResult } from '../../../../hub/cluster/command-batch';
+import type { Frame } from '../../../../hub/cluster/peers/frame';
 import { PROPOSE_DEADLINE_MS, RaftEngine, RETRY_MS } from '../../../../hub/cluster/raft-engine';
 import type { Replica } from '../../../../hub/cluster/replica';
 import type { StateMachine } from '../../../../hub/cluster/state-machine';
-import type { Frame } from '../../../../hub/cluster/peers/frame';
 import { entry, publish } from '../../../support/entries';
 
 const LEADER = 1;

@@ -2,12 +2,13 @@
  * Every committed entry is applied without waiting for another event, no matter when the node finishes applying the
  * previous entry.
  */
+
 import assert from 'node:assert/strict';
-import { Replica } from '../../../../hub/cluster/replica';
-import type { StateMachine } from '../../../../hub/cluster/state-machine';
+import type { RaftLog } from '../../../../hub/cluster/raft-log/raft-log';
 import { EMPTY_CONFIGURATION } from '../../../../hub/cluster/raft/configuration';
 import type { RaftEntry, Message } from '../../../../hub/cluster/raft/message';
-import type { RaftLog } from '../../../../hub/cluster/raft-log/raft-log';
+import { Replica } from '../../../../hub/cluster/replica';
+import type { StateMachine } from '../../../../hub/cluster/state-machine';
 
 const CONFIGURATION = { ...EMPTY_CONFIGURATION, voters: [1, 2, 3] };
 const entry = (index: number): RaftEntry => ({ kind: 'data', term: 1, index, data: Buffer.from('{}') });
@@ -52,7 +53,12 @@ describe('applying entries', () => {
   }
   /** Builds an append message with one entry that is committed immediately. */
   const append = (index: number): Message => ({
-    ...{ kind: 'append', from: 2, to: 1, term: 1, previous: { term: 1, index: index - 1 }, commit: index },
+    kind: 'append',
+    from: 2,
+    to: 1,
+    term: 1,
+    previous: { term: 1, index: index - 1 },
+    commit: index,
     entries: [entry(index)],
   });
 

@@ -1,4 +1,5 @@
 /** A redaction on a follower starts and finishes, even if a message is lost or the leader changes. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { RaftLog } from '../../../../hub/cluster/raft-log/raft-log';
@@ -40,7 +41,11 @@ async function openFollower() {
   };
   const sent: Message[] = [];
   const replica = new Replica({
-    ...{ id: 1, log, recoveredLog, machine: machine as unknown as StateMachine, keepEntries: 100 },
+    id: 1,
+    log,
+    recoveredLog,
+    machine: machine as unknown as StateMachine,
+    keepEntries: 100,
     send: (message) => void sent.push(message),
     saveRejected: () => Promise.resolve(),
     warn: () => undefined,
@@ -97,7 +102,12 @@ describe('a redaction on a follower', () => {
       assert.notDeepEqual(filesWith(folder, SECRET), []);
 
       replica.step({
-        ...{ kind: 'append', from: 3, to: 1, term: 2, previous: { term: 1, index: 2 }, commit: 2 + newCount },
+        kind: 'append',
+        from: 3,
+        to: 1,
+        term: 2,
+        previous: { term: 1, index: 2 },
+        commit: 2 + newCount,
         entries: Array.from({ length: newCount }, (_, offset) => entry(2, 3 + offset)),
       });
       await until('the redaction ends', () => !machine.isRedacting, 5_000);

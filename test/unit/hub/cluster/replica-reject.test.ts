@@ -1,12 +1,13 @@
 /**
  * A node durably saves entries before discarding them, whether they are overwritten or replaced by a snapshot (FM-32).
  */
+
 import assert from 'node:assert/strict';
-import { Replica } from '../../../../hub/cluster/replica';
-import type { StateMachine } from '../../../../hub/cluster/state-machine';
+import type { RaftLog } from '../../../../hub/cluster/raft-log/raft-log';
 import { EMPTY_CONFIGURATION } from '../../../../hub/cluster/raft/configuration';
 import type { RaftEntry, Message } from '../../../../hub/cluster/raft/message';
-import type { RaftLog } from '../../../../hub/cluster/raft-log/raft-log';
+import { Replica } from '../../../../hub/cluster/replica';
+import type { StateMachine } from '../../../../hub/cluster/state-machine';
 import { until } from '../../../support/processes';
 
 const CONFIGURATION = { ...EMPTY_CONFIGURATION, voters: [1, 2, 3] };
@@ -17,7 +18,12 @@ const append = (
   previous: { term: number; index: number },
   entries: RaftEntry[],
 ): Message => ({
-  ...{ kind: 'append', from, to: 1, term, previous, commit: 0 },
+  kind: 'append',
+  from,
+  to: 1,
+  term,
+  previous,
+  commit: 0,
   entries,
 });
 

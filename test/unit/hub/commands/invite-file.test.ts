@@ -1,4 +1,5 @@
 /** Tests the shared spreadsheet reader through the list of users to invite. */
+
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
 import { parseInviteFile } from '../../../../hub/commands/invite-file';

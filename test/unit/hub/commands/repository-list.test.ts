@@ -1,4 +1,5 @@
 /** `ctx hub link --from` reads repositories as people save them, or names the cause. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,10 +1,11 @@
 /** `ctx hub status --watch` can run for weeks without leaking listeners. */
+
 import assert from 'node:assert/strict';
 import { getEventListeners } from 'node:events';
 import { Command } from 'commander';
-import { QUIET_IO } from '../../../support/quiet-io';
 import { addHubStatusCommand } from '../../../../hub/commands/status';
 import { removeTempDirs, tempDir, until } from '../../../support/processes';
+import { QUIET_IO } from '../../../support/quiet-io';
 
 describe('hub status --watch', () => {
   after(removeTempDirs);

@@ -1,4 +1,5 @@
 /** Tests the disk space that a hub reserves so that client changes can be saved on a full disk. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

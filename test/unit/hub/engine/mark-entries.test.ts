@@ -1,12 +1,13 @@
 /** Tests permissions for retracting, hiding and flagging entries (T08, T16). */
+
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
+import { type ClientAccess, toReadFilter } from '../../../../core/protocol/read-access';
 import type { MarkRequest } from '../../../../core/protocol/requests';
 import type { MarkReport } from '../../../../core/protocol/responses';
-import { type ClientAccess, toReadFilter } from '../../../../core/protocol/read-access';
 import { HiddenEntries } from '../../../../hub/engine/hidden-entries';
-import { isClientOf, markEntries, type MarkAuthor, OPERATOR } from '../../../../hub/engine/mark-entries';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
+import { isClientOf, markEntries, type MarkAuthor, OPERATOR } from '../../../../hub/engine/mark-entries';
 import { diskWith, openOn } from '../../../fault-injection/simulation/stopped-stores';
 import { entry, publish } from '../../../support/entries';
 

@@ -1,4 +1,5 @@
 /** Which files a pass publishes as guides. */
+
 import assert from 'node:assert/strict';
 import { MAX_GUIDE_BYTES } from '../../../../core/guides/limits';
 import { Mirror } from '../../../support/mirror-passes';

@@ -1,4 +1,5 @@
 /** What a mirror accepts from an operator, and what it may use. */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

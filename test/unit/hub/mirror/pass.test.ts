@@ -1,15 +1,16 @@
 /** What a pass publishes, retires and holds back, for real commits and a log in memory. */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import type { StoredEntry } from '../../../../core/entry/entry';
 import { sha256 } from '../../../../core/machine/files/sha256';
-import { parseRecordContent } from '../../../../core/text/record-content';
 import { deriveRecordId } from '../../../../core/records/identity';
-import { listTitles, Mirror } from '../../../support/mirror-passes';
+import { parseRecordContent } from '../../../../core/text/record-content';
 import { MAX_ITEMS } from '../../../../hub/mirror/limits';
 import { inspectProject } from '../../../../hub/mirror/process/read-clone';
+import { listTitles, Mirror } from '../../../support/mirror-passes';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 import { secretSamples } from '../../../support/secret-samples';
 import { type Files, formatAdr, newUpstream } from '../../../support/upstream';

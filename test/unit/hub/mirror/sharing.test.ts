@@ -1,12 +1,13 @@
 /** What a node shares from its own files after an upgrade, in whichever order the nodes get to it. */
+
 import assert from 'node:assert/strict';
 import type { StoredMirror } from '../../../../hub/data-dir/mirror-list';
 import type { Organization } from '../../../../hub/data-dir/organization-list';
 import { createHoldKind, createMirrorKind, createOrganizationKind } from '../../../../hub/mirror/sharing/list-kinds';
 import type { SharedState } from '../../../../hub/mirror/sharing/shared-state';
 import { NO_CLIENTS } from '../../../../hub/state/client-table';
-import { HubState } from '../../../../hub/state/hub-state';
 import type { GuideHold } from '../../../../hub/state/guide-holds';
+import { HubState } from '../../../../hub/state/hub-state';
 
 const onNode = (nodeId: string) =>
   ({ nodeId, engine: { clients: { findMirror: () => ({ id: 'current' }) } } }) as unknown as SharedState;

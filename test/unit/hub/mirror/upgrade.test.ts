@@ -1,4 +1,5 @@
 /** What a pass does with the entries that a mirror of 0.7.0 has left. */
+
 import assert from 'node:assert/strict';
 import { hasBacklogMark } from '../../../../core/entry/backlog';
 import { getDeclaredStage } from '../../../../core/entry/status';

@@ -2,6 +2,7 @@
  * A node logs enough detail about rejected connections for an operator to take action, but limits the volume of these
  * messages.
  */
+
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { RejectionLog } from '../../../../hub/monitoring/logger';

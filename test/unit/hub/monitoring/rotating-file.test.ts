@@ -1,4 +1,5 @@
 /** Tests a hub's rotating log files on a failing disk. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

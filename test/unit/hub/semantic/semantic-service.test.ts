@@ -1,4 +1,5 @@
 /** Whatever goes wrong with the model process raises an alert. An uncaught error would end the hub. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,5 @@
 /** Choosing the most similar entries. */
+
 import assert from 'node:assert/strict';
 import type { StoredEntry } from '../../../../core/entry/entry';
 import type { ReadFilter } from '../../../../core/protocol/read-access';

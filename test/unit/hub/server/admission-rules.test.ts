@@ -1,15 +1,10 @@
 /** Tests the server's admission checks: rate limits, token guessing, browser origins, roles and frames. */
+
 import assert from 'node:assert/strict';
 import { BlockList } from 'node:net';
 import fc from 'fast-check';
 import { type ClientAccess, toReadFilter, type ReadLimits } from '../../../../core/protocol/read-access';
-import { encodeEntriesFrame, encodePageFrame, encodeTextFrame } from '../../../../hub/server/session-socket';
-import { DailyQuota } from '../../../../hub/server/daily-quota';
-import { RateLimiter } from '../../../../hub/server/rate-limiter';
-import { ClientDirectory } from '../../../../hub/state/client-directory';
-import { NO_CLIENTS } from '../../../../hub/state/client-table';
-import type { SessionIdentity } from '../../../../hub/server/authenticator';
-import { requirePermission } from '../../../../hub/server/permissions';
+import type { RequestKind } from '../../../../core/protocol/requests';
 import {
   isFromThisMachine,
   type ReceivedRequest,
@@ -17,6 +12,8 @@ import {
   getRemoteAddress,
   type OriginGuard,
 } from '../../../../hub/network/origin-guard';
+import type { SessionIdentity } from '../../../../hub/server/authenticator';
+import { DailyQuota } from '../../../../hub/server/daily-quota';
 import {
   filterLines,
   createLineFilter,
@@ -24,8 +21,12 @@ import {
   matchesLine,
   type LineFilter,
 } from '../../../../hub/server/line-filter';
+import { requirePermission } from '../../../../hub/server/permissions';
+import { RateLimiter } from '../../../../hub/server/rate-limiter';
+import { encodeEntriesFrame, encodePageFrame, encodeTextFrame } from '../../../../hub/server/session-socket';
+import { ClientDirectory } from '../../../../hub/state/client-directory';
+import { NO_CLIENTS } from '../../../../hub/state/client-table';
 import { type LogLine, StoredLine } from '../../../../hub/store/log-reader';
-import type { RequestKind } from '../../../../core/protocol/requests';
 import { lineText } from '../../../support/line-text';
 import { MemoryLog, payloadOf } from '../../../support/memory-log';
 import { sha256 } from '../../../support/sha256';
@@ -209,7 +210,10 @@ describe('permissions', () => {
   });
 });
 
-/** Builds a line filter. @param access the access that the operator granted */
+/**
+ * Builds a line filter.
+ * @param access the access that the operator granted
+ */
 const filterFor = (asked: ReadLimits, access?: ClientAccess, project?: string): LineFilter =>
   createLineFilter(asked, toReadFilter(access, project), project);
 

@@ -5,7 +5,12 @@ import type { SessionSocket } from '../../../../hub/server/session-socket';
 import { shared } from '../../../support/shared-entry';
 
 const IDENTITY: SessionIdentity = {
-  ...{ kind: 'client', id: 'a'.repeat(16), project: 'alpha', client: 'ada@laptop', person: 'ada', role: 'writer' },
+  kind: 'client',
+  id: 'a'.repeat(16),
+  project: 'alpha',
+  client: 'ada@laptop',
+  person: 'ada',
+  role: 'writer',
   credential: 'client',
   digest: 'b'.repeat(64),
 };
@@ -51,8 +56,13 @@ describe('session', () => {
       close: (_code: number, why: string) => said.push(why),
     } as unknown as SessionSocket;
     const admin: SessionIdentity = {
-      ...{ kind: 'admin', credential: 'page', id: 'a'.repeat(16), person: undefined, role: 'operator' },
-      ...{ digest: 'b'.repeat(64), webSessionEndMs: 1_000 },
+      kind: 'admin',
+      credential: 'page',
+      id: 'a'.repeat(16),
+      person: undefined,
+      role: 'operator',
+      digest: 'b'.repeat(64),
+      webSessionEndMs: 1_000,
     };
     const session = new Session(context, socket, admin, PEER);
     session.recordSeen();

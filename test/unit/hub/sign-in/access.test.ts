@@ -1,9 +1,14 @@
 /** What a sign-in grants, and how that changes with time, links, the provider's keys and restores. */
+
 import assert from 'node:assert/strict';
-import { canRead } from '../../../../core/protocol/read-access';
-import { executeCommand } from '../../../../hub/engine/log-engine';
 import { mintToken } from '../../../../core/machine/mint-token';
+import { canRead } from '../../../../core/protocol/read-access';
+import { parseSsoConfig } from '../../../../hub/config/sso-config';
+import { executeCommand } from '../../../../hub/engine/log-engine';
 import { hasPermission } from '../../../../hub/server/permissions';
+import { SignInCodes } from '../../../../hub/server/sign-in-codes';
+import { WebUiSignIn } from '../../../../hub/server/web-ui-sign-in';
+import { createChallenge } from '../../../../hub/sign-in/challenge';
 import { indexRowsById } from '../../../../hub/state/access-rows';
 import { getCommandVersion, getMinNodeVersion } from '../../../../hub/state/commands';
 import { disableUnverified, restrictRows } from '../../../../hub/state/restrict-access';
@@ -18,10 +23,6 @@ import {
 } from '../../../support/sign-in/claims';
 import { type Claims, nowInSeconds, TestIssuer } from '../../../support/sign-in/issuer';
 import { createMemoryHub, type MemoryHub } from '../../../support/sign-in/memory-hub';
-import { createChallenge } from '../../../../hub/sign-in/challenge';
-import { parseSsoConfig } from '../../../../hub/config/sso-config';
-import { SignInCodes } from '../../../../hub/server/sign-in-codes';
-import { WebUiSignIn } from '../../../../hub/server/web-ui-sign-in';
 
 describe('access after signing in', () => {
   let issuer: TestIssuer;

@@ -1,10 +1,11 @@
 /** Tests how registration, approval and read limits change a client's record, and that the record is persisted. */
+
 import assert from 'node:assert/strict';
-import type { ClientAccess } from '../../../../core/protocol/read-access';
 import { HubError } from '../../../../core/base/errors';
+import type { ClientAccess } from '../../../../core/protocol/read-access';
 import { decodeBatch, encodeBatch } from '../../../../hub/cluster/command-batch';
-import type { AccessChange } from '../../../../hub/state/commands';
-import type { ClientRecord } from '../../../../hub/state/records';
+import { decodeClients, encodeClients } from '../../../../hub/data-dir/clients-file';
+import { withChanges } from '../../../../hub/engine/shared-log/shared-log';
 import {
   NO_CLIENTS,
   withGranted,
@@ -12,15 +13,19 @@ import {
   withRevoked,
   type ClientTable,
 } from '../../../../hub/state/client-table';
-import { decodeClients, encodeClients } from '../../../../hub/data-dir/clients-file';
-import { withChanges } from '../../../../hub/engine/shared-log/shared-log';
+import type { AccessChange } from '../../../../hub/state/commands';
+import type { ClientRecord } from '../../../../hub/state/records';
 
 const AT = '2026-11-24T12:00:00.000Z';
 const ONE = '1'.repeat(16);
 const TWO = '2'.repeat(16);
 
 const record = (id: string, access?: ClientAccess, client = 'ada@laptop'): ClientRecord => ({
-  ...{ id, project: 'alpha', client, token_digest: id.repeat(4), created_at: AT },
+  id,
+  project: 'alpha',
+  client,
+  token_digest: id.repeat(4),
+  created_at: AT,
   ...(access === undefined ? {} : { access }),
 });
 

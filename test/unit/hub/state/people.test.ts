@@ -1,15 +1,18 @@
 import assert from 'node:assert/strict';
-import type { ClientAccess } from '../../../../core/protocol/read-access';
 import { HubError } from '../../../../core/base/errors';
+import type { ClientAccess } from '../../../../core/protocol/read-access';
 import { type ClientTable, NO_CLIENTS, withRegistered } from '../../../../hub/state/client-table';
-import type { ClientRecord } from '../../../../hub/state/records';
 import { withInvited, withJoined, withoutPerson, withRole } from '../../../../hub/state/people';
+import type { ClientRecord } from '../../../../hub/state/records';
 
 const AT = '2026-11-24T12:00:00.000Z';
 const LATER = '2026-11-25T12:00:00.000Z';
 
 const invitation = (id: string, by?: string): Parameters<typeof withInvited>[1]['invitation'] => ({
-  ...{ id: id.repeat(16), token_digest: id.repeat(64), created_at: AT, expires_at: LATER },
+  id: id.repeat(16),
+  token_digest: id.repeat(64),
+  created_at: AT,
+  expires_at: LATER,
   ...(by === undefined ? {} : { by }),
 });
 
@@ -19,7 +22,12 @@ function done(change: ClientTable | HubError): ClientTable {
 }
 
 const client = (id: string, name: string, access: ClientAccess): ClientRecord => ({
-  ...{ id: id.repeat(16), project: `p-${id}`, client: name, token_digest: id.repeat(64), created_at: AT, access },
+  id: id.repeat(16),
+  project: `p-${id}`,
+  client: name,
+  token_digest: id.repeat(64),
+  created_at: AT,
+  access,
 });
 
 describe('an invitation', () => {

@@ -2,12 +2,13 @@
  * Tests corruption in a running hub. A hub that starts from a checkpoint reads the end of the log first and verifies
  * the rest in the background. Corrupt lines are never served.
  */
+
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
-import { formatAlert } from '../../../../hub/monitoring/alerts';
+import type { Disk } from '../../../../hub/data-dir/disk';
 import { openFileEngine } from '../../../../hub/engine/file-engine';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
-import type { Disk } from '../../../../hub/data-dir/disk';
+import { formatAlert } from '../../../../hub/monitoring/alerts';
 import { entry, publish } from '../../../support/entries';
 import { until } from '../../../support/processes';
 import { seeded, SimulatedDisk } from '../../../support/simulated-disk';

@@ -1,4 +1,5 @@
 /** Entry types are defined in a single list, so the hub can read back every type that it accepts. */
+
 import assert from 'node:assert/strict';
 import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
 import { entry, publish } from '../../../support/entries';

@@ -1,4 +1,5 @@
 /** Index tables loaded from a checkpoint are identical to tables built by reading the log line by line. */
+
 import assert from 'node:assert/strict';
 import v8 from 'node:v8';
 import { computeFingerprint, IdTable } from '../../../../hub/store/id-table';

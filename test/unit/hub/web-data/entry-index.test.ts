@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import type { ReadFilter } from '../../../../core/protocol/read-access';
-import type { Mark, StoredEntry } from '../../../../core/entry/entry';
 import { BACKLOG_TOOL_SUFFIX, NEWS_TOOL_SUFFIX } from '../../../../core/entry/backlog';
+import type { Mark, StoredEntry } from '../../../../core/entry/entry';
+import { formatMirrorTool } from '../../../../core/entry/mirror-meta';
+import { NOT_A_RECORD_STATUS, REMOVED_STATUS } from '../../../../core/lifecycle/verdicts';
+import type { ReadFilter } from '../../../../core/protocol/read-access';
+import { setStatusField } from '../../../../core/text/edit';
 import { EntryIndex } from '../../../../hub/web-data/entry-index';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 import { recordContent } from '../../../support/record-content';
-import { NOT_A_RECORD_STATUS, REMOVED_STATUS } from '../../../../core/lifecycle/verdicts';
-import { setStatusField } from '../../../../core/text/edit';
-import { formatMirrorTool } from '../../../../core/entry/mirror-meta';
 
 const AT = '2026-01-31T09:30:00.000Z';
 const digest = `1.${'A'.repeat(22)}`;

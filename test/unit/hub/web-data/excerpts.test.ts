@@ -1,4 +1,5 @@
 /** What the web UI shows as an entry's status and summary. */
+
 import assert from 'node:assert/strict';
 import { extractSummary, parseEntryFields } from '../../../../core/search/excerpts';
 

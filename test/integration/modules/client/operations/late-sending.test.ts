@@ -1,4 +1,5 @@
 /** A change that was planned offline, or before a sync, neither undoes a teammate's edit nor repeats retracted text. */
+
 import assert from 'node:assert/strict';
 import type { Change } from '../../../../../core/client/operations/change';
 import { hasGit } from '../../../../support/processes';

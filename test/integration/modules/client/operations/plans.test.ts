@@ -2,6 +2,7 @@
  * What each kind of change would send, for an entry or rule in each share state. The rules are those of
  * docs/internals/write-path.md. `late-sending.test.ts` covers a folder that hasn't received its teammate's work yet.
  */
+
 import assert from 'node:assert/strict';
 import { onHubError } from '../../../../../core/base/errors';
 import {

@@ -1,18 +1,19 @@
 /** Tests registering a project with a real hub: stored data, preserved settings, and accepted tokens. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { v7 as uuid } from 'uuid';
+import { readLedger } from '../../../../../core/client/outbox/share-ledger';
+import { projectPaths, type ProjectPaths } from '../../../../../core/client/project/project-directory';
+import { registerWithAdminToken, type Registration } from '../../../../../core/client/setup/registration';
 import { readConnection, requireConnection, writeConnection } from '../../../../../core/client/state/connection-file';
 import { ensureHubFolder } from '../../../../../core/client/state/hub-folder';
 import { openSession } from '../../../../../core/client/transport/hub-session';
-import { projectPaths, type ProjectPaths } from '../../../../../core/client/project/project-directory';
-import { registerWithAdminToken, type Registration } from '../../../../../core/client/setup/registration';
-import { shareEntry } from '../../../../support/send-entries';
-import { readLedger } from '../../../../../core/client/outbox/share-ledger';
+import { splitTrust, withTrust } from '../../../../../core/protocol/token';
 import { registerClient, startHub, type HubProcess } from '../../../../support/hub-process';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
-import { splitTrust, withTrust } from '../../../../../core/protocol/token';
+import { shareEntry } from '../../../../support/send-entries';
 
 describe('registration', () => {
   let hub: HubProcess;
@@ -36,7 +37,10 @@ describe('registration', () => {
 
   const connection = (): string => ensureHubFolder(paths, env).connection.file;
   const at = ({ address, adminToken }: HubProcess): Registration => ({
-    ...{ address, adminToken, project: 'alpha', client: 'ada@laptop' },
+    address,
+    adminToken,
+    project: 'alpha',
+    client: 'ada@laptop',
   });
 
   it("stores the project's token, never the admin token", async () => {

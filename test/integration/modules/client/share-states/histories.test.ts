@@ -2,6 +2,7 @@
  * The share state after each history of edits, shares and Git commands, and whether `ctx share --changed` then sends
  * the item. docs/internals/write-path.md defines the states.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

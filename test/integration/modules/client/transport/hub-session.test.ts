@@ -1,7 +1,8 @@
 /** A hub session that fails to open doesn't leak a connection. */
+
 import assert from 'node:assert/strict';
-import { openSession } from '../../../../../core/client/transport/hub-session';
 import { HubError } from '../../../../../core/base/errors';
+import { openSession } from '../../../../../core/client/transport/hub-session';
 import { TEST_KEY } from '../../../../support/certificates';
 import { FakeHub } from '../../../../support/fake-hub';
 import { until } from '../../../../support/processes';

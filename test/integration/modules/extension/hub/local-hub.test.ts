@@ -1,14 +1,16 @@
 /**
  * The local hub, with real processes: sharing it between windows, rediscovering it and falling back to another port.
  */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
-import { isProcessAlive } from '../../../../../core/machine/files/platform';
-import { readConnection } from '../../../../../core/client/state/connection-file';
 import { registerWithAdminToken } from '../../../../../core/client/setup/registration';
+import { readConnection } from '../../../../../core/client/state/connection-file';
+import { isProcessAlive } from '../../../../../core/machine/files/platform';
+import { planOpening } from '../../../../../core/machine/local-hub/private-hub';
 import {
   ensureLocalHub,
   findRunningHub,
@@ -17,11 +19,10 @@ import {
   type LocalHubOptions,
   openLocalHub,
 } from '../../../../../extension/hub/local-hub';
-import { removeTempDirs, tempDir, until, userEnv } from '../../../../support/processes';
-import { makeProject } from '../../../../support/test-project';
-import { planOpening } from '../../../../../core/machine/local-hub/private-hub';
 import { freePort } from '../../../../support/ports';
+import { removeTempDirs, tempDir, until, userEnv } from '../../../../support/processes';
 import { runCommand } from '../../../../support/run-command';
+import { makeProject } from '../../../../support/test-project';
 
 async function occupy(port = 0): Promise<{ readonly port: number; readonly free: () => Promise<void> }> {
   const server = net.createServer();
@@ -43,7 +44,11 @@ describe('the local hub', function () {
   function options(port: number): LocalHubOptions {
     const home = tempDir('ctx-local-hub');
     const made = {
-      ...{ distDir: path.resolve('dist'), home, dataDir: path.join(home, 'hub-data'), port, version: '0.0.0-test' },
+      distDir: path.resolve('dist'),
+      home,
+      dataDir: path.join(home, 'hub-data'),
+      port,
+      version: '0.0.0-test',
       log: () => undefined,
     };
     started.push(made);
@@ -139,7 +144,10 @@ describe('the local hub', function () {
     const hub = await ensureLocalHub(here);
     const adminToken = (await readHubText(here.dataDir, 'admin.token')) ?? '';
     await registerWithAdminToken(project.paths, project.env, {
-      ...{ address: hub.address, adminToken, project: 'alpha', client: 'ada@laptop' },
+      address: hub.address,
+      adminToken,
+      project: 'alpha',
+      client: 'ada@laptop',
     });
     assert.equal((await readConnection(project.paths, project.env))?.trust, hub.trust);
   });

@@ -2,6 +2,7 @@
  * A node whose Raft log is missing acknowledged entries refuses to start, so it never gets to vote (thesis §3.8,
  * FM-23). The node can detect the loss from the watermark, an applied line, the client records or a snapshot.
  */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

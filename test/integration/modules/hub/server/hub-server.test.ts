@@ -1,4 +1,5 @@
 /** Tests the hub's network server against a stubbed hub. */
+
 import assert from 'node:assert/strict';
 import { BlockList } from 'node:net';
 import pino from 'pino';
@@ -10,7 +11,12 @@ import { TEST_KEY } from '../../../../support/certificates';
 import { upgradeStatus } from '../../../../support/raw-session';
 
 const IDENTITY: SessionIdentity = {
-  ...{ kind: 'client', id: 'a'.repeat(16), project: 'alpha', client: 'ada@laptop', person: 'ada', role: 'writer' },
+  kind: 'client',
+  id: 'a'.repeat(16),
+  project: 'alpha',
+  client: 'ada@laptop',
+  person: 'ada',
+  role: 'writer',
   credential: 'client',
   digest: 'b'.repeat(64),
 };

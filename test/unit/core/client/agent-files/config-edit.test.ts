@@ -2,6 +2,7 @@
  * For every supported file format, ctx can add its settings to another program's configuration file and later remove
  * them without a trace.
  */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { parse as parseJson } from 'jsonc-parser';
@@ -35,7 +36,10 @@ const tomlWithSetting = createTomlEdit({
   setting: 'wait = 1 # Ours',
 });
 
-/** Adds the text twice, then removes it. @returns the file content before the removal */
+/**
+ * Adds the text twice, then removes it.
+ * @returns the file content before the removal
+ */
 function roundTrip(edit: ConfigEdit, text: string | undefined): string {
   const put = edit.insert(text) ?? '';
   assert.notEqual(put, text);

@@ -1,20 +1,21 @@
 /** Tests the local cache: sharing between a machine's projects, search, and migration from version 0.1 folders. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { ENTRY_TYPES, type StoredEntry } from '../../../../../core/entry/entry';
+import { readCursor } from '../../../../../core/client/cache/project-cache';
+import { Catalog } from '../../../../../core/client/catalog/catalog';
+import { projectPaths, type ProjectPaths } from '../../../../../core/client/project/project-directory';
 import { writeConnection } from '../../../../../core/client/state/connection-file';
 import { ensureHubFolder } from '../../../../../core/client/state/hub-folder';
-import { projectPaths, type ProjectPaths } from '../../../../../core/client/project/project-directory';
-import { readCursor } from '../../../../../core/client/cache/project-cache';
+import { ENTRY_TYPES, type StoredEntry } from '../../../../../core/entry/entry';
 import { sha256Hex } from '../../../../../core/machine/files/sha256';
 import { parseAllWordsQuery, parseQuery, searchInMemory } from '../../../../../core/search/search';
+import type { EntryQuery } from '../../../../../core/view/entry-query';
 import { TEST_KEY } from '../../../../support/certificates';
 import { mirrorEntries } from '../../../../support/mirror';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 import { keepOwn } from '../../../../support/test-project';
-import { Catalog } from '../../../../../core/client/catalog/catalog';
-import type { EntryQuery } from '../../../../../core/view/entry-query';
 
 const HUB = { hub_addr: '127.0.0.1:9', hub_id: '11111111-1111-4111-8111-111111111111', trust: TEST_KEY.trust };
 const DIGEST = `1.${'A'.repeat(22)}`;

@@ -1,16 +1,17 @@
 /** The stored read mark: upgrades, restored hubs, subscriptions and unusable files. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { DAY_MS } from '../../../../../core/base/units';
 import { findProjectCache } from '../../../../../core/client/cache/project-cache';
 import { getReadMarksPath, updateReadMark } from '../../../../../core/client/cache/read-marks';
+import { Catalog } from '../../../../../core/client/catalog/catalog';
 import { markAsRead, markReadUpTo, loadUserFeed } from '../../../../../core/client/catalog/user-feed';
 import { type ProjectPaths, projectPaths } from '../../../../../core/client/project/project-directory';
 import { requireConnection, writeConnection } from '../../../../../core/client/state/connection-file';
 import { mirrorEntries } from '../../../../support/mirror';
 import { removeTempDirs } from '../../../../support/processes';
 import { newProject } from '../../../../support/projects';
-import { Catalog } from '../../../../../core/client/catalog/catalog';
 
 describe('the stored read mark', () => {
   let paths: ProjectPaths;

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import fc from 'fast-check';
-import type { PublishedEntry } from '../../../../../core/entry/entry';
 import { HubError } from '../../../../../core/base/errors';
-import { readConnection } from '../../../../../core/client/state/connection-file';
 import { Outbox } from '../../../../../core/client/outbox/outbox';
 import { readLedger } from '../../../../../core/client/outbox/share-ledger';
+import { readConnection } from '../../../../../core/client/state/connection-file';
+import type { PublishedEntry } from '../../../../../core/entry/entry';
 import { removeTempDirs } from '../../../../support/processes';
 import { makeProject, type TestProject } from '../../../../support/test-project';
 

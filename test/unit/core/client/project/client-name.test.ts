@@ -1,8 +1,9 @@
 /** A hub always accepts the default client name. */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { isClientName } from '../../../../../core/entry/entry';
 import { getDefaultClientName } from '../../../../../core/client/project/client-name';
+import { isClientName } from '../../../../../core/entry/entry';
 
 describe('default client name', () => {
   it('is user@host, using only allowed characters', () => {

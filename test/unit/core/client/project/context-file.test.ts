@@ -2,9 +2,6 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import fc from 'fast-check';
-import { cleanDraft, getParsedTitle } from '../../../../../core/markdown/draft';
-import type { Draft } from '../../../../../core/markdown/model';
-import type { EntryType } from '../../../../../core/entry/entry';
 import { HubError } from '../../../../../core/base/errors';
 import {
   addEntry,
@@ -13,6 +10,9 @@ import {
   readContextFile,
 } from '../../../../../core/client/project/context-file';
 import { projectPaths, type ProjectPaths } from '../../../../../core/client/project/project-directory';
+import type { EntryType } from '../../../../../core/entry/entry';
+import { cleanDraft, getParsedTitle } from '../../../../../core/markdown/draft';
+import type { Draft } from '../../../../../core/markdown/model';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 import { scaled } from '../../../../support/scale';
 

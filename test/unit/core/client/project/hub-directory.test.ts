@@ -1,4 +1,5 @@
 /** `.context/hub` stays out of Git, no matter what files the repository contains. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
 import fs from 'node:fs';
 import path from 'node:path';
-import { isProjectName } from '../../../../../core/entry/entry';
-import { ctxHome } from '../../../../../core/machine/files/platform';
+import fc from 'fast-check';
 import {
   getDefaultProjectName,
   findProject,
   chooseProjectRoot,
   requireProject,
 } from '../../../../../core/client/project/project-directory';
+import { isProjectName } from '../../../../../core/entry/entry';
+import { ctxHome } from '../../../../../core/machine/files/platform';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 
 const make = (...parts: string[]): string => {

@@ -8,8 +8,8 @@ import {
   requireConnection,
   wasConnectedWithAnotherKey,
 } from '../../../../../core/client/state/connection-file';
-import { isWindows } from '../../../../../core/machine/files/platform';
 import { userKeyPath } from '../../../../../core/client/state/signed-file';
+import { isWindows } from '../../../../../core/machine/files/platform';
 import { removeTempDirs } from '../../../../support/processes';
 import { makeProject } from '../../../../support/test-project';
 

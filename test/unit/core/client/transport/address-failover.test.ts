@@ -1,4 +1,5 @@
 /** The addresses that a hub announces are only hints. */
+
 import assert from 'node:assert/strict';
 import { filterUsableAddresses } from '../../../../../core/client/transport/address-failover';
 

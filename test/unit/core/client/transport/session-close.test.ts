@@ -30,7 +30,10 @@ describe('heartbeat timeout for a hub that pings every 15 s', () => {
     mock.restoreAll();
   });
 
-  /** Advances the clock by 5 s. @param late how late the check runs */
+  /**
+   * Advances the clock by 5 s.
+   * @param late how late the check runs
+   */
   function check(late: number): void {
     now = Math.floor(now / (5 * SECOND) + 1) * 5 * SECOND + late;
     mock.timers.tick(5 * SECOND);

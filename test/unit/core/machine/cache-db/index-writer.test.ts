@@ -1,4 +1,5 @@
 /** Older versions of ctx share the cache file, and index and erase only the basic terms. */
+
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -15,8 +16,15 @@ import { removeTempDirs, tempDir } from '../../../../support/processes';
 
 const at = '2026-01-31T09:30:00.000Z';
 const entryOf = (sequence: number, content: string): StoredEntry => ({
-  ...{ id: `e-${sequence}`, sequence, type: 'learning', origin: 'shop', content },
-  ...{ client: 'ada@laptop', timestamp: at, received_at: at, digest: '' },
+  id: `e-${sequence}`,
+  sequence,
+  type: 'learning',
+  origin: 'shop',
+  content,
+  client: 'ada@laptop',
+  timestamp: at,
+  received_at: at,
+  digest: '',
 });
 const SECRET = entryOf(1, 'The C# password is zebra_quokka, or zebraquokka\n\nDas Geheimwort ist kurz');
 const OTHERS = Array.from({ length: 30 }, (_, index) => entryOf(index + 2, `Pin tool_${index} to 2.4.1`));

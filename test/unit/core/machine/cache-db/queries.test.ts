@@ -1,9 +1,10 @@
 /** In a large cache, only a subset of entries is ranked for a query. The relevant entries must be in that subset. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { ENTRY_TYPES } from '../../../../../core/entry/entry';
-import { selectEntriesByReference, selectSearchCandidates } from '../../../../../core/machine/cache-db/queries';
 import { EntryCache } from '../../../../../core/machine/cache-db/entry-cache';
+import { selectEntriesByReference, selectSearchCandidates } from '../../../../../core/machine/cache-db/queries';
 import { parseQuery, searchInMemory } from '../../../../../core/search/search';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 

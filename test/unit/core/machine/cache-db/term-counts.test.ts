@@ -13,8 +13,15 @@ const LONG_TEXT = `Retry payments\n\n**Questions**: Which status?\n\n**Status**:
 Set max_retries in C# 2.4.1, quokka.\nDie Zertifikatsverwaltung und die Regeln\nсистема 日本語`;
 
 const entryOf = (sequence: number, content = LONG_TEXT): StoredEntry => ({
-  ...{ id: `e-${sequence}`, sequence, type: 'learning', origin: 'shop', content },
-  ...{ client: 'ada@laptop', timestamp: at, received_at: at, digest: '' },
+  id: `e-${sequence}`,
+  sequence,
+  type: 'learning',
+  origin: 'shop',
+  content,
+  client: 'ada@laptop',
+  timestamp: at,
+  received_at: at,
+  digest: '',
 });
 const MANY = Array.from({ length: 70 }, (_, index) => entryOf(index + 1));
 

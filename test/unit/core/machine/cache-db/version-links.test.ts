@@ -10,8 +10,15 @@ import { removeTempDirs, tempDir } from '../../../../support/processes';
 
 const at = '2026-01-31T09:30:00.000Z';
 const toVersion = (index: number, baseIndex: number | undefined, sequence = index + 1): StoredEntry => ({
-  ...{ id: `v${index}`, sequence, type: 'learning', origin: 'shop', content: `Text ${index}` },
-  ...{ client: 'ada@laptop', timestamp: at, received_at: at, digest: '' },
+  id: `v${index}`,
+  sequence,
+  type: 'learning',
+  origin: 'shop',
+  content: `Text ${index}`,
+  client: 'ada@laptop',
+  timestamp: at,
+  received_at: at,
+  digest: '',
   ...(baseIndex !== undefined && { supersedes: `v${baseIndex}` }),
 });
 const openCache = (): EntryCache => new EntryCache(path.join(tempDir(), 'cache.db'));

@@ -1,6 +1,7 @@
 /**
  * Tests both SQLite builds on the same file. On Node 20, only one build is available, so it is used in place of both.
  */
+
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,9 +10,9 @@ import path from 'node:path';
 import { mock } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../../../../core/base/errors';
-import { isSuspended } from '../../../../../core/machine/files/platform';
 import { Database } from '../../../../../core/machine/database/database';
 import { type SqliteDriver, type Sqlite, toSqliteUri } from '../../../../../core/machine/database/sqlite';
+import { isSuspended } from '../../../../../core/machine/files/platform';
 import { removeTempDirs, tempDir, until } from '../../../../support/processes';
 import { scaled } from '../../../../support/scale';
 

@@ -1,4 +1,5 @@
 /** Tests detecting whether a process is alive. */
+
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';

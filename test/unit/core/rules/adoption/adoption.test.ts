@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { checkContent, type PublishedEntry, type StoredEntry } from '../../../../../core/entry/entry';
 import { isAdoptionEntry } from '../../../../../core/entry/adoption-id';
+import { checkContent, type PublishedEntry, type StoredEntry } from '../../../../../core/entry/entry';
 import { getDeclaredStage } from '../../../../../core/entry/status';
 import type { AdoptionQuery, SourceAdoption } from '../../../../../core/protocol/adoption-api';
 import { findSecret } from '../../../../../core/protocol/secret-scanner';

@@ -1,4 +1,5 @@
 /** The settings of `alsoChange` and `onlyChangedBy`. Examples stand in for real changes. */
+
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { compareMatchingLines } from '../../../../../core/rules/checks/changed-lines';
@@ -6,10 +7,10 @@ import { createAuthorTest } from '../../../../../core/rules/checks/exempt-author
 import { formatFollowedFile, parseFollowedFile } from '../../../../../core/rules/formats/followed-file';
 import { formatRuleFile, toRuleDefinition } from '../../../../../core/rules/formats/format-rule';
 import type { Rule } from '../../../../../core/rules/formats/model';
-import { compilePattern } from '../../../../../core/rules/patterns/patterns';
-import { checkRuleExamples } from '../../../../../core/rules/rule-examples';
 import { parseRuleFile } from '../../../../../core/rules/formats/rule-file';
 import { formatCheckSummary } from '../../../../../core/rules/formats/rule-summary';
+import { compilePattern } from '../../../../../core/rules/patterns/patterns';
+import { checkRuleExamples } from '../../../../../core/rules/rule-examples';
 
 const hash = (text: string): string => createHash('sha256').update(text).digest('hex');
 const LOCATION = { file: '.context/rules/a.md', name: 'a' };

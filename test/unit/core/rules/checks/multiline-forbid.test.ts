@@ -1,4 +1,5 @@
 /** `multilineForbid` finds patterns that span a few lines. */
+
 import assert from 'node:assert/strict';
 import { checkText, createIncrementalCheck } from '../../../../../core/rules/check';
 import { parseRuleFile } from '../../../../../core/rules/formats/rule-file';

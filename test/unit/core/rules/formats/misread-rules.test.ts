@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { formatRuleFile, toRuleDefinition } from '../../../../../core/rules/formats/format-rule';
 import { parseRuleFile } from '../../../../../core/rules/formats/rule-file';
-import { scaled } from '../../../../support/scale';
 import { assertFast, makeRule } from '../../../../support/rules';
+import { scaled } from '../../../../support/scale';
 
 const parse = (text: string, file = '.context/rules/a.md') => parseRuleFile(text, { file, name: 'a' });
 const withSettings = (settings: string): string => `---\n${settings}\n---\n# Title\n`;

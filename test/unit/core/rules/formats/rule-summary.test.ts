@@ -1,10 +1,11 @@
 /** The editor and the web UI describe a rule in the same plain words. */
+
 import assert from 'node:assert/strict';
 import type { Rule } from '../../../../../core/rules/formats/model';
-import type { SummaryText } from '../../../../../core/rules/patterns/pattern-summary';
 import { parseRuleFile } from '../../../../../core/rules/formats/rule-file';
 import { formatCheckSummary, toSummarizedRule } from '../../../../../core/rules/formats/rule-summary';
 import { summarizeRule } from '../../../../../core/rules/formats/summary-fields';
+import type { SummaryText } from '../../../../../core/rules/patterns/pattern-summary';
 
 const toMarkdown = (text: SummaryText): string =>
   text.map((part) => (typeof part === 'string' ? part : `\`${part.code}\``)).join('');

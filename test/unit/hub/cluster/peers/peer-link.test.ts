@@ -1,4 +1,5 @@
 /** A peer link that is down reports why it closed. A link that is up doesn't report a reason. */
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import http from 'node:http';
@@ -12,9 +13,9 @@ import {
   PEER_SUBPROTOCOL,
   type PeerIdentity,
 } from '../../../../../hub/cluster/peers/handshake';
-import { addTls } from '../../../../../hub/network/tls-certificate';
-import { PeerServer } from '../../../../../hub/cluster/peers/peer-server';
 import { PeerLink } from '../../../../../hub/cluster/peers/peer-link';
+import { PeerServer } from '../../../../../hub/cluster/peers/peer-server';
+import { addTls } from '../../../../../hub/network/tls-certificate';
 import { TEST_KEY } from '../../../../support/certificates';
 import { freePort } from '../../../../support/ports';
 import { until } from '../../../../support/processes';
@@ -22,7 +23,10 @@ import { until } from '../../../../support/processes';
 const SECRET = '5ec2e7'.repeat(10);
 const DEADLINE_MS = 30_000;
 
-/** Starts a peer with the given secret. @returns a function that closes all connections and the port */
+/**
+ * Starts a peer with the given secret.
+ * @returns a function that closes all connections and the port
+ */
 async function peerAt(
   port: number,
   secret: string,
@@ -30,8 +34,13 @@ async function peerAt(
   dialled: () => void = () => undefined,
 ): Promise<() => Promise<void>> {
   const door = new PeerServer({
-    ...{ secret, identity: { cluster: 'c', node: 2, uid: 'u-2', address: '' }, getTrust: () => TEST_KEY.trust },
-    ...{ findRejectionReason: () => undefined, onMessage: () => undefined, onClose: () => undefined, warn },
+    secret,
+    identity: { cluster: 'c', node: 2, uid: 'u-2', address: '' },
+    getTrust: () => TEST_KEY.trust,
+    findRejectionReason: () => undefined,
+    onMessage: () => undefined,
+    onClose: () => undefined,
+    warn,
     handleRequest: () => Promise.reject(new Error('nobody asks')),
     crash: () => undefined,
   });
@@ -57,7 +66,10 @@ describe('a peer link', function () {
   it('reports the latest error while it is down, and none while it is up', async () => {
     const port = await freePort();
     const link = new PeerLink({
-      ...{ address: `127.0.0.1:${port}`, channel: 'bulk', secret: SECRET, findRejectionReason: () => undefined },
+      address: `127.0.0.1:${port}`,
+      channel: 'bulk',
+      secret: SECRET,
+      findRejectionReason: () => undefined,
       identity: { cluster: 'c', node: 1, uid: 'u-1', address: '' },
     });
     const says = (what: RegExp): Promise<unknown> =>
@@ -91,12 +103,10 @@ describe('a peer link', function () {
       () => dials++,
     );
     const link = new PeerLink({
-      ...{
-        address: `127.0.0.1:${port}`,
-        channel: 'bulk',
-        secret: 'x'.repeat(40),
-        findRejectionReason: () => undefined,
-      },
+      address: `127.0.0.1:${port}`,
+      channel: 'bulk',
+      secret: 'x'.repeat(40),
+      findRejectionReason: () => undefined,
       identity: { cluster: 'c', node: 1, uid: 'u-1', address: '' },
     });
     try {
@@ -134,8 +144,11 @@ describe('a peer link', function () {
       });
       const refusers: PeerIdentity[] = [];
       const link = new PeerLink({
-        ...{ address: `127.0.0.1:${(server.address() as AddressInfo).port}`, channel: 'bulk', secret: SECRET },
-        ...{ identity: { cluster: 'c', node: 1, uid: 'u-1', address: '' }, findRejectionReason: () => undefined },
+        address: `127.0.0.1:${(server.address() as AddressInfo).port}`,
+        channel: 'bulk',
+        secret: SECRET,
+        identity: { cluster: 'c', node: 1, uid: 'u-1', address: '' },
+        findRejectionReason: () => undefined,
         onRefusedBy: (peer) => refusers.push(peer),
       });
       await until('it is refused', () => link.downReason === 'no', DEADLINE_MS).finally(() => {

@@ -2,11 +2,12 @@
  * Tests the on-disk Raft log: acknowledged data survives any crash, corruption is reported, and a full disk causes no
  * data loss.
  */
+
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../../core/base/errors';
-import type { RaftEntry } from '../../../../../hub/cluster/raft/message';
-import { decodeEntry, encodeEntry } from '../../../../../hub/cluster/raft-log/record';
 import { RaftLog, type OpenedRaftLog, type RaftWrite } from '../../../../../hub/cluster/raft-log/raft-log';
+import { decodeEntry, encodeEntry } from '../../../../../hub/cluster/raft-log/record';
+import type { RaftEntry } from '../../../../../hub/cluster/raft/message';
 import type { RecoveredLog } from '../../../../../hub/cluster/raft/state';
 import { scaled } from '../../../../support/scale';
 import { SimulatedDisk, seeded, type Crash, type Fault, type Plan } from '../../../../support/simulated-disk';
@@ -263,7 +264,9 @@ describe('the Raft log on disk', () => {
       name: 'that takes a snapshot in',
       write: {
         hardState: { term: 2, vote: 0, commit: 3 },
-        ...{ restore: { term: 2, index: 3 }, entries: [entry(2, 4)], sync: true },
+        restore: { term: 2, index: 3 },
+        entries: [entry(2, 4)],
+        sync: true,
       },
     },
   ];

@@ -1,4 +1,5 @@
 /** Elections: thesis §3.3, §3.4, §3.6.1, §4.2.3, §6.2, §9.6. */
+
 import assert from 'node:assert/strict';
 import type { Message } from '../../../../../hub/cluster/raft/message';
 import {

@@ -1,4 +1,5 @@
 /** Leader flow control: probing, pipelining and in-flight windows (thesis §3.5, §10.2.1). */
+
 import assert from 'node:assert/strict';
 import { Progress } from '../../../../../hub/cluster/raft/progress';
 import { bytes, Cluster, type TestServer } from '../../../../support/raft/cluster';

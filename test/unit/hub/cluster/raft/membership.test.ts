@@ -1,4 +1,5 @@
 /** Cluster membership changes: thesis chapter 4. */
+
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import {

@@ -2,6 +2,7 @@
  * Tests which state must be durable before messages are sent (thesis §3.8, §10.2.1), and the order in which output is
  * processed.
  */
+
 import assert from 'node:assert/strict';
 import { RaftInvariantError } from '../../../../../hub/cluster/raft/message';
 import { type Output, RawNode } from '../../../../../hub/cluster/raft/raw-node';

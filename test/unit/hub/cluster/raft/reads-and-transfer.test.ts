@@ -1,4 +1,5 @@
 /** Reads without log entries (thesis §6.4) and leadership transfer (§3.10). */
+
 import assert from 'node:assert/strict';
 import { bytes, Cluster, ELECTION_TICKS, logOf, TestServer, voters, stateOf } from '../../../../support/raft/cluster';
 

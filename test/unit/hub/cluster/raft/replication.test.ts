@@ -1,4 +1,5 @@
 /** Log replication and commitment: thesis §3.5, §3.6. */
+
 import assert from 'node:assert/strict';
 import { LostEntriesError, type MessageBody } from '../../../../../hub/cluster/raft/message';
 import { bytes, Cluster, ELECTION_TICKS, logOf, TestServer, voters, stateOf } from '../../../../support/raft/cluster';

@@ -1,4 +1,5 @@
 /** Log compaction and snapshots: thesis chapter 5. */
+
 import assert from 'node:assert/strict';
 import { RaftInvariantError, type Snapshot } from '../../../../../hub/cluster/raft/message';
 import { bytes, Cluster, logOf, TestServer, voters, stateOf } from '../../../../support/raft/cluster';
