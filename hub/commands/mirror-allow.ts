@@ -1,4 +1,4 @@
-/** `ctx hub mirror --allow`: releases what a mirror or the share job holds back. */
+/** `ctx hub mirror --allow <name>`: releases what a mirror or the share job holds back. */
 
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { requireProjectName } from '../../core/client/project/project-name';

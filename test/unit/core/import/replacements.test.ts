@@ -41,7 +41,7 @@ function adr(title: string, text = 'Accepted'): string {
 const convertPair = (older: string, newer = 'Accepted') =>
   convert({ 'adr/0001-use-cron.md': adr('1. Cron', older), 'adr/0002-use-a-queue.md': adr('2. Queue', newer) });
 
-const LINKED = ['past Queue', 'holds replaces Cron'];
+const LINKED = ['obsolete Queue', 'current replaces Cron'];
 const TO_OLD = '[1. Cron](0001-use-cron.md)';
 const TO_NEW = '[2. Queue](0002-use-a-queue.md)';
 
@@ -143,7 +143,7 @@ describe('replacements between imported records', () => {
     ];
     const isWrong = (older: string, newer: string): boolean => {
       const { summary, notes } = convertPair(older, newer);
-      return summary.join() !== 'holds,holds' || notes.length > 0;
+      return summary.join() !== 'current,current' || notes.length > 0;
     };
     assert.deepEqual(
       [
@@ -165,7 +165,7 @@ describe('replacements between imported records', () => {
         `## Related\n\n- **Supersedes** ${TO_OLD} — the jobs\n- ${TO_NEW} — stays`,
       ),
     });
-    assert.deepEqual(summary, ['past Events', 'current', 'holds replaces Cron']);
+    assert.deepEqual(summary, ['obsolete Events', 'current', 'current replaces Cron']);
   });
 
   it('believe an old record that says it was only replaced in part, and report the disagreement', () => {
@@ -218,26 +218,26 @@ describe('replacements between imported records', () => {
         Object.fromEntries(texts.map((text, index) => [`adr/000${index + 1}-x.md`, adr('ABCD'.charAt(index), text)])),
       );
     assert.deepEqual(convertAll('Accepted', 'Supersedes 1', 'Supersedes 2').summary, [
-      'past B',
-      'past C A',
-      'holds replaces B',
+      'obsolete B',
+      'obsolete C A',
+      'current replaces B',
     ]);
     for (const list of ['ADR 1, ADR 2 and ADR 3', 'ADRs 1, 2, and 3', '\n\n- [A](0001-x.md): slow\n- ADR 2 (old)\n- 3'])
       assert.equal(
         convertAll('Accepted', 'Accepted', 'Accepted', `Accepted. Supersedes ${list}`).summary[3],
-        'holds replaces A B C',
+        'current replaces A B C',
         list,
       );
     assert.deepEqual(convertAll('Superseded by 2 and 3', 'Accepted', 'Accepted').summary, [
-      'past B',
-      'holds replaces A',
+      'obsolete B',
+      'current replaces A',
       'current',
     ]);
     for (const list of ['ADR 1 (partially), ADR 2', 'ADR 2 and ADR 1 (section 3)'])
       assert.deepEqual(convertAll('Accepted', 'Accepted', `Supersedes ${list}`).summary, [
         'current',
-        'past C',
-        'holds replaces B',
+        'obsolete C',
+        'current replaces B',
       ]);
     const cycle = convertAll('Supersedes 2', 'Supersedes 1');
     assert.deepEqual(cycle.summary, ['current', 'current']);
@@ -274,7 +274,14 @@ describe('replacements between imported records', () => {
       'api/adr/0003-d.md': adr('D'),
       'DECISIONS.md': log,
     });
-    assert.deepEqual(summary, ['past B', 'holds replaces A', 'obsolete', 'current', 'past F', 'holds replaces E']);
+    assert.deepEqual(summary, [
+      'obsolete B',
+      'current replaces A',
+      'obsolete',
+      'current',
+      'obsolete F',
+      'current replaces E',
+    ]);
     assert.equal(notes.length, 1);
   });
 
@@ -314,8 +321,8 @@ describe('replacements between imported records', () => {
     );
     const { summary } = convert(Object.fromEntries(files));
     assert.deepEqual(
-      summary.filter((line) => !line.startsWith('past R')),
-      ['holds replaces R498x'],
+      summary.filter((line) => !line.startsWith('obsolete R')),
+      ['current replaces R498x'],
     );
   });
 });
