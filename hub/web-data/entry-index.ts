@@ -555,7 +555,7 @@ export class EntryIndex {
       chain: listChainRows(view.entries, version),
       flags: [...(isHidden ? (['hidden'] as const) : []), ...flags],
       replaces: supersedes === undefined ? undefined : selectLinks(`id = ? and ${READABLE_CONDITION}`, supersedes)[0],
-      replaced_by: newestVersion && toEntryLink(newestVersion),
+      replaced_by: newestVersion && toEntryLink(toShownEntry(view, newestVersion)),
       others: selectLinks(
         `sequence < ? and ${CURRENT_CONDITION} order by sequence desc limit ${MAX_OTHER_ENTRIES}`,
         sequence,
