@@ -561,8 +561,11 @@ function receive({ kind, head, entries = [] }: ServerMessage): void {
     reconnectDelayMs = 1_000;
     offlineSince.value = undefined;
   } else if (kind !== 'entries' || entries.length === 0) return;
+  const hasMark = entries.some(({ mark }) => mark !== undefined);
+  // A list that is on its way has the whole text of its first entry, and would bring it back.
+  if (hasMark) listRequest.abort();
   // Drop redacted or hidden entries immediately, including any that changed while the tab was disconnected.
-  if (kind === 'hello' || entries.some(({ mark }) => mark !== undefined)) {
+  if (kind === 'hello' || hasMark) {
     const openEntryPath = kind === 'hello' ? getEntryPath(selectedEntry.peek()?.sequence ?? 0) : undefined;
     // The open project stays until it is reloaded, so that the reader keeps their place.
     const isOpen = (path: string): boolean => path === openEntryPath || path === getProjectPath(indexedProject.peek());
