@@ -1,6 +1,7 @@
 /** Arranges a project's guides by folder, for the web UI and the editor. No I/O. */
 
 import { groupBy } from '../base/group-by';
+import { lazy } from '../base/lazy';
 
 interface TitledPage {
   readonly path: string;
@@ -20,7 +21,9 @@ export interface GuideFolder<G> {
   readonly count: number;
 }
 
-const { compare } = new Intl.Collator('en', { numeric: true });
+/** A collator is slow to create, and the editor loads this module at startup. */
+const getCollator = lazy(() => new Intl.Collator('en', { numeric: true }));
+const compare = (a: string, b: string): number => getCollator().compare(a, b);
 
 const isIndex = ({ path }: TitledPage): boolean => /(?:^|\/)(?:readme|_?index)\.[^/]+$/i.test(path);
 const getFolder = (path: string): string => path.slice(0, path.lastIndexOf('/') + 1);

@@ -5,6 +5,7 @@
 
 import { groupBy } from '../base/group-by';
 import { lazy } from '../base/lazy';
+import { countSharedFolders } from '../base/shared-folders';
 import type { GuideName } from '../guides/guide';
 import { isPage } from '../guides/page-names';
 import { splitHref } from '../markdown/site-links';
@@ -57,15 +58,10 @@ function listRoots(from: string): string[][] {
   return [...roots.filter(isContent), ...roots.filter((root) => !isContent(root))];
 }
 
-function countSharedFolders(path: string, folder: readonly string[]): number {
-  const index = getFolder(path).findIndex((name, position) => name !== folder[position]);
-  return index === -1 ? getFolder(path).length : index;
-}
-
 /** @returns undefined if several are equally near */
 function findNearest(paths: readonly string[], from: string): string | undefined {
   const folder = getFolder(from);
-  const byDistance = groupBy([...new Set(paths)], (path) => countSharedFolders(path, folder));
+  const byDistance = groupBy([...new Set(paths)], (path) => countSharedFolders(getFolder(path), folder));
   const nearest = byDistance.get(Math.max(...byDistance.keys())) ?? [];
   const depth = Math.min(...nearest.map((path) => splitPath(path).length));
   const [path, other] = nearest.filter((candidate) => splitPath(candidate).length === depth);

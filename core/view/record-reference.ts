@@ -1,5 +1,6 @@
 /** Tells which record a label or a path means. No I/O. */
 
+import { countSharedFolders } from '../base/shared-folders';
 import { RECORD_EXTENSION } from '../entry/record-source';
 import { isRemoval } from '../lifecycle/verdicts';
 import { fitsLabel, parseLabel, type RecordNumber, formatLabel } from '../records/number';
@@ -65,16 +66,15 @@ export function getScopeDepth({ path = '' }: NamedRecord, file: string): number 
 }
 
 /** Counts the folders that a record's path and a file's have in common, from the root. */
-function countSharedFolders({ path = '' }: NamedRecord, file: string): number {
+function measureCloseness({ path = '' }: NamedRecord, file: string): number {
   const folders = path.split('/').slice(0, -1);
   const otherFolders = file.split('/').slice(0, -1);
-  const index = folders.findIndex((name, depth) => name !== otherFolders[depth]);
-  return index === -1 ? folders.length : index;
+  return countSharedFolders(folders, otherFolders);
 }
 
 /** Keeps the records that share the most folders with a file. A neighboring module's never displaces the root's. */
 export function keepNearest<R extends NamedRecord>(records: readonly R[], file: string): readonly R[] {
-  const nearest = keepBest(records, (record) => countSharedFolders(record, file));
+  const nearest = keepBest(records, (record) => measureCloseness(record, file));
   const isInScope = (record: R): boolean => getScopeDepth(record, file) >= 0;
   return nearest.some(isInScope) ? nearest : [...records.filter(isInScope), ...nearest];
 }
