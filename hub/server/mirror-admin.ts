@@ -48,7 +48,7 @@ export class MirrorAdmin {
 
   /**
    * Makes this node a mirror's runner, with a new publisher, so that nothing from the old one is stored any more.
-   * @throws HubError `id_conflict` if `epoch` is no longer its publisher
+   * @throws HubError `id_conflict` if the mirror's epoch has changed
    */
   async claim(project: string, epoch: string): Promise<void> {
     const { engine, audit } = this.context;

@@ -191,7 +191,7 @@ const GUIDE_PATH = '/v1/guide';
 const latestGuide = responseFor<{
   readonly page: string;
   readonly guide: page.GuideDetail | undefined;
-  /** Applies if there is no guide. */
+  /** Why there is no guide. */
   readonly problem: 'missing' | 'held' | 'failed';
 }>(GUIDE_PATH);
 /** Undefined while it loads. */

@@ -15,7 +15,7 @@ const MIN_LINE_BYTES = 12;
 const HEADING = /^ {0,3}#{1,6}\s/;
 const UNDERLINE = /^(?:={3,}|-{3,})\s*$/;
 const FENCE = /^\s*(?:```|~~~)\S*\s*$/;
-/** A line that opens or closes a note or a block of HTML is no part of the paragraph beside it. */
+/** A line that opens or closes a note or a block of HTML isn't part of the adjacent paragraph. */
 const FRAME =
   /^[\s>]*(?:\[!\w+\]|(?:!!!|\?\?\?|:::).*|\{[%:][^{}]*\}|\{\{[<%][^{}]*\}\}|<\/?(?:aside|blockquote|details|div|p)(?: [^<>]*)?>)$/i;
 /** A tag with attributes stays, because those may have the secret. */

@@ -111,7 +111,7 @@ export async function retractVersions(projectDir: string, id: string, options: M
 
 /**
  * Erases the retracted versions from this machine.
- * @returns the paths that may still hold their text
+ * @returns the paths that may still contain their text
  */
 async function eraseLocally(folder: HubFolder, env: MarkOptions['env'], ids: readonly string[]): Promise<string[]> {
   const connection = await requireConnection(folder.project, env);

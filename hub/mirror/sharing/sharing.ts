@@ -25,7 +25,7 @@ export class Sharing {
   private lastProblem = '';
   private readonly checkedModes = new WeakMap<object, Promise<boolean>>();
 
-  /** A corrupt list keeps this node from sharing. Whoever needs that list reports it. */
+  /** A corrupt list stops this node from sharing. The code that reads the list reports the error. */
   private readonly load = loadOnce(async () => {
     await this.state.load();
     for (const list of this.lists) await list.load();
