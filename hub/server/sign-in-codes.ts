@@ -3,6 +3,7 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import * as z from 'zod';
 import { onHubError } from '../../core/base/errors';
+import { SerialQueue } from '../../core/base/serial-queue';
 import { canShare, type SharingEngine, updateSharedItem } from '../engine/shared-store';
 import { findSharedItem } from '../state/shared-items';
 
@@ -24,6 +25,9 @@ const pendingCodeSchema = z.object({
 type PendingCode = z.infer<typeof pendingCodeSchema>;
 export type CodeOwner = PendingCode['owner'];
 
+/** Returns undefined to leave the codes as they are. */
+type Edit = (codes: readonly PendingCode[]) => readonly PendingCode[] | undefined;
+
 const listValid = (value: unknown): readonly PendingCode[] =>
   (z.array(pendingCodeSchema).safeParse(value).data ?? []).filter(({ expiresAt }) => expiresAt >= Date.now());
 
@@ -33,6 +37,9 @@ const normalizeCode = (text: string): string =>
 
 export class SignInCodes {
   private readonly localCodes = new Map<string, PendingCode>();
+  private readonly writes = new SerialQueue();
+  /** The edits that wait for the write in progress to end. */
+  private nextWrite: { readonly edits: Edit[]; readonly applied: Promise<ReadonlySet<Edit>> } | undefined;
 
   /** @param getSigningKey returns a key that all nodes share. Without it, a short code could be found from its digest. */
   constructor(
@@ -67,18 +74,49 @@ export class SignInCodes {
     const isMatch = (pending: PendingCode): boolean => pending.digest === digest;
     const found = listValid(findSharedItem(this.engine.clients.table, ITEM_KEY)?.value).find(isMatch);
     if (found === undefined) return undefined;
-    const isFirst = await updateSharedItem(this.engine, ITEM_KEY, (value) =>
-      listValid(value).some(isMatch) ? listValid(value).filter((pending) => !isMatch(pending)) : value,
+    const isFirst = await this.editShared((codes) =>
+      codes.some(isMatch) ? codes.filter((pending) => !isMatch(pending)) : undefined,
     );
     return isFirst ? found.owner : undefined;
   }
 
   private share(pending: PendingCode): Promise<boolean> {
-    return updateSharedItem(this.engine, ITEM_KEY, (value) => {
-      const codes = listValid(value);
+    return this.editShared((codes) => {
       const ownCount = codes.filter(({ owner }) => owner.id === pending.owner.id).length;
-      return codes.length < MAX_SHARED_CODES && ownCount < MAX_SHARED_CODES_PER_OWNER ? [...codes, pending] : value;
+      return codes.length < MAX_SHARED_CODES && ownCount < MAX_SHARED_CODES_PER_OWNER ? [...codes, pending] : undefined;
     });
+  }
+
+  /**
+   * Edits that arrive together share one write, because separate writes would conflict with each other.
+   * @returns whether the edit has changed the codes
+   */
+  private async editShared(edit: Edit): Promise<boolean> {
+    if (this.nextWrite === undefined) {
+      const edits: Edit[] = [];
+      this.nextWrite = { edits, applied: this.writes.run(() => this.write(edits)) };
+    }
+    const { edits, applied } = this.nextWrite;
+    edits.push(edit);
+    return (await applied).has(edit);
+  }
+
+  /** @returns the edits that have changed the codes */
+  private async write(edits: readonly Edit[]): Promise<ReadonlySet<Edit>> {
+    this.nextWrite = undefined;
+    const applied = new Set<Edit>();
+    await updateSharedItem(this.engine, ITEM_KEY, (value) => {
+      applied.clear();
+      let codes = listValid(value);
+      for (const edit of edits) {
+        const edited = edit(codes);
+        if (edited === undefined) continue;
+        codes = edited;
+        applied.add(edit);
+      }
+      return applied.size > 0 ? codes : value;
+    });
+    return applied;
   }
 
   private generate({ kind, id }: CodeOwner): { readonly code: string; readonly pending: PendingCode } {

@@ -1,8 +1,10 @@
 /**
- * What the nodes of a cluster share about mirrors and sign-in codes, one item at a time. The state machine never looks
- * into a value. A node that was rolled back has lost its items, so nothing in the log may depend on them. No I/O.
+ * What the nodes of a cluster share about mirrors and sign-in codes, one item at a time. The state machine never
+ * interprets a value. A node that was rolled back has lost its items, so nothing in the log may depend on them.
+ * No I/O.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
 
@@ -37,8 +39,10 @@ export const getSharingMode = (table: ItemTable): SharingMode | undefined =>
 /** @param base the newest revision that the proposer knew of, so that it overwrites nothing unseen */
 export function withSharedItem<T extends ItemTable>(table: T, item: SharedItem, base: number): T | HubError {
   const existing = findSharedItem(table, item.key);
-  // A command may be delivered twice after a leader change.
-  if (existing?.revision === item.revision && existing.by === item.by) return table;
+  // A command may be delivered twice after a leader change. Two writes in the same millisecond differ only in value.
+  const isRepeat =
+    existing?.revision === item.revision && existing.by === item.by && isDeepStrictEqual(existing.value, item.value);
+  if (isRepeat) return table;
   if (existing !== undefined && (existing.revision > base || existing.revision >= item.revision))
     return new HubError('id_conflict', 'Another node changed this at the same time. Try again.');
   const others = (table.sharedItems ?? []).filter((other) => other !== existing);

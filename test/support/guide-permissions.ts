@@ -114,12 +114,11 @@ export function guidePermissions(layout: () => Layout): void {
       assert.deepEqual(await Promise.all(limited.map((read) => read())), before);
     });
 
-    it("are found on the mirror's node, and reported as unsearched on another", async () => {
-      for (const [index, read] of unlimited.entries())
-        await assertEveryRoute(
-          read,
-          index === 0 ? /Airships/ : /"unsearched":\["hangar"\]|search the guides of hangar/,
-        );
+    it('are found on every node', async () => {
+      for (const read of unlimited) {
+        await until('the node has the guide', async () => (await read())['read']?.includes('Airships'));
+        await assertEveryRoute(read, /Airships/);
+      }
     });
 
     it('are gone once any node archives the project', async () => {

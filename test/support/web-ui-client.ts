@@ -31,6 +31,7 @@ export async function visitPage(address: string, token: string, trust?: Trust): 
   const own = { origin: home, 'sec-fetch-site': 'same-origin', connection: 'close' };
   const body = JSON.stringify({ code });
   const signedIn = await fetch(`${home}/v1/page/sign-in`, { method: 'POST', headers: own, body });
+  assert.equal(signedIn.status, 200, await signedIn.text());
   const headers = { ...own, cookie: signedIn.headers.get('set-cookie')?.split(';')[0] ?? '' };
   return {
     headers,

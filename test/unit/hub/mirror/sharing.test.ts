@@ -1,6 +1,7 @@
 /** What a node shares from its own files after an upgrade, in whichever order the nodes get to it. */
 
 import assert from 'node:assert/strict';
+import { HubError } from '../../../../core/base/errors';
 import type { StoredMirror } from '../../../../hub/data-dir/mirror-list';
 import type { Organization } from '../../../../hub/data-dir/organization-list';
 import { createHoldKind, createMirrorKind, createOrganizationKind } from '../../../../hub/mirror/sharing/list-kinds';
@@ -8,6 +9,7 @@ import type { SharedState } from '../../../../hub/mirror/sharing/shared-state';
 import { NO_CLIENTS } from '../../../../hub/state/client-table';
 import type { GuideHold } from '../../../../hub/state/guide-holds';
 import { HubState } from '../../../../hub/state/hub-state';
+import { withSharedItem } from '../../../../hub/state/shared-items';
 
 const onNode = (nodeId: string) =>
   ({ nodeId, engine: { clients: { findMirror: () => ({ id: 'current' }) } } }) as unknown as SharedState;
@@ -61,5 +63,19 @@ describe('a node that has lost its items in a rollback', () => {
       });
       assert.deepEqual(versions, [NO_CLIENTS.version + 1, NO_CLIENTS.version + 1]);
     }
+  });
+});
+
+describe('two writes of one node in the same millisecond', () => {
+  const item = { key: 'mode', revision: 2, by: 'one', value: ['first'] };
+  const table = { sharedItems: [item] };
+
+  it('conflict if their values differ', () => {
+    for (const value of [['second'], undefined])
+      assert.ok(withSharedItem(table, { ...item, value }, 1) instanceof HubError);
+  });
+
+  it('count as one write otherwise, as when a command is delivered twice', () => {
+    assert.equal(withSharedItem(table, structuredClone(item), 1), table);
   });
 });
