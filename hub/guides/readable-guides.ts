@@ -56,7 +56,9 @@ export class ReadableGuides {
   }
 
   async list(project: string): Promise<GuideCoverage & ProjectPages> {
-    const { result = NO_PAGES, unsearched } = await this.ask(project, () => this.store.worker.call('list', project));
+    // A project's page still shows its entries, even though its guides can't be listed.
+    const query = () => this.store.worker.call('list', project).catch(onHubError(() => undefined));
+    const { result = NO_PAGES, unsearched } = await this.ask(project, query);
     return { ...result, unsearched };
   }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
 import type { ReadFilter } from '../../../../core/protocol/read-access';
 import { ReadableGuides } from '../../../../hub/guides/readable-guides';
-import { describeListGuides } from '../../../../hub/web-data/query-guides';
+import { describeListGuides, listProjectGuides } from '../../../../hub/web-data/query-guides';
 
 function createReadable(call: unknown, getFilter = (): ReadFilter => ({})) {
   const store = { worker: { call }, isPublished: () => true, awaitRemovals: () => Promise.resolve() };
@@ -10,10 +10,15 @@ function createReadable(call: unknown, getFilter = (): ReadFilter => ({})) {
   return new ReadableGuides(store as never, clients as never, getFilter);
 }
 
-describe('counting readable guides', () => {
+describe('counting and listing readable guides', () => {
   it('has no counts if their index fails, so that entries are still listed', async () => {
     const readable = createReadable(() => Promise.reject(new HubError('internal', 'The search failed.')));
     assert.deepEqual([...(await readable.count())], []);
+  });
+
+  it("says that a project's guides are missing if their index fails, so that its page still opens", async () => {
+    const readable = createReadable(() => Promise.reject(new HubError('internal', 'The search failed.')));
+    assert.match((await listProjectGuides('handbook', readable)).guide_notice ?? '', /guides of handbook\./);
   });
 
   it('names the projects that a list of guides lacks', async () => {
