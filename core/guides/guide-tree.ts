@@ -1,7 +1,7 @@
 /** Arranges a project's guides by folder, for the web UI and the editor. No I/O. */
 
+import { compareNaturally } from '../base/compare-naturally';
 import { groupBy } from '../base/group-by';
-import { lazy } from '../base/lazy';
 
 interface TitledPage {
   readonly path: string;
@@ -20,10 +20,6 @@ export interface GuideFolder<G> {
   /** How many guides it has in all. */
   readonly count: number;
 }
-
-/** A collator is slow to create, and the editor loads this module at startup. */
-const getCollator = lazy(() => new Intl.Collator('en', { numeric: true }));
-const compare = (a: string, b: string): number => getCollator().compare(a, b);
 
 const isIndex = ({ path }: TitledPage): boolean => /(?:^|\/)(?:readme|_?index)\.[^/]+$/i.test(path);
 const getFolder = (path: string): string => path.slice(0, path.lastIndexOf('/') + 1);
@@ -49,7 +45,7 @@ function withDistinctTitles<G extends TitledPage>(guides: readonly G[]): G[] {
 function buildFolder<G extends TitledPage>(guides: readonly G[], path: string, name: string): GuideFolder<G> {
   const children = groupBy(guides, (guide) => /^[^/]*\//.exec(guide.path.slice(path.length))?.[0] ?? '');
   const own = children.get('') ?? [];
-  const subfolders = [...children].filter(([child]) => child !== '').sort(([a], [b]) => compare(a, b));
+  const subfolders = [...children].filter(([child]) => child !== '').sort(([a], [b]) => compareNaturally(a, b));
   const onlyChild = subfolders[0]?.[0] ?? '';
   if (path !== '' && own.length === 0 && subfolders.length === 1)
     return buildFolder(guides, path + onlyChild, `${name}/${onlyChild.slice(0, -1)}`);
@@ -68,7 +64,7 @@ function buildFolder<G extends TitledPage>(guides: readonly G[], path: string, n
     name,
     indexes: own.filter(isIndex),
     folders: folders.filter((folder) => !isOnePage(folder)),
-    pages: pages.sort((a, b) => compare(getKey(a), getKey(b))),
+    pages: pages.sort((a, b) => compareNaturally(getKey(a), getKey(b))),
     count: guides.length,
   };
 }

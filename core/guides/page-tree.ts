@@ -1,5 +1,6 @@
 /** What a page's siblings say about it. A folder's name alone may be only a topic. No I/O. */
 
+import { compareNaturally } from '../base/compare-naturally';
 import { groupBy } from '../base/group-by';
 import { getName, getParent, listParents } from '../records/paths';
 import { hasDate, isIndexName, removeExtension, toWords } from './page-names';
@@ -22,8 +23,6 @@ const ENGLISH = /(?<=^|\/)en(?:[-_]\w\w)?\/|\.en(?=\.\w+$)/i;
 /** Matches `v2`, `1.4`, `version-3.x` and `release-1.2.0-rc1`, but no numbered chapter. */
 const VERSION = /^(?:(?:v|version|release)[-_ ]?\d+|\d+\.[\dx]+)(?:\.[\dx]+)*(?:-?(?:alpha|beta|rc)\.?\d*)?$/i;
 const CURRENT_VERSION = /^(?:latest|current|stable|next|main|master|dev)$/i;
-
-const { compare: compareVersions } = new Intl.Collator('en', { numeric: true });
 
 const join = (folder: string, name: string): string => (folder === '' ? name : `${folder}/${name}`);
 
@@ -97,7 +96,7 @@ export class PageTree {
   private readonly findNewestVersion = this.memoize((folder) => {
     const names = (this.subfolders.get(folder) ?? []).map(getName);
     const toNumber = (name: string): string => name.replace(/^\D+/, '');
-    const versions = names.filter(isVersionName).sort((a, b) => compareVersions(toNumber(a), toNumber(b)));
+    const versions = names.filter(isVersionName).sort((a, b) => compareNaturally(toNumber(a), toNumber(b)));
     return names.find((name) => CURRENT_VERSION.test(name)) ?? versions.at(-1);
   });
 

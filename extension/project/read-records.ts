@@ -1,5 +1,6 @@
 /** Reads a project's decision records, and decides what the user can do with each. Does not import `vscode`. */
 
+import { compareNaturally } from '../../core/base/compare-naturally';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { checkRecords } from '../../core/client/records/load-records';
 import { getFolderStatus, getName, getParent, isInFolder } from '../../core/records/paths';
@@ -87,9 +88,11 @@ export async function readProjectRecords(catalog: Catalog): Promise<ProjectRecor
     const actions = file === undefined ? [] : listActions(entry, file, unmergedSuccessor);
     return { entry, path, folder, actions, unmergedSuccessor };
   });
-  const { compare } = new Intl.Collator('en', { numeric: true });
   // A record keeps its place after it has moved to a subfolder such as `archived`.
-  all.sort((a, b) => compare(a.folder, b.folder) || compare(a.entry.label ?? a.path, b.entry.label ?? b.path));
+  all.sort(
+    (a, b) =>
+      compareNaturally(a.folder, b.folder) || compareNaturally(a.entry.label ?? a.path, b.entry.label ?? b.path),
+  );
   return { all, warnings };
 }
 

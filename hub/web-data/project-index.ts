@@ -1,5 +1,6 @@
 /** Lists a project's entries for its home page, and finds those that mention one of them. */
 
+import { compareNaturally } from '../../core/base/compare-naturally';
 import { lazy } from '../../core/base/lazy';
 import { Mentions } from '../../core/code-links/mentions';
 import type { StoredEntry } from '../../core/entry/entry';
@@ -41,14 +42,12 @@ interface ProjectReader {
   readonly entries: EntryReader;
 }
 
-const { compare } = new Intl.Collator('en', { numeric: true });
-
 /** Puts numbered records first, by number, and then the other entries, newest first. */
 const sortForIndex = (entries: readonly ReceivedView[]): ReceivedView[] => [
-  ...entries.filter(({ label }) => label !== undefined).sort((a, b) => compare(a.label ?? '', b.label ?? '')),
+  ...entries.filter(({ label }) => label !== undefined).sort((a, b) => compareNaturally(a.label ?? '', b.label ?? '')),
   ...entries
     .filter(({ label }) => label === undefined)
-    .sort((a, b) => compare(b.date ?? '', a.date ?? '') || b.number - a.number),
+    .sort((a, b) => compareNaturally(b.date ?? '', a.date ?? '') || b.number - a.number),
 ];
 
 const getShortName = ({ label, number }: Pick<RelatedEntry, 'label' | 'number'>): string => label ?? `#${number ?? ''}`;

@@ -7,6 +7,7 @@
  * A catalog reads the project's files once, so open a new one for each command or request. It never syncs.
  */
 
+import { compareNaturally } from '../../base/compare-naturally';
 import { HubError, onHubError } from '../../base/errors';
 import { type StoredEntry, entryKey } from '../../entry/entry';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry-types';
@@ -290,11 +291,10 @@ export class Catalog {
       includesOlder: true,
       includesDormant: true,
     });
-    const { compare } = new Intl.Collator('en', { numeric: true });
     // Withdrawing a draft leaves its file in the checkout.
     return entries
       .filter(({ path, dormant, isRecord }) => path !== undefined && (dormant !== true || isRecord === true))
-      .sort((a, b) => compare(a.path ?? '', b.path ?? ''));
+      .sort((a, b) => compareNaturally(a.path ?? '', b.path ?? ''));
   }
 
   /** Finds an entry's chain of replacements, what it mentions, and what mentions it. */

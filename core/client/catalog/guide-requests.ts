@@ -1,7 +1,7 @@
 /** Asks a hub's nodes about mirrored guides. A node lacks those of the repositories that it can't fetch. */
 
 import { WAIT_ADVICE } from '../../machine/wait-setting';
-import { describeUnsearched, GUIDE_SEARCH_PATH, type GuideCoverage } from '../../protocol/guide-search';
+import { describeUnsearched, type GuideCoverage } from '../../protocol/guide-search';
 import type { QueryAccess } from './query-access';
 import { describeRejection, sendQuery } from './send-query';
 
@@ -10,6 +10,7 @@ export interface GuideRequest<T> {
   /** @param projects those that the first node couldn't search */
   readonly buildBody: (projects?: readonly string[]) => object;
   readonly isResponse: (value: unknown) => value is T;
+  readonly describeFailure?: (reason: string) => string;
 }
 
 export interface GuideResponses<T> {
@@ -53,7 +54,7 @@ export async function requestGuides<T extends GuideCoverage>(
 ): Promise<GuideResponses<T>> {
   const fail = (reason: string): GuideResponses<T> => ({
     responses: [],
-    notice: request.path === GUIDE_SEARCH_PATH ? `Couldn't search other projects' guides. ${reason}` : reason,
+    notice: request.describeFailure?.(reason) ?? reason,
   });
   const response = await sendQuery(access, request.path, request.buildBody(), signal).catch(() => undefined);
   if (response === undefined)

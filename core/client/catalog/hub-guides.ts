@@ -52,6 +52,8 @@ function toCandidates(response: GuideSearchResponse, { terms }: Query): GuideCan
   };
 }
 
+const describeSearchFailure = (reason: string): string => `Couldn't search other projects' guides. ${reason}`;
+
 function describeMissingConsent({ purpose }: QueryAccess): string {
   const advice = purpose === 'agent-guide-search' ? 'Only the user may allow that' : 'To allow that';
   return `Other projects' guides weren't searched, because the hub would see the query. ${advice}: ${CONSENT_COMMANDS[purpose]} on`;
@@ -106,7 +108,7 @@ export class HubGuideSearch {
       this.notice = describeMissingConsent(access);
     if (state !== 'on' || (project !== undefined && !isProjectName(project))) return;
     if (options.isOffline === true) {
-      this.notice = "Couldn't search other projects' guides. The hub isn't responding.";
+      this.notice = describeSearchFailure("The hub isn't responding.");
       return;
     }
     const subscribed = connection.origins && [...connection.origins, connection.project].filter(isProjectName);
@@ -125,7 +127,7 @@ export class HubGuideSearch {
     });
     this.wait ??= startRequest(
       access,
-      { path: GUIDE_SEARCH_PATH, buildBody, isResponse: isGuideSearchResponse },
+      { path: GUIDE_SEARCH_PATH, buildBody, isResponse: isGuideSearchResponse, describeFailure: describeSearchFailure },
       SIDE_WAIT_MS,
     );
   }

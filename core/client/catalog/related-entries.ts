@@ -1,5 +1,6 @@
 /** Finds what an entry's page shows beyond its text: its chain of replacements, and the mentions in both directions. */
 
+import { compareNaturally } from '../../base/compare-naturally';
 import { findCitations } from '../../code-links/citations';
 import { createCandidateTest } from '../../code-links/file-links';
 import { createMentionTest, Mentions, splitIntoParts } from '../../code-links/mentions';
@@ -42,7 +43,6 @@ export async function loadRelatedEntries(source: CatalogSource, entry: EntryView
   // A shared entry has another ID in its file.
   const self = entries.find((other) => other.id === id || (other.first_id ?? other.id) === firstId) ?? entry;
   const mentions = new Mentions(entries, parseFileVia(via));
-  const { compare } = new Intl.Collator('en', { numeric: true });
   return {
     chain,
     mentioned: mentions.listMentioned({ ...self, origin, content }),
@@ -51,7 +51,8 @@ export async function loadRelatedEntries(source: CatalogSource, entry: EntryView
       .entries.filter((other) => !isInChain(other))
       .sort(
         (a, b) =>
-          Number(a.label === undefined) - Number(b.label === undefined) || compare(a.label ?? '', b.label ?? ''),
+          Number(a.label === undefined) - Number(b.label === undefined) ||
+          compareNaturally(a.label ?? '', b.label ?? ''),
       ),
   };
 }

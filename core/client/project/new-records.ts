@@ -1,6 +1,7 @@
 /** Finds the decision records that were added to a folder after it was imported. */
 
 import path from 'node:path';
+import { compareNaturally } from '../../base/compare-naturally';
 import { listDirectory } from '../../machine/files/regular-file';
 import { isImportable, isNumberedName } from '../../records/formats/source-locations';
 import { findHome, isDatedName } from '../../records/paths';
@@ -11,12 +12,11 @@ export function listNewAdrs(root: string, folder: string, importedSources: reado
   const otherNames = listDirectory(path.join(root, folder)).filter(
     (name) => !names.has(name) && isNumberedName(name) && isImportable(name),
   );
-  // A collator is slow to create, and a search gets here.
+  // This spares most searches the collator.
   if (otherNames.length === 0) return [];
-  const { compare } = new Intl.Collator('en', { numeric: true });
-  const lastAdr = [...names].filter(isNumberedName).sort(compare).at(-1);
+  const lastAdr = [...names].filter(isNumberedName).sort(compareNaturally).at(-1);
   if (lastAdr === undefined) return [];
-  const newNames = otherNames.filter((name) => compare(name, lastAdr) > 0);
+  const newNames = otherNames.filter((name) => compareNaturally(name, lastAdr) > 0);
   // One decision among dated notes doesn't make the other notes records.
   const isSeries =
     findHome(folder) !== undefined || names.size > (isDatedName(lastAdr) ? 1 : 0) + otherNames.length - newNames.length;

@@ -1,6 +1,7 @@
 /** Finds the latest records of a series, and its next free numbers, for a new record and for the log's checks. */
 
 import path from 'node:path';
+import { compareNaturally } from '../../base/compare-naturally';
 import { type HubError, onHubError } from '../../base/errors';
 import { listBranchFiles } from '../../git/committed-files';
 import { findRepositoryRoot } from '../../git/repository';
@@ -28,7 +29,6 @@ export function splitRecordPath(file: string): readonly [folder: string, name: s
 export const getRecordName = (record: NamedRecord): string => splitRecordPath(record.path)[1];
 
 export function sortNewestFirst<R extends NamedRecord>(records: readonly R[]): R[] {
-  const { compare } = new Intl.Collator('en', { numeric: true });
   const ranked = records.map((record) => {
     const { prefix, digits, date, slug } = parseName(getRecordName(record));
     const serial = getSerial(record);
@@ -38,7 +38,7 @@ export function sortNewestFirst<R extends NamedRecord>(records: readonly R[]): R
     return { record, rank: date === undefined ? `0 ${serial || 0} ${record.date ?? ''}` : `${date} ${slug}` };
   });
   return ranked
-    .sort((a, b) => compare(a.rank, b.rank))
+    .sort((a, b) => compareNaturally(a.rank, b.rank))
     .map(({ record }) => record)
     .toReversed();
 }
