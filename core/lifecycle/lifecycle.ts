@@ -124,7 +124,8 @@ export function findWritingVersion(versions: readonly Version[], version: Versio
   let writing = version;
   for (let index = versions.indexOf(version) - 1; index >= 0; index--) {
     const earlier = versions[index] ?? version;
-    if (hasDraftText(writing, earlier) || (isReread(writing) && !isDraft(earlier))) writing = earlier;
+    const hasSameText = isReread(writing) ? !isDraft(earlier) : hasDraftText(writing, earlier);
+    if (hasSameText) writing = earlier;
     else if (!isDraft(earlier)) break;
   }
   return writing;

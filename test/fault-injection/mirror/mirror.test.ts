@@ -52,7 +52,7 @@ describe('a simulated team with a mirror (needs Git and ps)', function () {
       } catch (error) {
         const file = `${TRANSCRIPT_FOLDER}/seed-${seed}.log`;
         fs.mkdirSync(TRANSCRIPT_FOLDER, { recursive: true });
-        fs.writeFileSync(file, `${world.transcript.join('\n')}\n`);
+        fs.writeFileSync(file, `${[...world.transcript, String(error)].join('\n')}\n`);
         if (error instanceof Error) error.message += `\nEvery command and its output: ${file}`;
         throw error;
       } finally {

@@ -17,11 +17,14 @@ export class Model {
   private readonly erasedKeys: Set<string>;
   /** The revisions in the erased texts. Each is in one line, which a rename doesn't change. */
   readonly erasedLines: Set<string>;
+  /** The branch at the last pass. */
+  private lastTip: Tree;
 
   constructor(other?: Model) {
     this.histories = new Map(other?.histories);
     this.erasedKeys = new Set(other?.erasedKeys);
     this.erasedLines = new Set(other?.erasedLines);
+    this.lastTip = other?.lastTip ?? new Map();
   }
 
   /** Lists the texts that count. */
@@ -36,6 +39,8 @@ export class Model {
    */
   runPass(tip: Tree, readableLines: ReadonlySet<string>, allowedTopic?: string): readonly Text[] {
     for (const { topic } of this.listCounting()) if (!tip.has(topic)) this.publish(topic, undefined);
+    for (const text of tip.values()) if (this.isAnotherRecord(text)) this.histories.delete(text.topic);
+    this.lastTip = tip;
     const isErased = ({ revision }: Text): boolean => this.erasedLines.has(revision) && !readableLines.has(revision);
     const held = [...tip.values()].filter(
       (text) => text.topic !== allowedTopic && (isErased(text) || this.isHeld(text)),
@@ -73,6 +78,13 @@ export class Model {
   private eraseVersions(topic: string, isSelected: (version: Published) => boolean): void {
     const erase = (version: Published): Published => (isSelected(version) ? { ...version, isErased: true } : version);
     this.histories.set(topic, this.getHistory(topic).map(erase));
+  }
+
+  /** A record that was erased and deleted has left only its paths, so one that arrives at another path is new. */
+  private isAnotherRecord({ kind, topic, name }: Text): boolean {
+    const history = this.getHistory(topic);
+    if (kind !== 'record' || this.lastTip.has(topic)) return false;
+    return history.every(({ text, isErased }) => isErased && text?.name !== name);
   }
 
   private isHeld(text: Text): boolean {

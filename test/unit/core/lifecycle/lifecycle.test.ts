@@ -1,13 +1,14 @@
 /** The stage, successor, number and author that each log gives its entries. */
 
 import assert from 'node:assert/strict';
+import { REREAD_TOOL } from '../../../../core/entry/mirror-meta';
 import { Lifecycles, type Version, type Versions } from '../../../../core/lifecycle/lifecycle';
 import { listReplacementChain } from '../../../../core/lifecycle/replacement-chain';
 import { buildVersionHistory } from '../../../../core/lifecycle/version-history';
 
 const STATUSES: Record<string, string> = { ok: 'Accepted', proposed: 'Proposed', retired: 'Retired on 2026-01-02' };
 
-/** A step is `<entry> <status or >successor> [<predecessor] [draft] [/branch] [withdraw] [@user] [=text]`. */
+/** A step is `<entry> <status or >successor> [<predecessor] [draft] [/branch] [withdraw] [reread] [@user] [=text]`. */
 function replay(log: string, days = 0) {
   const chains = new Map<string, Version[]>();
   for (const [index, step] of log.split(', ').entries()) {
@@ -28,7 +29,7 @@ function replay(log: string, days = 0) {
       content: `${name}\n\n${find('=') ?? 'text'}\n\n**Status**: ${statusText}${replaces}`,
       meta: words.includes('draft')
         ? { draft: find('/') ?? 'idea', ...(words.includes('withdraw') && { tool: 'ctx-withdraw' }) }
-        : {},
+        : { ...(words.includes('reread') && { tool: REREAD_TOOL }) },
     });
     chains.set(name, chain);
   }
@@ -126,6 +127,9 @@ describe('the lifecycle of entries', () => {
     assert.deepEqual(describe('A ok, A ok =new draft @bob'), [1, 'ada@laptop', undefined, undefined]);
     assert.deepEqual(describe('A ok, A ok =new draft @bob, A ok @ci'), [1, 'ada@laptop', undefined, undefined]);
     assert.deepEqual(describe('A ok, A ok =new @bob, A ok @eve'), [1, 'ada@laptop', 'eve@laptop', undefined]);
+    // A reread has the text of a draft that only renames the file, but merges nothing.
+    for (const log of ['A ok, A ok =new reread @ci', 'A ok, A ok =new draft @bob, A ok =new reread @ci'])
+      assert.deepEqual(describe(log), [1, 'ada@laptop', undefined, undefined], log);
   });
 
   it('names the change in each version', () => {
