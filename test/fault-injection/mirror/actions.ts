@@ -127,9 +127,9 @@ async function finishPass(world: World, ...args: readonly string[]): Promise<voi
   assert.equal(mirror?.commit, world.git(world.host, 'rev-parse', 'origin/main'));
   assert.deepEqual(mirror.last_pass.problems, []);
   const allowed = world.held.find(({ id }) => args.includes(id))?.text;
-  const readableLines = world.listReadableLines();
+  const logFacts = world.readLogFacts();
   checkErasedLines(world, allowed);
-  const held = world.model.runPass(world.pushedTip, readableLines, allowed?.topic);
+  const held = world.model.runPass(world.pushedTip, logFacts, allowed?.topic);
   const toTopic = ({ id, file }: Report['held'][number]): string =>
     findTopic(id) || `topic${Number(/\d+/.exec(file)?.[0])}`;
   const heldIds = new Map(mirror.last_pass.held.map((entry) => [toTopic(entry), entry.id]));

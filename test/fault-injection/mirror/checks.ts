@@ -77,9 +77,9 @@ export function checkLog(world: World): void {
 
 /** No pass has given readers an erased line, unless an operator released it or a person had shared it again. */
 export function checkErasedLines(world: World, allowed: Text | undefined): void {
-  const before = world.listReadableLines();
+  const before = world.readLogFacts().readableLines;
   world.checkedIds = new Set(world.readLog().map(({ id }) => id));
-  const returned = [...world.listReadableLines()].filter(
+  const returned = [...world.readLogFacts().readableLines].filter(
     (line) => world.model.erasedLines.has(line) && !before.has(line) && line !== allowed?.revision,
   );
   assert.deepEqual(returned, [], 'the mirror has published an erased line');

@@ -1,6 +1,6 @@
 /** What readers must get. A draft matters only once it is erased. This imports nothing from the product. */
 
-import { getKey, type Text, type Tree } from './texts';
+import { getKey, getRecordFile, type Text, type Tree } from './texts';
 
 /** A version that the repository has published. It has no text if the branch had deleted the topic. */
 interface Published {
@@ -9,6 +9,14 @@ interface Published {
 }
 
 const hasKey = ({ text }: Published, key: string): boolean => text !== undefined && getKey(text) === key;
+
+/** What the hub's log had before a pass, drafts included. */
+export interface LogFacts {
+  /** The revisions that any version still has. */
+  readonly readableLines: ReadonlySet<string>;
+  /** The key of each topic's newest version, if that is erased. */
+  readonly erasedNewestKeys: ReadonlyMap<string, string>;
+}
 
 export class Model {
   /** Each topic's versions, oldest first. */
@@ -33,17 +41,16 @@ export class Model {
   }
 
   /**
-   * @param readableLines the revisions that any version on the hub still has
    * @param allowedTopic a held topic that an operator has released
    * @returns the texts that the pass must hold back
    */
-  runPass(tip: Tree, readableLines: ReadonlySet<string>, allowedTopic?: string): readonly Text[] {
+  runPass(tip: Tree, { readableLines, erasedNewestKeys }: LogFacts, allowedTopic?: string): readonly Text[] {
     for (const { topic } of this.listCounting()) if (!tip.has(topic)) this.publish(topic, undefined);
     for (const text of tip.values()) if (this.isAnotherRecord(text)) this.histories.delete(text.topic);
     this.lastTip = tip;
     const isErased = ({ revision }: Text): boolean => this.erasedLines.has(revision) && !readableLines.has(revision);
     const held = [...tip.values()].filter(
-      (text) => text.topic !== allowedTopic && (isErased(text) || this.isHeld(text)),
+      (text) => text.topic !== allowedTopic && (isErased(text) || this.isHeld(text, erasedNewestKeys.get(text.topic))),
     );
     for (const text of tip.values()) if (!held.includes(text)) this.publish(text.topic, text);
     return held;
@@ -54,7 +61,8 @@ export class Model {
    * @param hadCounted whether the repository's version is gone too
    */
   erase(topic: string, key: string, hadCounted: boolean): void {
-    this.erasedKeys.add(key);
+    // The draft of a record is no exact copy of what is merged, because Git adds its authors.
+    if (hadCounted || !key.includes('docs/adr/')) this.erasedKeys.add(key);
     if (hadCounted) this.eraseVersions(topic, (version) => hasKey(version, key));
   }
 
@@ -87,10 +95,14 @@ export class Model {
     return history.every(({ text, isErased }) => isErased && text?.name !== name);
   }
 
-  private isHeld(text: Text): boolean {
+  private isHeld(text: Text, erasedNewestKey: string | undefined): boolean {
     const history = this.getHistory(text.topic);
     const key = getKey(text);
     if (history.at(-1)?.isErased === true) return true;
-    return this.erasedKeys.has(key) && !history.some((version) => !version.isErased && hasKey(version, key));
+    if (history.some((version) => !version.isErased && hasKey(version, key))) return false;
+    if (this.erasedKeys.has(key)) return true;
+    // After an erased draft, a record's next text waits too, because nothing shows that it was corrected.
+    if (text.kind !== 'record' || erasedNewestKey === undefined) return false;
+    return history.length > 0 || erasedNewestKey.endsWith(getRecordFile(text));
   }
 }

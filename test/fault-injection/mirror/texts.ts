@@ -23,7 +23,9 @@ export interface Text {
 export type Tree = ReadonlyMap<string, Text>;
 
 const getNumber = ({ topic }: Text): string => topic.replace('topic', '');
-const getRecordFile = (text: Text): string => `docs/adr/${getNumber(text).padStart(4, '0')}-name-${text.name}.md`;
+/** Records never share a slug, because ctx would take the draft of one for the other, renumbered. */
+export const getRecordFile = (text: Text): string =>
+  `docs/adr/${getNumber(text).padStart(4, '0')}-plan${getNumber(text)}-name-${text.name}.md`;
 
 /** Tells apart any two texts that readers could. A record's text includes its path. */
 export const getKey = (text: Text): string =>

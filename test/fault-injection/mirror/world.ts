@@ -10,7 +10,7 @@ import { succeeded } from '../../support/projects';
 import { unpackReleasedProgram } from '../../support/released';
 import { type Folder, joinTeam, openFolder, startProject } from '../../support/team';
 import type { Random } from '../simulation/random';
-import { Model } from './model';
+import { type LogFacts, Model } from './model';
 import { findKey, findTopic, getKey, type Kind, listRevisions, type Text, type Tree, writeTree } from './texts';
 
 export const REPOSITORY = 'repository@@shop';
@@ -180,11 +180,13 @@ export class World {
   }
 
   /** Lists the revisions that readers can get from a person, or had from the repository after the last pass. */
-  listReadableLines(): ReadonlySet<string> {
-    const versions = this.readLog().filter(
-      ({ id, client, isErased }) => !isErased && (client !== REPOSITORY || this.checkedIds.has(id)),
-    );
-    return new Set(versions.flatMap(({ revisions }) => revisions));
+  readLogFacts(): LogFacts {
+    const versions = this.readLog().filter(({ id, client }) => client !== REPOSITORY || this.checkedIds.has(id));
+    const newest = [...new Map(versions.map((version) => [version.topic, version])).values()];
+    return {
+      readableLines: new Set(versions.flatMap(({ revisions, isErased }) => (isErased ? [] : revisions))),
+      erasedNewestKeys: new Map(newest.filter(({ isErased }) => isErased).map(({ topic, key = '' }) => [topic, key])),
+    };
   }
 
   /** Tells the model which texts are erased now, and weren't in an earlier log. */
