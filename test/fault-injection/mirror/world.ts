@@ -179,7 +179,7 @@ export class World {
     });
   }
 
-  /** Lists the revisions that readers can get from a person, or had from the repository after the last pass. */
+  /** Leaves out what the repository has published since the last check. */
   readLogFacts(): LogFacts {
     const versions = this.readLog().filter(({ id, client }) => client !== REPOSITORY || this.checkedIds.has(id));
     const newest = [...new Map(versions.map((version) => [version.topic, version])).values()];
