@@ -103,7 +103,7 @@ export class World {
     this.commit(new Map(kinds.map((kind) => this.createText(kind)).map((text) => [text.topic, text])));
     this.push();
     succeeded(await this.operate('mirror', `file://${this.remote}`, '--yes'));
-    this.model.runPass(this.tip, new Set());
+    this.model.runPass(this.tip, this.readLogFacts());
     this.checkedIds = new Set(this.readLog().map(({ id }) => id));
     // The first pass was that of 0.7.0, so that there is something to reread.
     await this.hub.stop();
