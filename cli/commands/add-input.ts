@@ -8,12 +8,12 @@ import type { NewEntry } from '../../core/client/operations/change';
 import type { EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { toFileError } from '../../core/machine/files/file-errors';
+import type { InputFlags } from '../../core/machine/terminal/prompts';
 import { removeEmptyFields } from '../../core/markdown/body-fields';
 import { splitContent } from '../../core/markdown/draft';
 import type { Draft } from '../../core/markdown/model';
 import { capitalize, readLabelKey } from '../../core/text/labels';
 import { sanitizeLine } from '../common/output';
-import type { InputFlags } from '../common/prompts';
 
 /**
  * The options as parsed by Commander, which turns `--json-file` into `jsonFile`. Each entry type adds options for its

@@ -19,6 +19,7 @@ import { getDeclaredStage } from '../../core/entry/status';
 import { toTitleLine } from '../../core/entry/untrusted-text';
 import type { EntryReference } from '../../core/lifecycle/references';
 import type { Prompter } from '../../core/machine/terminal/prompter';
+import { createPrompter } from '../../core/machine/terminal/prompts';
 import { hasExplanation } from '../../core/markdown/completeness';
 import { readDraftParts } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
@@ -34,7 +35,6 @@ import {
   sanitizeLine,
   sanitizeTitle,
 } from '../common/output';
-import { createPrompter } from '../common/prompts';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 import { resolveAboutPaths } from './about-paths';
 import { type AddFlags, readEntryInput } from './add-input';

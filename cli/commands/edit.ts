@@ -13,6 +13,7 @@ import { getEntryKind } from '../../core/entry/entry-kind';
 import { formatRetractionAdvice } from '../../core/entry/shared-versions';
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import type { Prompter } from '../../core/machine/terminal/prompter';
+import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
 import { editFile, editText } from '../common/draft-file';
 import { offerToClearFlags } from '../common/flag-offer';
 import {
@@ -23,7 +24,6 @@ import {
   sanitizeLine,
   sanitizeTitle,
 } from '../common/output';
-import { createPrompter, type InputFlags } from '../common/prompts';
 import type { CommandContext } from './command-context';
 import { openCurrentCheckout, requireOwnId } from './own-item';
 import { printShareHint, reportHeld, reportShares, reportSuperseded, shareOutcomeToJson } from './share-report';

@@ -11,9 +11,9 @@ import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { PROJECT_FILE } from '../../core/git/project-settings';
 import { defaultDataDir } from '../../core/machine/local-hub/control-client';
 import { mayInheritHost } from '../../core/machine/local-hub/private-hub';
+import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
 import { isLoopbackHost } from '../../core/protocol/hub-address';
 import { sanitizeLine } from '../common/output';
-import { createPrompter, type InputFlags } from '../common/prompts';
 
 const { exit: USAGE_EXIT_CODE } = ERROR_CODE_INFO.usage;
 

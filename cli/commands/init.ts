@@ -26,10 +26,10 @@ import {
 } from '../../core/client/state/connection-file';
 import { requireCheckedOut } from '../../core/git/sparse-checkout';
 import { userHome } from '../../core/machine/files/platform';
+import { type InputFlags } from '../../core/machine/terminal/prompts';
 import { formatEntryRows } from '../common/entry-output';
 import { openCatalog } from '../common/open-catalog';
 import { addCommand, pluralize, printResult, sanitizeLine } from '../common/output';
-import { type InputFlags } from '../common/prompts';
 import { syncBeforeRead } from '../common/sync-before-read';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 import { warnAboutThemes } from '../import/unimported-themes';

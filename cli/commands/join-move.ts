@@ -10,10 +10,10 @@ import {
   type MoveResult,
   type MoveTarget,
 } from '../../core/client/setup/move-hub';
+import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
 import { formatPublicAddress } from '../../core/protocol/public-address';
 import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
 import { createNoticePrinter, pluralize, sanitizeLine } from '../common/output';
-import { createPrompter, type InputFlags } from '../common/prompts';
 
 export interface MoveFlags extends InputFlags {
   readonly yes?: boolean;

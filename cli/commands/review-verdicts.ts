@@ -3,8 +3,8 @@
 import path from 'node:path';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { EntryUpdate, Question, Step, StepResult, Verdict } from '../../core/client/operations/change';
+import { createPrompter } from '../../core/machine/terminal/prompts';
 import { createNoticePrinter, type JsonFlag, printResult, sanitizeLine, sanitizeTitle } from '../common/output';
-import { createPrompter } from '../common/prompts';
 import { offerToRestore } from '../common/restore-offer';
 import type { CommandContext } from './command-context';
 import { openCurrentCheckout, requireOwnId, requireReference } from './own-item';

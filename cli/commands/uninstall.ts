@@ -13,8 +13,8 @@ import {
 import { findHubFolder } from '../../core/client/state/hub-folder';
 import { userHome } from '../../core/machine/files/platform';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
+import { isAttended } from '../../core/machine/terminal/prompts';
 import { addCommand, createNoticePrinter, type JsonFlag, pluralize, printResult, sanitizeLine } from '../common/output';
-import { isAttended } from '../common/prompts';
 import type { CommandContext } from './command-context';
 import { planRemoval, type Removal } from './uninstall-plan';
 

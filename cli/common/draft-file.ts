@@ -8,10 +8,10 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { readGitEditor } from '../../core/git/config';
 import { withFileErrors } from '../../core/machine/files/file-errors';
 import type { Prompter } from '../../core/machine/terminal/prompter';
+import { type InputFlags, isAttended } from '../../core/machine/terminal/prompts';
 import { type Editor, findEditor, runEditor } from '../../core/machine/terminal/text-editor';
 import { detectBomEncoding, normalizeNewlines } from '../../core/rules/base/decode';
 import { sanitizeBlock, sanitizeLine } from './output';
-import { type InputFlags, isAttended } from './prompts';
 
 /**
  * Writes a file in a new folder that only this user can read.

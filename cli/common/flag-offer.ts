@@ -5,8 +5,8 @@ import type { ProgramIo } from '../../core/base/program-io';
 import type { ShareOutcome } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { formatFlag } from '../../core/entry/untrusted-text';
+import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
 import { createNoticePrinter, sanitizeTitle } from './output';
-import { createPrompter, type InputFlags } from './prompts';
 
 export async function offerToClearFlags(
   checkout: Checkout,

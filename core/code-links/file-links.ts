@@ -60,7 +60,10 @@ export function groupByEntry<L extends FileLink>(links: readonly L[]): LinkedEnt
 }
 
 export const toCitationLink = (entry: EntryView, citation: Citation): FileLink => ({
-  ...({ kind: 'citation', entry, citation, text: citation.text } as const),
+  kind: 'citation',
+  entry,
+  citation,
+  text: citation.text,
   lines: { start: citation.line, end: citation.line },
 });
 

@@ -18,7 +18,7 @@ export type ShareState =
   | 'unmerged'
   | 'retracted';
 
-/** The newest shared version of an entry whose file has other text. The field names are those of `--json`. */
+/** The newest shared version of an entry whose file has other text. For `--json`, see `toNewerVersionJson`. */
 export interface NewerVersion {
   readonly id: string;
   /** Absent while the version is pending. */

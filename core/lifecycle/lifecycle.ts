@@ -76,10 +76,10 @@ interface Step {
 
 export const isDraft = ({ meta }: Pick<Version, 'meta'>): boolean => meta?.draft !== undefined;
 const getNewest = (versions: Versions): Version => versions.at(-1) ?? versions[0];
-const hasStatus = (status: DeclaredStage) => (version: Version) => getDeclaredStage(version) === status;
-const isAccepted = hasStatus('current');
-const isProposed = hasStatus('proposed');
-const isRetired = hasStatus('obsolete');
+const hasStage = (stage: DeclaredStage) => (version: Version) => getDeclaredStage(version) === stage;
+const isAccepted = hasStage('current');
+const isProposed = hasStage('proposed');
+const isRetired = hasStage('obsolete');
 const listFinal = (versions: Versions): Version[] => versions.filter((version) => !isDraft(version));
 
 /** Whether an entry is or was more than a draft or a proposal. One that was turned down never was. */
@@ -328,8 +328,7 @@ export class Lifecycles {
     }),
   );
 
-  /** Whether an entry was retired without anything taking its place. */
-  private isWithdrawn(versions: Versions): boolean {
+  private isRetiredWithoutSuccessor(versions: Versions): boolean {
     const counted = this.findCounted(versions);
     if (counted === undefined || !isRetired(counted) || findSuccessorReference(counted.content) !== undefined)
       return false;
@@ -339,7 +338,8 @@ export class Lifecycles {
   private readonly listReplacingSteps = memoize((versions): readonly Step[] =>
     this.listClaims(versions).filter(
       ({ target, since }) =>
-        !this.isWithdrawn(target) && (target[0].origin !== versions[0].origin || since > findLastRestore(versions)),
+        !this.isRetiredWithoutSuccessor(target) &&
+        (target[0].origin !== versions[0].origin || since > findLastRestore(versions)),
     ),
   );
 

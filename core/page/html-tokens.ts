@@ -82,21 +82,26 @@ function parseAttributes(name: string, text: string): ElementToken['attributes']
 export function nestElements(siblings: readonly Token[]): Token[] {
   const roots: Token[] = [];
   const openElements: ElementToken[] = [];
-  const add = (token: Token): unknown => (openElements.at(-1)?.tokens ?? roots).push(token);
-  const addText = (text: string): unknown => text !== '' && add({ type: 'text', raw: text, text });
-  const addTag = (raw: string, name: string, attributeText: string): unknown => {
+  const add = (token: Token): void => {
+    (openElements.at(-1)?.tokens ?? roots).push(token);
+  };
+  const addText = (text: string): void => {
+    if (text !== '') add({ type: 'text', raw: text, text });
+  };
+  const addTag = (raw: string, name: string, attributeText: string): void => {
     // These need no end tag.
     if (/^(?:li|p|t[dh]|d[dt])$/.test(name) && openElements.at(-1)?.name === name) openElements.pop();
     const attributes = parseAttributes(name, attributeText);
     if (attributes === undefined || openElements.length >= MAX_MARKDOWN_DEPTH) return addText(raw);
     const element: ElementToken = { type: 'element', raw, name, attributes, tokens: [] };
     add(element);
-    return EMPTY_ELEMENT.test(name) || attributeText.endsWith('/') || openElements.push(element);
+    if (!EMPTY_ELEMENT.test(name) && !attributeText.endsWith('/')) openElements.push(element);
   };
-  const addEndTag = (raw: string, name: string): unknown => {
+  const addEndTag = (raw: string, name: string): void => {
     const index = openElements.findLastIndex((element) => element.name === name);
-    if (index !== -1) return openElements.splice(index);
-    return name === 'br' ? addTag(raw, name, '') : addText(raw);
+    if (index !== -1) openElements.splice(index);
+    else if (name === 'br') addTag(raw, name, '');
+    else addText(raw);
   };
   for (const token of siblings) {
     if (token.type !== 'html') {

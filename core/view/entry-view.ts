@@ -161,19 +161,22 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
   const hasNewestText = share?.state === 'shared';
   // A shared entry can replace this one without changing its text.
   const isReplaced = hasNewestText && sharedSuccessor !== undefined && (draft ?? proposed) === undefined;
-  const stage = isReplaced || (state ?? 'open') !== 'open' ? 'obsolete' : declaredStage;
+  const isObsolete = isReplaced || (state ?? 'open') !== 'open' || declaredStage === 'obsolete';
+  const activeStage = file.isDraft === true ? 'draft' : declaredStage;
+  const stage: Stage = isObsolete ? 'obsolete' : activeStage;
+  const isUnsharedRecord = file.isRecord === true && (share?.versions ?? []).length === 0;
+  const source: EntryView['source'] = isUnsharedRecord ? 'record' : 'local';
+  const kind: EntryView['kind'] = rule === undefined ? type : 'rule';
   const numberedVersions = listNumberedVersions(share?.versions);
   const first = numberedVersions.find(({ redacted }) => redacted !== true);
   const createdAt = findCreationTime(file, shared);
   // A mirror's versions outlive it, so only the share state knows whether a merge will publish an edit.
   const mirrored = hasNewestText ? (share.isMirrored ?? shared?.fields.mirrored) : share?.isMirrored;
   return {
-    ...({
-      source: file.isRecord === true && (share?.versions ?? []).length === 0 ? 'record' : 'local',
-      ...(file.isRecord === true && { isRecord: true }),
-      kind: rule === undefined ? type : 'rule',
-      stage: file.isDraft === true && stage !== 'obsolete' ? 'draft' : stage,
-    } as const),
+    source,
+    ...(file.isRecord === true && { isRecord: true }),
+    kind,
+    stage,
     id,
     type,
     title,
@@ -218,7 +221,10 @@ function describeReceived({ version, lifecycle, location, inCheckout }: VersionF
   const { timestamp } = isNewest && fields.mirrored === true ? shown : version;
   const content = inCheckout?.editedContent ?? text.content;
   return {
-    ...({ source: 'hub', file: '', line: 0, ...location } as const),
+    source: 'hub' as const,
+    file: '',
+    line: 0,
+    ...location,
     ...toArrivedEntry(version, isNewest ? news : undefined),
     supersedes: version.supersedes,
     createdAt: getCreationTime({ timestamp, received_at: version.received_at }),

@@ -30,7 +30,7 @@ export interface ProjectRecords {
 
 export const NO_RECORDS: ProjectRecords = { all: [], warnings: [] };
 
-const ACTIONS_BY_STATUS = {
+const ACTIONS_BY_STAGE = {
   proposed: ['accept', 'retire'],
   current: ['replace', 'retire'],
   obsolete: ['restore'],
@@ -43,7 +43,7 @@ function listStatusActions({ path, key, status = '', replacedBy }: DecisionRecor
   // No status line can undo a folder such as `superseded`.
   const folderStatus = getFolderStatus(getName(getParent(path))) ?? '';
   if (!folderStatus.startsWith('archive') && classifyStatusText(folderStatus) === 'obsolete') return [];
-  return ACTIONS_BY_STATUS[replacedBy.length > 0 ? 'obsolete' : (classifyStatusText(status) ?? 'current')];
+  return ACTIONS_BY_STAGE[replacedBy.length > 0 ? 'obsolete' : (classifyStatusText(status) ?? 'current')];
 }
 
 /** The team may have another status than the file: a retirement is still a draft, or the file is yet to be pulled. */

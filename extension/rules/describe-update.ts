@@ -8,7 +8,7 @@ import {
   REMOVAL_NOTES,
   UNREVIEWED_NOTE,
 } from '../../core/rules/following/describe';
-import { isWithdrawn, type RuleChange, type SourceUpdate } from '../../core/rules/following/source-update';
+import { isWithheld, type RuleChange, type SourceUpdate } from '../../core/rules/following/source-update';
 import { formatPinnedRule } from '../../core/rules/formats/followed-file';
 import type { PendingUpdate, RuleTextChange } from './rule-info';
 
@@ -23,8 +23,8 @@ function summarize({ source: { name }, nextSource, changes }: SourceUpdate, isNe
 }
 
 function toTextChange({ kind, oldRule, newRule, author, reason = 'deleted' }: RuleChange): RuleTextChange {
-  // Withdrawn text may contain a secret.
-  const shownOldRule = isWithdrawn(reason) ? undefined : oldRule;
+  // Withheld text may contain a secret.
+  const shownOldRule = isWithheld(reason) ? undefined : oldRule;
   const name = (newRule ?? oldRule)?.name ?? '';
   const action = kind === 'renamed' ? `renamed from ${oldRule?.name ?? ''}` : kind;
   const byAuthor = author === undefined ? '' : ` by ${toSingleLine(formatAuthor(author))}`;
@@ -56,8 +56,8 @@ export function describeRuleUpdate(update: SourceUpdate, isNewSource: boolean): 
     summary: summarize(update, isNewSource),
     notes: [...repinNotes, ...listNotes(update, isUnreviewedUpdate(update))],
     changes: changes.map(toTextChange),
-    withdrawn: changes.flatMap(({ oldRule, reason }) =>
-      oldRule !== undefined && isWithdrawn(reason) ? [oldRule.id] : [],
+    withheld: changes.flatMap(({ oldRule, reason }) =>
+      oldRule !== undefined && isWithheld(reason) ? [oldRule.id] : [],
     ),
   };
 }

@@ -57,9 +57,9 @@ export class ProjectRuleState implements vscode.Disposable {
   }
 
   /** Whether the source retracted the rule's pinned text, or a hub operator hid it. */
-  isWithdrawn({ id, source = '' }: RuleDetails): boolean {
+  isWithheld({ id, source = '' }: RuleDetails): boolean {
     return (
-      this.snapshot.retracted.includes(id) || this.sources.getStatus(source).update?.withdrawn.includes(id) === true
+      this.snapshot.retracted.includes(id) || this.sources.getStatus(source).update?.withheld.includes(id) === true
     );
   }
 

@@ -50,7 +50,7 @@ export interface RulesSnapshot {
   readonly retracted: readonly string[];
 }
 
-/** A change to one rule. A text is empty if the rule was added, removed or withdrawn. */
+/** A change to one rule. A text is empty if the rule was added, removed or withheld. */
 export interface RuleTextChange {
   readonly title: string;
   /** For example, "Rule timestamptz, changed by ada@laptop". */
@@ -76,7 +76,7 @@ export interface PendingUpdate extends ChangeList {
   /** Whether the project doesn't follow the source yet. */
   readonly isNewSource: boolean;
   /** The IDs of pinned rules whose text was retracted or hidden. */
-  readonly withdrawn: readonly string[];
+  readonly withheld: readonly string[];
 }
 
 /** One of a project's rules by its ID, or a rule that another project has shared. */

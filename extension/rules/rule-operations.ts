@@ -11,7 +11,7 @@ import { HubError } from '../../core/base/errors';
 import { listRuleOffers, parseSourceArgument, type RuleOffer } from '../../core/client/follow/follow-source';
 import type { FetchContext } from '../../core/client/follow/hub-source';
 import { type PreparedUpdate, prepareUpdate, requireValidConfig } from '../../core/client/follow/update-sources';
-import { readRetractedRules } from '../../core/client/follow/withdrawn-rules';
+import { readRetractedRules } from '../../core/client/follow/withheld-rules';
 import type { Change, ChangeKind, Plan } from '../../core/client/operations/change';
 import type { Checkout, Deletion, PlanOf } from '../../core/client/operations/checkout';
 import { findGuidelineSources } from '../../core/client/project/guideline-sources';

@@ -16,7 +16,7 @@ import { isWithinFolder } from '../language/rules/document-projects';
 import type { WorkspaceProjects } from '../project/projects';
 import type { RuleDetails, RulePageData, RuleReference } from './rule-info';
 import { type FileRange, PAGE_COMMANDS, renderRulePage, type RulePageContent } from './rule-page-html';
-import { WITHDRAWN_NOTE } from './rule-rows';
+import { WITHHELD_NOTE } from './rule-rows';
 import type { WorkspaceRules } from './workspace-rules';
 
 interface PageSubject extends Pick<RulePageContent, 'root' | 'details' | 'warnings'> {
@@ -168,9 +168,9 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
         (isLink ? await this.workspaceRules.operations.call('findRule', { file, line }) : undefined) ?? query;
       if (typeof root !== 'string' || typeof id !== 'string') return undefined;
       const details = await this.workspaceRules.operations.call('getRule', root, id);
-      const isWithdrawn = details !== undefined && this.workspaceRules.byRoot(root)?.isWithdrawn(details) === true;
+      const isWithheld = details !== undefined && this.workspaceRules.byRoot(root)?.isWithheld(details) === true;
       const fallback = 'This rule no longer exists, or its file has an error.';
-      return { root, reference: { id }, details, warnings: isWithdrawn ? [WITHDRAWN_NOTE] : [], fallback };
+      return { root, reference: { id }, details, warnings: isWithheld ? [WITHHELD_NOTE] : [], fallback };
     }
     const address = parseEntryUri(uri);
     const project = address && (await findReader(this.projects, address.source));

@@ -25,7 +25,7 @@ export interface RuleTarget {
 }
 
 const MAX_DETAIL_LENGTH = 500;
-export const WITHDRAWN_NOTE = 'Its source withdrew this rule. Update the source to remove the pinned text.';
+export const WITHHELD_NOTE = 'Its source withdrew this rule. Update the source to remove the pinned text.';
 
 export function createOpenCommand(file: string, line: number): vscode.Command {
   const position = new vscode.Position(line - 1, 0);
@@ -48,8 +48,8 @@ function buildTooltip(rule: RuleDetails, notes: readonly string[]): vscode.Markd
 }
 
 /** The icon repeats the description, which a narrow sidebar cuts off. */
-function chooseIcon({ off, severity }: RuleDetails, isWithdrawn: boolean, violationCount: number): vscode.ThemeIcon {
-  if (isWithdrawn) return new vscode.ThemeIcon('report', new vscode.ThemeColor('problemsWarningIcon.foreground'));
+function chooseIcon({ off, severity }: RuleDetails, isWithheld: boolean, violationCount: number): vscode.ThemeIcon {
+  if (isWithheld) return new vscode.ThemeIcon('report', new vscode.ThemeColor('problemsWarningIcon.foreground'));
   if (off !== undefined) return new vscode.ThemeIcon('circle-slash', new vscode.ThemeColor('disabledForeground'));
   // A triangle would look like the feed's mark for an outdated entry.
   const color = new vscode.ThemeColor(
@@ -64,11 +64,11 @@ function chooseIcon({ off, severity }: RuleDetails, isWithdrawn: boolean, violat
  * @param note shown before the rule's severity
  * @param violationCount how often the active file breaks the rule
  */
-export function createRuleRow(rule: RuleDetails, isWithdrawn: boolean, note?: string, violationCount = 0): RuleRow {
+export function createRuleRow(rule: RuleDetails, isWithheld: boolean, note?: string, violationCount = 0): RuleRow {
   const { id, root, source, path, line, off, severity = 'no check' } = rule;
   const label = toPlainTitle(rule.title);
   const violationText = violationCount > 0 ? pluralize(violationCount, 'violation') : undefined;
-  const details = [isWithdrawn ? 'withdrawn' : undefined, note, off ?? severity].filter(Boolean);
+  const details = [isWithheld ? 'withdrawn' : undefined, note, off ?? severity].filter(Boolean);
   const description = toSingleLine(details.join(' · '), MAX_DETAIL_LENGTH);
   // The count is a badge, which a screen reader doesn't announce.
   const spokenDetails = violationText === undefined ? description : `${violationText}, ${description}`;
@@ -77,11 +77,11 @@ export function createRuleRow(rule: RuleDetails, isWithdrawn: boolean, note?: st
     label,
     description,
     ...(violationCount > 0 && { resourceUri: getCountUri(violationCount) }),
-    iconPath: chooseIcon(rule, isWithdrawn, violationCount),
+    iconPath: chooseIcon(rule, isWithheld, violationCount),
     getTooltip: () =>
       buildTooltip(
         rule,
-        [isWithdrawn ? WITHDRAWN_NOTE : undefined, off, note, violationText].filter((text) => text !== undefined),
+        [isWithheld ? WITHHELD_NOTE : undefined, off, note, violationText].filter((text) => text !== undefined),
       ),
     contextValue: `rule.${source === undefined ? 'own' : 'followed'}${off === undefined ? '.on' : ''}${rule.hasException ? '.excepted' : ''}`,
     accessibilityInformation: { label: `Rule from ${source ?? 'this project'}, ${spokenDetails}: ${label}` },

@@ -78,10 +78,10 @@ export class ThisFile implements vscode.Disposable {
     const compare = (a: RuleDetails, b: RuleDetails): number =>
       Math.sign(countViolations(b)) - Math.sign(countViolations(a)) || getSeverityRank(a) - getSeverityRank(b);
     const toRow = (rule: RuleDetails): RuleRow => {
-      const isWithdrawn = this.workspaceRules.byRoot(rule.root)?.isWithdrawn(rule) === true;
+      const isWithheld = this.workspaceRules.byRoot(rule.root)?.isWithheld(rule) === true;
       const origin = rule.source ?? (spansProjects ? path.basename(rule.root) : undefined);
       // The rule has another row in its project's group.
-      return { ...createRuleRow(rule, isWithdrawn, origin, countViolations(rule)), id: `file:${rule.root}:${rule.id}` };
+      return { ...createRuleRow(rule, isWithheld, origin, countViolations(rule)), id: `file:${rule.root}:${rule.id}` };
     };
     const rows = rules.toSorted(compare).map(toRow);
     const name = toSingleLine(path.basename(file));

@@ -49,23 +49,23 @@ export class UpdateNotices implements vscode.Disposable {
     const [first] = updates;
     if (first === undefined) return this.statusItem.hide();
     const text = updates.length === 1 ? first.summary : pluralize(updates.length, 'rule update');
-    const isUrgent = updates.some(({ withdrawn }) => withdrawn.length > 0);
+    const isUrgent = updates.some(({ withheld }) => withheld.length > 0);
     this.statusItem.text = `$(cloud-download) ${text}`;
     this.statusItem.accessibilityInformation = { label: text };
     this.statusItem.backgroundColor = isUrgent ? new vscode.ThemeColor('statusBarItem.warningBackground') : undefined;
     this.statusItem.show();
     this.warningTimer = setTimeout(() => {
-      for (const pending of this.workspaceRules.updates) this.warnIfWithdrawn(pending);
+      for (const pending of this.workspaceRules.updates) this.warnIfWithheld(pending);
     }, SETTLE_MS);
   }
 
-  /** Warns once per update, because withdrawn text may contain a secret. */
-  private warnIfWithdrawn({ state: { project }, update: { id, source, withdrawn } }: ProjectUpdate): void {
+  /** Warns once per update, because withheld text may contain a secret. */
+  private warnIfWithheld({ state: { project }, update: { id, source, withheld } }: ProjectUpdate): void {
     const storageKey = `ruleUpdate:${project.id}:${source}`;
-    if (withdrawn.length === 0 || this.workspaceState.get(storageKey) === id) return;
+    if (withheld.length === 0 || this.workspaceState.get(storageKey) === id) return;
     void this.workspaceState.update(storageKey, id);
     const prefix = this.workspaceRules.all.length > 1 ? `${project.name}: ` : '';
-    const names = withdrawn.map((rule) => `"${rule.slice(source.length + 1)}"`).join(', ');
+    const names = withheld.map((rule) => `"${rule.slice(source.length + 1)}"`).join(', ');
     const warning = `${prefix}${source} withdrew ${names}. To remove your pinned copy, accept the update in the status bar. If you committed the text, it stays in your Git history.`;
     void queueNotification(async () => {
       // The update may have been accepted while another notification was showing.

@@ -212,7 +212,7 @@ async function runReread(run: MirrorRun): Promise<void> {
       skipMirror(new HubError('config', 'The mirror is paused. First run: ctx hub mirror --resume'));
     else if (lastPass?.baseline?.keepsText === false) run.io.stderr(`${project} has nothing to reread.\n`);
     else if (run.flags.dryRun === true)
-      previews.push(...[await requestPreview(run, source).catch(onHubError(skipMirror))].flat());
+      await requestPreview(run, source).then((preview) => previews.push(preview), onHubError(skipMirror));
     else mirrors.push(...(await addMirror(run, source).catch(onHubError(skipMirror))));
   }
   if (run.flags.dryRun === true) {

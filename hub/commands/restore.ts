@@ -47,7 +47,7 @@ async function requireConsent(
 }
 
 /** Reapplies any redactions and hiding that happened after the backup, so that the affected entries don't reappear. */
-async function withholdAgain(
+async function repeatWithholding(
   { io, dataDir, withEngine }: RestoreRun,
   { history }: RestorePlan,
 ): Promise<readonly RedoItem[]> {
@@ -114,7 +114,7 @@ async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
       io.stderr(`ctx: warning: ${warning} add them when you start it.\n`);
     }
     const { sequence } = plan.end;
-    const redoItems = [...plan.redoItems, ...(await withholdAgain(run, plan))];
+    const redoItems = [...plan.redoItems, ...(await repeatWithholding(run, plan))];
     const text = `Restored ${pluralize(sequence, 'entry', 'entries')} to ${dataDir}. Start the hub: ${formatStartCommand(dataDir)}\n`;
     printResult(
       'hub_restored',

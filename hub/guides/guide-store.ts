@@ -106,7 +106,7 @@ export class GuideStore {
    * of a pass that is under way just before applying them.
    * @returns whether the guide was stored
    */
-  withdraw(project: string, guidePath: string): Promise<boolean> {
+  takeDown(project: string, guidePath: string): Promise<boolean> {
     const removal = this.enqueue(project, async () => {
       if (!this.publishers.has(project)) return false;
       this.waitingPaths.get(project)?.delete(guidePath);

@@ -56,9 +56,7 @@ export class ReadableGuides {
   }
 
   async list(project: string): Promise<GuideCoverage & ProjectPages> {
-    // A project's page still shows its entries, even though its guides can't be listed.
-    const query = () => this.store.worker.call('list', project).catch(onHubError(() => undefined));
-    const { result = NO_PAGES, unsearched } = await this.ask(project, query);
+    const { result = NO_PAGES, unsearched } = await this.ask(project, () => this.store.worker.call('list', project));
     return { ...result, unsearched };
   }
 

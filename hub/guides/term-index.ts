@@ -58,7 +58,9 @@ function addCounts(cells: Uint32Array, positions: readonly (number | undefined)[
 
 function toPostings(counts: Uint32Array): Postings {
   const postings: number[] = [];
-  counts.forEach((count, position) => count > 0 && postings.push(position, count));
+  counts.forEach((count, position) => {
+    if (count > 0) postings.push(position, count);
+  });
   return postings;
 }
 

@@ -163,7 +163,7 @@ export class Follower {
     }
     following.lastPass = undefined;
     if (task.kind === 'discard') await context.guides.discard(project);
-    if (task.kind === 'clear') await context.guides.withdrawAll(project);
+    if (task.kind === 'clear') await context.guides.takeDownAll(project);
     if (task.kind !== 'probe' || following.reached === `${url} ${branch}`) return;
     await removeClone(clone);
     await context.process.call('check', { ...(await getRemote(context, mirror)), clone, branch }, signal);

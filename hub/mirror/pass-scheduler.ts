@@ -97,7 +97,7 @@ export class PassScheduler {
   stop(project: string): void {
     const activity = this.activities.get(project);
     this.activities.delete(project);
-    // Another node may withdraw or update the guides before this one runs the mirror again.
+    // Another node may take down or update the guides before this one runs the mirror again.
     this.context.guides.sources.delete(project);
     clearTimeout(activity?.timer);
     activity?.stopping.abort(new HubError('going_away', 'The mirror has stopped.'));

@@ -154,11 +154,11 @@ export class PublishedGuides {
   async clear(project: string): Promise<void> {
     this.outdate(project);
     this.sources.set(project, {});
-    if ((await this.listPaths(project)) !== undefined) await this.withdrawAll(project);
+    if ((await this.listPaths(project)) !== undefined) await this.takeDownAll(project);
   }
 
   /** Leaves an empty index, so that searches don't miss the project. */
-  async withdrawAll(project: string): Promise<void> {
+  async takeDownAll(project: string): Promise<void> {
     this.store.setWaiting(project, []);
     const removed = await this.listPaths(project);
     if (removed?.length !== 0) await this.store.apply(project, { changed: [], removed: removed ?? [] });
@@ -235,7 +235,7 @@ export class PublishedGuides {
       recordIds.some((id) => withheldIds.includes(id)),
     );
     const paths = new Set([...this.listActiveHolds(project), ...chapters].map(({ path }) => path));
-    await Promise.all([...paths].map((path) => this.store.withdraw(project, path)));
+    await Promise.all([...paths].map((path) => this.store.takeDown(project, path)));
   }
 
   private async note(added: readonly GuideHold[]): Promise<void> {

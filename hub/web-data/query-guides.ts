@@ -1,8 +1,8 @@
 /** Gets the guides for a request from the web UI or `/mcp`. */
 
-import { HubError } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { escapeInvisible, toTitleLine } from '../../core/entry/untrusted-text';
-import type { GuideView, ProjectPages } from '../../core/guides/guide';
+import { type GuideView, type ProjectPages, NO_PAGES } from '../../core/guides/guide';
 import { compareStrings } from '../../core/markdown/fields';
 import { toCodeHostUrl } from '../../core/markdown/linked-paths';
 import { parseGuideId } from '../../core/page/sections';
@@ -97,7 +97,8 @@ export async function listProjectGuides(
   project: string,
   readable: ReadableGuides,
 ): Promise<Pick<ProjectHome, 'guides' | 'guide_notice'>> {
-  const list = await readable.list(project);
+  // A project's page still shows its entries if its guides can't be listed.
+  const list = await readable.list(project).catch(onHubError(() => ({ ...NO_PAGES, unsearched: [project] })));
   return list.guides.length === 0
     ? { guide_notice: describeUnsearched(list.unsearched) }
     : { guides: toGuideLinks(project, list) };

@@ -6,13 +6,13 @@ import { useEffect } from 'preact/hooks';
 import { omitImageData } from '../../core/entry/embedded-images';
 import type { EntryDetail, EntryField } from '../../core/protocol/web-api';
 import { TitleLink } from './components';
-import type * as EntryText from './entry-text';
+import type * as TextModule from './entry-text';
 import { isReturning } from './place';
 import { RuleFields } from './rule-page';
 import { entryPage, openSection, passageLine } from './state';
 import type { PageText } from './text-links';
 
-const textModule = signal<typeof EntryText | undefined>(undefined);
+const textModule = signal<typeof TextModule | undefined>(undefined);
 
 const MAX_COLLAPSED_LENGTH = 64 * 1024;
 
@@ -20,7 +20,7 @@ export function MarkdownText({
   text,
   source,
   isRecord = false,
-}: EntryText.TextProps & { readonly isRecord?: boolean }): JSX.Element {
+}: TextModule.TextProps & { readonly isRecord?: boolean }): JSX.Element {
   const isExpanded = useSignal(isReturning());
   const View = textModule.value?.[isRecord ? 'RecordText' : 'FieldText'];
   useEffect(() => {

@@ -187,7 +187,7 @@ export const openGuidePage = computed(() => {
 /** The line to show of the open guide's file or record's document, or 0. */
 export const passageLine = computed(() => topGuide.value?.line ?? Number(currentUrl.value.searchParams.get('line')));
 const GUIDE_PATH = '/v1/guide';
-/** Only the latest guide is kept, because no message tells a tab that one has changed or was withdrawn. */
+/** Only the latest guide is kept, because no message tells a tab that one has changed or was removed. */
 const latestGuide = responseFor<{
   readonly page: string;
   readonly guide: page.GuideDetail | undefined;

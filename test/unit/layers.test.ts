@@ -108,7 +108,7 @@ const CLIENT_INTERFACE: Readonly<Record<string, string>> = {
     sync-client`,
   catalog: `
     catalog code-links entry-links guide-pages hub-guides local-paths query-access similar-request user-feed`,
-  follow: 'follow-source hub-source pending-updates update-sources withdrawn-rules',
+  follow: 'follow-source hub-source pending-updates update-sources withheld-rules',
   guides: 'guide-report',
   history: 'checkout-commit',
   operations: 'change checkout find-quoting-entries import-entries promote-drafts',

@@ -23,6 +23,7 @@ import { formatStaleSource } from '../../../core/import/stale-source';
 import { rethrowFileError } from '../../../core/machine/files/file-errors';
 import { parseIdentifier } from '../../../core/machine/lookup/find-entry';
 import { showProgress } from '../../../core/machine/terminal/process-io';
+import { createPrompter, type InputFlags } from '../../../core/machine/terminal/prompts';
 import { parseRecordReferences } from '../../../core/view/record-reference';
 import { parseKind, parseType } from '../../common/entry-options';
 import { offerToClearFlags } from '../../common/flag-offer';
@@ -38,7 +39,6 @@ import {
   sanitizeLine,
   sanitizeTitle,
 } from '../../common/output';
-import { createPrompter, type InputFlags } from '../../common/prompts';
 import { readImportEvidence, refreshImports } from '../../import/merged-imports';
 import { findStaleSources, listStaleSources } from '../../import/stale-imports';
 import type { CommandContext } from '../command-context';

@@ -7,7 +7,7 @@ import { Option, type Command } from 'commander';
 import { HubError, onHubError } from '../../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 import { readCursor, readSyncProgress } from '../../../core/client/cache/project-cache';
-import { fetchWithdrawnRules } from '../../../core/client/follow/withdrawn-rules';
+import { fetchWithheldRules } from '../../../core/client/follow/withheld-rules';
 import { promoteDrafts } from '../../../core/client/operations/promote-drafts';
 import { viewOutbox } from '../../../core/client/outbox/outbox-view';
 import { requireHubProject } from '../../../core/client/setup/reader-project';
@@ -94,7 +94,7 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
   // A timeout doesn't matter if there was nothing to receive.
   const isHarmlessTimeout = syncResult?.isTimeout === true && !(hub instanceof HubError) && getLag(hub, cursor) === 0;
   if (isBrief && !(hub instanceof HubError) && (await usesRules(folder))) {
-    for (const { message } of await fetchWithdrawnRules({ paths, env, signal })) createNoticePrinter(io)(message);
+    for (const { message } of await fetchWithheldRules({ paths, env, signal })) createNoticePrinter(io)(message);
   }
   const isCurrent = syncResult !== undefined && syncResult.failure === undefined;
   if (isCurrent) await promoteDrafts(paths, toCheckoutOptions(io, 'ctx'));

@@ -11,6 +11,6 @@ import type { Env } from '../../../core/machine/files/platform';
 export async function loadRulesWithWarnings(root: string, env: Env): Promise<ProjectRules> {
   const rules = loadProjectRules(root);
   if (rules.config.sources.every(({ project }) => project === undefined)) return rules;
-  const { readRetractedRules } = await import('../../../core/client/follow/withdrawn-rules');
+  const { readRetractedRules } = await import('../../../core/client/follow/withheld-rules');
   return { ...rules, problems: [...rules.problems, ...(await readRetractedRules(projectPaths(root), env))] };
 }

@@ -10,7 +10,7 @@ import {
   REMOVAL_NOTES,
   UNREVIEWED_NOTE,
 } from '../../../core/rules/following/describe';
-import { changesFix, isWithdrawn, type RuleChange } from '../../../core/rules/following/source-update';
+import { changesFix, isWithheld, type RuleChange } from '../../../core/rules/following/source-update';
 import { formatPinnedRule, getFollowedFile, type PinnedSource } from '../../../core/rules/formats/followed-file';
 import { formatLineDiff } from '../../common/line-diff';
 
@@ -20,7 +20,7 @@ const MAX_DIFF_LINES = 20;
 const shortenVersion = ({ version }: PinnedSource): string => version.slice(0, 12);
 
 function formatDiff({ oldRule, newRule, reason }: RuleChange): string[] {
-  if (oldRule === undefined || newRule === undefined || isWithdrawn(reason)) return [];
+  if (oldRule === undefined || newRule === undefined || isWithheld(reason)) return [];
   const diff = formatLineDiff(`${formatPinnedRule(oldRule)}\n`, `${formatPinnedRule(newRule)}\n`);
   const lines = diff.replaceAll('\t', '    ').split('\n').slice(0, -1);
   const overflowNote =
@@ -29,7 +29,7 @@ function formatDiff({ oldRule, newRule, reason }: RuleChange): string[] {
 }
 
 function getTitle({ oldRule, newRule, reason }: RuleChange): string | undefined {
-  return newRule?.title ?? (isWithdrawn(reason) ? undefined : oldRule?.title);
+  return newRule?.title ?? (isWithheld(reason) ? undefined : oldRule?.title);
 }
 
 function formatChange(change: RuleChange): string[] {

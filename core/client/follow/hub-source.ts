@@ -54,7 +54,7 @@ export async function withReaderSession<T>(
  * were never deleted.
  */
 function assertHasPinnedVersions(log: ProjectRuleLog, source: SourceSettings, pinnedSource: PinnedSource | undefined) {
-  const knownIds = new Set([...log.versions.map(({ id }) => id), ...log.withdrawnVersions.keys()]);
+  const knownIds = new Set([...log.versions.map(({ id }) => id), ...log.withheldVersions.keys()]);
   const lostRule = pinnedSource?.rules.find(({ entryId = '' }) => !knownIds.has(entryId));
   if (lostRule === undefined) return;
   const advice =
@@ -71,7 +71,7 @@ function explainRemovals(
   return (pinnedSource?.rules ?? []).map(({ rule: { name }, entryId = '' }): [string, RuleRemoval] => {
     const { currentVersion, deletion } = hubRules.get(toRuleEntryId(name, sha256Hex)) ?? {};
     const reason = deletion !== undefined ? 'deleted' : currentVersion === undefined ? 'unreviewed' : 'deselected';
-    return [name, { reason: log.withdrawnVersions.get(entryId) ?? reason, author: deletion?.client }];
+    return [name, { reason: log.withheldVersions.get(entryId) ?? reason, author: deletion?.client }];
   });
 }
 

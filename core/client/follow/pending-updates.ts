@@ -25,11 +25,11 @@ const readCachedLog = (readerProject: ProjectPaths, env: Env, project: string): 
       const versions = selectEntriesByReference(sql, view, `${project}/rule:`).map(({ entry }) => entry);
       versions.sort((a, b) => a.sequence - b.sequence);
       const retractedIds = selectRetractions(sql).flatMap(({ origin, ids }) => (origin === project ? ids : []));
-      const withdrawnVersions = new Map(retractedIds.map((id) => [id, 'retracted' as const]));
+      const withheldVersions = new Map(retractedIds.map((id) => [id, 'retracted' as const]));
       return {
         project,
         versions,
-        withdrawnVersions,
+        withheldVersions,
         flags: {},
         hasRepositoryToken: versions.some(isReviewedVersion),
       };

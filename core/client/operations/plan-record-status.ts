@@ -36,9 +36,9 @@ export interface StatusChange {
   readonly reason?: string | undefined;
 }
 
-const getOwnStatus = ({ status = '' }: DecisionRecord): DeclaredStage => classifyStatusText(status) ?? 'current';
-export const getRecordStatus = (record: DecisionRecord): DeclaredStage =>
-  record.replacedBy.length > 0 ? 'obsolete' : getOwnStatus(record);
+const getOwnStage = ({ status = '' }: DecisionRecord): DeclaredStage => classifyStatusText(status) ?? 'current';
+export const getRecordStage = (record: DecisionRecord): DeclaredStage =>
+  record.replacedBy.length > 0 ? 'obsolete' : getOwnStage(record);
 
 /** A link's text is the record's heading, as in adr-tools. */
 export const toTarget = ({ path: file, key, label, title }: DecisionRecord, id: string, text: string): Target => ({
@@ -142,7 +142,7 @@ export async function planStatusChanges(
   const steps: Step[] = [];
   for (const { record, kind, successor, edit } of planned) {
     const after = preview.find((candidate) => candidate.path === record.path);
-    if (after === undefined || getRecordStatus(after) !== (kind === 'accepted' ? 'current' : 'obsolete'))
+    if (after === undefined || getRecordStage(after) !== (kind === 'accepted' ? 'current' : 'obsolete'))
       throw createStatusError(record, `wouldn't read as ${kind}, because another line or record contradicts that`);
     const item = await loaded.requireItem(items.getId(record));
     const awaitedId = successor?.id;
@@ -197,7 +197,7 @@ export async function planRecordRetirement(
     assertReplaceable(record, successor);
     await assertNotPredecessor(loaded, record, successor);
   }
-  const status = getRecordStatus(record);
+  const status = getRecordStage(record);
   const kind = successor ? 'superseded' : status === 'proposed' ? 'rejected' : 'deprecated';
   const [step] = await planStatusChanges(
     loaded,
@@ -227,7 +227,7 @@ export async function planRecordAcceptance(
   for (const rival of rivals) for (const next of find(rival.replacedBy)) if (next !== record) rivals.add(next);
   const successor = await findTarget(loaded, { id });
   const retirements = [...rivals]
-    .filter((rival) => getRecordStatus(rival) !== 'obsolete')
+    .filter((rival) => getRecordStage(rival) !== 'obsolete')
     .map((rival): StatusChange => ({ record: rival, kind: 'superseded', successor }));
   return planStatusChanges(loaded, status === 'current' ? [] : [{ record, kind: 'accepted' }, ...retirements]);
 }

@@ -21,7 +21,7 @@ import type { LoadedProject } from './loaded-project';
 import {
   assertReplaceable,
   findTarget,
-  getRecordStatus,
+  getRecordStage,
   planStatusChanges,
   type StatusChange,
   type Target,
@@ -173,12 +173,12 @@ export async function planRecord(loaded: LoadedProject, change: Addition, policy
   const { title, label } = record;
   if (
     !input.isDocument &&
-    getRecordStatus(record) === 'obsolete' &&
+    getRecordStage(record) === 'obsolete' &&
     classifyStatusText(input.fields['status'] ?? '') !== 'obsolete'
   )
     throw new HubError('invalid', 'The title or text would mark the new record itself as obsolete. Reword it.');
   // A proposal replaces nothing until it is accepted.
-  const isCurrent = getRecordStatus(record) === 'current';
+  const isCurrent = getRecordStage(record) === 'current';
   const retirements = isCurrent
     ? await planRetirements(loaded, targets, { ...toTarget(record, id, edit.text), id }, edit, policy)
     : [];

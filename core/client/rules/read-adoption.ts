@@ -12,8 +12,8 @@ export async function readAdoptionInput(session: HubSession): Promise<AdoptionIn
   const projects = new Set<string>();
   const ruleVersions: StoredEntry[] = [];
   let adoptions: StoredEntry[] = [];
-  // The hub omits withdrawn entries, but an entry can be withdrawn after its page was sent.
-  const withdrawnKeys = new Set<string>();
+  // The hub omits withheld entries, but an entry can be withheld after its page was sent.
+  const withheldKeys = new Set<string>();
   // Entries of every type are needed, because any project that has shared one is listed.
   for await (const page of readSyncPages(session, {})) {
     const batch = classifyIncoming(page.entries, { origin: '', types: ENTRY_TYPES });
@@ -22,12 +22,12 @@ export async function readAdoptionInput(session: HubSession): Promise<AdoptionIn
     adoptions = selectAdoptionVersions([...adoptions, ...batch.adoptions]);
     for (const { kind, origin, ids } of batch.marks) {
       for (const key of ids.map((id) => entryKey({ origin, id }))) {
-        if (kind === 'hidden' || kind === 'redacted') withdrawnKeys.add(key);
-        else if (kind === 'shown') withdrawnKeys.delete(key);
+        if (kind === 'hidden' || kind === 'redacted') withheldKeys.add(key);
+        else if (kind === 'shown') withheldKeys.delete(key);
       }
     }
   }
-  const isVisible = (entry: StoredEntry): boolean => !withdrawnKeys.has(entryKey(entry));
+  const isVisible = (entry: StoredEntry): boolean => !withheldKeys.has(entryKey(entry));
   return {
     projects,
     ruleVersions: ruleVersions.filter(isVisible),

@@ -27,16 +27,16 @@ function assertReadable({ hello: { access, identity } }: HubSession, project: st
   throw new HubError('forbidden', `Your token can't read the conventions of ${project}.`, { advice });
 }
 
-function findWithdrawnVersions(marks: readonly SequencedMark[]): ProjectRuleLog['withdrawnVersions'] {
-  const withdrawnVersions = new Map<string, 'retracted' | 'hidden'>();
+function findWithheldVersions(marks: readonly SequencedMark[]): ProjectRuleLog['withheldVersions'] {
+  const withheldVersions = new Map<string, 'retracted' | 'hidden'>();
   for (const { kind, ids } of marks) {
-    for (const id of ids.filter((candidate) => withdrawnVersions.get(candidate) !== 'retracted')) {
-      if (kind === 'shown') withdrawnVersions.delete(id);
+    for (const id of ids.filter((candidate) => withheldVersions.get(candidate) !== 'retracted')) {
+      if (kind === 'shown') withheldVersions.delete(id);
       else if (kind === 'redacted' || kind === 'hidden')
-        withdrawnVersions.set(id, kind === 'hidden' ? kind : 'retracted');
+        withheldVersions.set(id, kind === 'hidden' ? kind : 'retracted');
     }
   }
-  return withdrawnVersions;
+  return withheldVersions;
 }
 
 /**
@@ -63,13 +63,13 @@ export async function readRuleLogs(session: HubSession, project?: string): Promi
   const versionsByProject = groupBy(versions, ({ origin }) => origin);
   const marksByProject = groupBy(marks, ({ origin }) => origin);
   return (project === undefined ? [...versionsByProject.keys()].sort() : [project]).map((name) => {
-    const withdrawnVersions = findWithdrawnVersions(marksByProject.get(name) ?? []);
+    const withheldVersions = findWithheldVersions(marksByProject.get(name) ?? []);
     return {
       project: name,
       // The mark that withdraws a version can arrive on a later page than the version itself.
-      versions: (versionsByProject.get(name) ?? []).filter(({ id }) => !withdrawnVersions.has(id)),
-      adoptions: adoptions.filter(({ id }) => !withdrawnVersions.has(id)),
-      withdrawnVersions,
+      versions: (versionsByProject.get(name) ?? []).filter(({ id }) => !withheldVersions.has(id)),
+      adoptions: adoptions.filter(({ id }) => !withheldVersions.has(id)),
+      withheldVersions,
       flags: applyMarks({}, marksByProject.get(name) ?? []),
       hasRepositoryToken: projectsWithToken.has(name),
     };

@@ -88,7 +88,7 @@ interface Difference {
 
 function listDifferences({ contents }: LocalAdoption, log: ProjectLog, isRepository: boolean): Difference[] {
   const chains = groupBy(log.adoptions, (version) => getAdoptionKey(version) ?? '');
-  const withdrawnIds = [...log.withdrawnVersions.keys()];
+  const withheldIds = [...log.withheldVersions.keys()];
   return [...new Set([...contents.keys(), ...chains.keys()])].flatMap((key) => {
     const content = contents.has(key) ? contents.get(key) : formatEndedAdoptionEntry(log.project, key);
     const newestVersion = chains.get(key)?.at(-1);
@@ -98,7 +98,7 @@ function listDifferences({ contents }: LocalAdoption, log: ProjectLog, isReposit
       newestVersion.content === content &&
       (!isRepository || isReviewedVersion(newestVersion));
     if (content === undefined || isReported) return [];
-    return withdrawnIds.some((id) => isAdoptionIdOf(id, content, sha256Hex)) ? [] : [{ key, content, newestVersion }];
+    return withheldIds.some((id) => isAdoptionIdOf(id, content, sha256Hex)) ? [] : [{ key, content, newestVersion }];
   });
 }
 

@@ -45,15 +45,15 @@ interface RuleText {
  * Whether this exact text was retracted or hidden, in which case it must not be published again. The hub no longer
  * sends the text of such versions.
  */
-async function isWithdrawnRuleText(
+async function isWithheldRuleText(
   session: HubSession,
-  { withdrawnVersions }: ProjectRuleLog,
+  { withheldVersions }: ProjectRuleLog,
   { ruleId, content, chain }: RuleText,
 ): Promise<boolean> {
   // A later version's ID is derived from its text and its predecessor.
-  if (chain.some(({ id }) => withdrawnVersions.has(deriveVersionId({ id: ruleId, type: 'convention', content }, id))))
+  if (chain.some(({ id }) => withheldVersions.has(deriveVersionId({ id: ruleId, type: 'convention', content }, id))))
     return true;
-  if (!withdrawnVersions.has(ruleId)) return false;
+  if (!withheldVersions.has(ruleId)) return false;
   // The first version's ID reveals nothing. The hub stores nothing under an ID that is taken, but it does report whether
   // the text is the same. A placeholder stands for text that can't be compared, so it blocks any text.
   const placeholder = createPlaceholder(ruleId, 'convention');
@@ -112,12 +112,12 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
     const newestVersion = hubChains.get(ruleId)?.at(-1);
     if (newestVersion?.content === content && (!isRepository || isReviewedVersion(newestVersion))) continue;
     const chain = chains.get(ruleId) ?? [];
-    const isWithdrawn = chain.length > 0 && chain.every(({ redacted }) => redacted === true);
+    const isWithheld = chain.length > 0 && chain.every(({ redacted }) => redacted === true);
     // A retracted draft must not keep the job from publishing the different text that was merged.
     const isBlocked =
-      isWithdrawn &&
+      isWithheld &&
       (!isRepository ||
-        (await withSession(connect(), (session) => isWithdrawnRuleText(session, log, { ruleId, content, chain }))));
+        (await withSession(connect(), (session) => isWithheldRuleText(session, log, { ruleId, content, chain }))));
     const text = toRuleText({ id: ruleId, content, versions: chain });
     const nextVersion =
       isBlocked || isWithheldRule(text) ? undefined : buildVersion(text, new Date(), { restates: true });

@@ -52,7 +52,7 @@ export interface EntrySummary {
   readonly id: string;
   readonly type: EntryType;
   readonly written: string;
-  /** Null if the entry has other versions, is a draft or names a successor, so that its status doesn't tell its stage. */
+  /** Missing if the entry has other versions, is a draft or names a successor, because its text alone can't tell then. */
   readonly declaredStage: DeclaredStage | undefined;
 }
 

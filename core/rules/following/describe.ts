@@ -3,7 +3,7 @@
 import { toSingleLine } from '../../entry/untrusted-text';
 import type { RuleException } from '../formats/config';
 import type { Rule } from '../formats/model';
-import { isWithdrawn, type SourceUpdate } from './source-update';
+import { isWithheld, type SourceUpdate } from './source-update';
 
 export function describeRuleScope({ scope, globs }: Rule): string {
   if (scope === 'globs') return globs.join(', ');
@@ -47,7 +47,7 @@ export const isUnreviewedUpdate = ({ nextSource, changes }: SourceUpdate): boole
 
 export function listUpdateWarnings({ source, changes, notices }: SourceUpdate): string[] {
   const withdrawalWarnings = changes.flatMap(({ oldRule, reason }) =>
-    isWithdrawn(reason)
+    isWithheld(reason)
       ? [
           `The pinned text of ${oldRule?.id ?? ''} was ${reason ?? ''}. If you committed it, it stays in your Git history.`,
         ]

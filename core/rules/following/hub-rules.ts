@@ -11,7 +11,7 @@ export interface ProjectRuleLog {
   /** The readable versions of the project's rules, oldest first. */
   readonly versions: readonly StoredEntry[];
   /** The IDs of versions that the hub no longer sends. */
-  readonly withdrawnVersions: ReadonlyMap<string, 'retracted' | 'hidden'>;
+  readonly withheldVersions: ReadonlyMap<string, 'retracted' | 'hidden'>;
   /** The current flags, keyed by `entryKey`. */
   readonly flags: Readonly<Record<string, Flag>>;
   /** Whether any entry, of any type, has been published with the project's repository token. */

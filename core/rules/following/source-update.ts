@@ -26,7 +26,7 @@ export interface FetchedSource {
   readonly rules: readonly OfferedRule[];
   /** Rules that exist but can't be used, with the reason. */
   readonly errorsByName: ReadonlyMap<string, string>;
-  /** Details about pinned rules that the source no longer offers or whose pinned text was withdrawn. */
+  /** Details about pinned rules that the source no longer offers or whose pinned text was withheld. */
   readonly removals: ReadonlyMap<string, RuleRemoval>;
   readonly notices: readonly string[];
 }
@@ -53,8 +53,8 @@ export interface SourceUpdate {
 export const createSourceSizeError = (): HubError =>
   new HubError('too_large', 'Its rules are too large. Select some with --folder or --only.');
 
-/** Whether a rule was withdrawn. A withdrawn rule's text may contain a secret, so it must not be printed or stored. */
-export const isWithdrawn = (reason: RuleRemoval['reason'] | undefined): boolean =>
+/** Whether a rule was withheld. A withheld rule's text may contain a secret, so it must not be printed or stored. */
+export const isWithheld = (reason: RuleRemoval['reason'] | undefined): boolean =>
   reason === 'retracted' || reason === 'hidden';
 
 const serializePatterns = ({ checks }: Rule): string =>
@@ -86,7 +86,7 @@ function listChanges(
     if (oldRule !== undefined) {
       if (formatPinnedRule(oldRule) === formatPinnedRule(newRule)) return [];
       const { reason } = getRemoval(oldRule.name);
-      return [{ kind: 'changed', oldRule, newRule, author, reason: isWithdrawn(reason) ? reason : undefined }];
+      return [{ kind: 'changed', oldRule, newRule, author, reason: isWithheld(reason) ? reason : undefined }];
     }
     const renamedRule = [...removedRules].find(
       (rule) => getRemoval(rule.name).reason === 'deleted' && isRenameOf(rule, newRule),
@@ -122,7 +122,7 @@ export function planSourceUpdate(
   const notices = [...fetchedSource.notices];
   for (const [name, problem] of [...fetchedSource.errorsByName].filter(([candidate]) => isSelected(candidate))) {
     // Keep the pinned version, so that a typo in the source doesn't turn the rule off for followers.
-    const pinnedVersion = isWithdrawn(getRemoval(name).reason)
+    const pinnedVersion = isWithheld(getRemoval(name).reason)
       ? undefined
       : pinnedSource?.rules.find(({ rule }) => rule.name === name);
     if (pinnedVersion !== undefined) rules.push({ ...pinnedVersion, author: undefined });
@@ -151,7 +151,7 @@ export function planSourceUpdate(
   // pull request.
   const isCurrent =
     changes.length === 0 &&
-    !rules.some(({ rule }) => isWithdrawn(getRemoval(rule.name).reason)) &&
+    !rules.some(({ rule }) => isWithheld(getRemoval(rule.name).reason)) &&
     pinnedSource?.settings === settings &&
     pinnedSource.reviewed === fetchedSource.reviewed;
   const nextSource = isCurrent

@@ -791,13 +791,13 @@ export const mutants = [
       'retracted draft',
       'planMergedRules',
       'isBlocked || isWithheldRule',
-      'isWithdrawn || isWithheldRule',
+      'isWithheld || isWithheldRule',
     ],
     [
       'a job publishes retracted text',
       'retracted draft',
-      'isWithdrawnRuleText',
-      '!withdrawnVersions.has(ruleId)',
+      'isWithheldRuleText',
+      '!withheldVersions.has(ruleId)',
       'true',
     ],
     [

@@ -178,7 +178,7 @@ describe('rules in the editor', function () {
     it("warns about a retracted rule without showing the rule's text", async () => {
       succeeded(await platform.ctx(['retract', 'rule:timestamptz']));
       const update = await pendingWith('stays in your Git history');
-      assert.deepEqual(update.withdrawn, ['platform/timestamptz']);
+      assert.deepEqual(update.withheld, ['platform/timestamptz']);
       assert.doesNotMatch(JSON.stringify(update), /Fourth/);
     });
 

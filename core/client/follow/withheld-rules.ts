@@ -22,21 +22,21 @@ interface HubSource {
 const listHubSources = (root: string): HubSource[] =>
   loadRulesConfig(root, []).sources.flatMap(({ name, project }) => (project === undefined ? [] : [{ name, project }]));
 
-/** @param withdrawnVersions how each version was withdrawn, keyed by entry ID */
-function listWarnings(root: string, source: string, withdrawnVersions: ReadonlyMap<string, string>): RuleProblem[] {
-  const pinnedRules = withdrawnVersions.size === 0 ? [] : (readFollowedFile(root, source).pinned?.rules ?? []);
+/** @param withheldVersions how each version was withheld, keyed by entry ID */
+function listWarnings(root: string, source: string, withheldVersions: ReadonlyMap<string, string>): RuleProblem[] {
+  const pinnedRules = withheldVersions.size === 0 ? [] : (readFollowedFile(root, source).pinned?.rules ?? []);
   return pinnedRules.flatMap(({ rule: { id, file, line }, entryId = '' }): RuleProblem[] => {
-    const reason = withdrawnVersions.get(entryId);
+    const reason = withheldVersions.get(entryId);
     if (reason === undefined) return [];
     return [{ file, line, severity: 'warning', message: `${id} was ${reason}. Run "ctx rules update ${source}".` }];
   });
 }
 
 /**
- * Finds withdrawn rules by querying the hub, so sources outside the project's subscription are also covered. Sources
+ * Finds withheld rules by querying the hub, so sources outside the project's subscription are also covered. Sources
  * that can't be read are skipped without a warning.
  */
-export async function fetchWithdrawnRules(context: FetchContext): Promise<RuleProblem[]> {
+export async function fetchWithheldRules(context: FetchContext): Promise<RuleProblem[]> {
   const { root } = context.paths;
   const sources = listHubSources(root);
   if (sources.length === 0) return [];
@@ -44,7 +44,7 @@ export async function fetchWithdrawnRules(context: FetchContext): Promise<RulePr
     const warnings: RuleProblem[] = [];
     for (const { name, project } of sources) {
       const log = await readRuleLog(session, project).catch(onHubError(() => undefined));
-      if (log !== undefined) warnings.push(...listWarnings(root, name, log.withdrawnVersions));
+      if (log !== undefined) warnings.push(...listWarnings(root, name, log.withheldVersions));
     }
     return warnings;
   }).catch(onHubError(() => []));

@@ -1,1 +1,0 @@
-export { createPrompter, type InputFlags, isAttended } from '../../core/machine/terminal/prompts';
