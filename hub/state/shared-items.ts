@@ -4,7 +4,6 @@
  * No I/O.
  */
 
-import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
 
@@ -40,9 +39,8 @@ export const getSharingMode = (table: ItemTable): SharingMode | undefined =>
 export function withSharedItem<T extends ItemTable>(table: T, item: SharedItem, base: number): T | HubError {
   const existing = findSharedItem(table, item.key);
   // A command may be delivered twice after a leader change. Two writes in the same millisecond differ only in value.
-  const isRepeat =
-    existing?.revision === item.revision && existing.by === item.by && isDeepStrictEqual(existing.value, item.value);
-  if (isRepeat) return table;
+  const isSameWrite = existing?.revision === item.revision && existing.by === item.by;
+  if (isSameWrite && JSON.stringify(existing.value) === JSON.stringify(item.value)) return table;
   if (existing !== undefined && (existing.revision > base || existing.revision >= item.revision))
     return new HubError('id_conflict', 'Another node changed this at the same time. Try again.');
   const others = (table.sharedItems ?? []).filter((other) => other !== existing);
