@@ -86,8 +86,11 @@ export async function handlePublish(
   const allowedSecrets = new Map<string, FoundSecret>();
   const { project, client, id: client_id } = identity;
   const isMirrored = identity.credential !== 'repository' && engine.clients.findMirror(project) !== undefined;
+  const followsRedacted = ({ supersedes }: PublishedEntry): boolean =>
+    supersedes !== undefined && hiddenEntries.isRedacted({ origin: project, id: supersedes });
+  // The checks of such versions don't apply if the hub has them already, as when a client resends them after a restore.
   const storedIds = new Set<string>();
-  for (const { id } of isMirrored ? entries.filter(isPromotion) : [])
+  for (const { id } of entries.filter((entry) => (isMirrored && isPromotion(entry)) || followsRedacted(entry)))
     if ((await engine.find({ origin: project, id })) !== undefined) storedIds.add(id);
   const stamp = (entry: PublishedEntry): AcceptedEntry => {
     const hold = holds?.get(entry);
@@ -95,7 +98,7 @@ export async function handlePublish(
     const secret = checkForSecrets(entry);
     if (secret !== undefined) allowedSecrets.set(entry.id, secret);
     const stampedEntry = stampEntry(isMirrored ? markAsDraft(entry, project, storedIds) : entry, identity);
-    hiddenEntries.checkVersion(stampedEntry);
+    if (!storedIds.has(entry.id)) hiddenEntries.checkVersion(stampedEntry);
     return stampedEntry;
   };
   const entryResults = await proposeEntries(engine, entries, stamp, epoch);

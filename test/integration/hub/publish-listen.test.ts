@@ -157,6 +157,17 @@ describe('hub: publish and listen', () => {
     await publisher.close();
   });
 
+  it('takes a resent version for a duplicate, even if a teammate has since retracted the one before it', async () => {
+    const ada = await session((await registerClient(hub, 'resent', 'ada@laptop')).token);
+    const bob = await session((await registerClient(hub, 'resent', 'bob@laptop')).token);
+    const edit = { ...published('edit'), supersedes: 'first', timestamp: new Date(Date.now() - 1_000).toISOString() };
+    await ada.publish([published('first')]);
+    const [stored] = await bob.publish([edit]);
+    await ada.mark({ mark: 'redacted', reason: '', of: { origin: 'resent', id: 'first' } });
+    assert.deepEqual(await bob.publish([edit]), [{ ...stored, duplicate: true }]);
+    await Promise.all([ada.close(), bob.close()]);
+  });
+
   it('withholds hidden entries from new and lagging readers until they are unhidden (T16)', async () => {
     const publisher = await session((await registerClient(hub, 'masked')).token);
     const { head } = await publisher.status();
