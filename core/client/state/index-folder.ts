@@ -90,5 +90,6 @@ export class IndexPart<T> {
  */
 export const removeIndexFiles = (env: Env): Promise<void> =>
   fs.promises
-    .rm(getIndexDir(env), { recursive: true, force: true })
+    // Another process may be writing an index.
+    .rm(getIndexDir(env), { recursive: true, force: true, maxRetries: 3 })
     .catch(rethrowFileError('delete', getIndexDir(env)));

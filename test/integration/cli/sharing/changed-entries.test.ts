@@ -10,7 +10,15 @@ import type { StoredEntry } from '../../../../core/entry/entry';
 import { logEntries } from '../../../support/hub-log';
 import { startHub, type HubProcess } from '../../../support/hub-process';
 import { removeTempDirs, tempDir } from '../../../support/processes';
-import { connect, DECISION_FIELDS, newProject, projectAt, succeeded, type CliProject } from '../../../support/projects';
+import {
+  connect,
+  DECISION_FIELDS,
+  mirroredIds,
+  newProject,
+  projectAt,
+  succeeded,
+  type CliProject,
+} from '../../../support/projects';
 
 interface Listed {
   readonly id: string;
@@ -213,5 +221,6 @@ describe('changed entries', () => {
     );
     for (const command of [['feed'], ['search', 'sight']])
       assert.match(succeeded(await reader.ctx(command)).stdout, /Stays in sight/);
+    assert.deepEqual(mirroredIds(reader), ['victim', 'usurper']);
   });
 });

@@ -338,6 +338,10 @@ describe("a mirror's pass", () => {
         { [DECISIONS]: formatDecision('Late', 'late') },
         { [DECISIONS]: formatDecision('Later', 'late') },
       ],
+      'an entry that has no line left': [
+        { [DECISIONS]: formatDecision('Late', 'late') },
+        { [DECISIONS]: formatDecision('Prompt', 'late', 'The invoices show it.') },
+      ],
       'an entry with a new heading': [
         { [DECISIONS]: formatDecision('Late') },
         { [DECISIONS]: formatDecision('Check twice') },
