@@ -80,6 +80,9 @@ const hasStage = (stage: DeclaredStage) => (version: Version) => getDeclaredStag
 const isAccepted = hasStage('current');
 const isProposed = hasStage('proposed');
 const isRetired = hasStage('obsolete');
+/** Whether a version retires its entry without naming a successor. */
+const isPlainRetirement = (version: Version | undefined): boolean =>
+  version !== undefined && isRetired(version) && findSuccessorReference(version.content) === undefined;
 const listFinal = (versions: Versions): Version[] => versions.filter((version) => !isDraft(version));
 
 /** Whether an entry is or was more than a draft or a proposal. One that was turned down never was. */
@@ -210,8 +213,8 @@ export class Lifecycles {
   readonly describe = memoize((versions): Lifecycle => {
     const counted = this.findCounted(versions);
     const end = this.findEnd(versions);
-    // In a cycle, the entry that wins may still say that it was superseded.
-    const hasWon = end === versions && this.findStep(versions) !== undefined;
+    // In a cycle, the entry that wins may still say that it was superseded. No other retirement is undone.
+    const hasWon = end === versions && this.findStep(versions) !== undefined && !isPlainRetirement(counted);
     const draftEnds = findDraftEnds(versions, this.nowMs);
     const newest =
       versions.findLast((version) => !draftEnds.has(version)) ??
@@ -329,10 +332,8 @@ export class Lifecycles {
   );
 
   private isRetiredWithoutSuccessor(versions: Versions): boolean {
-    const counted = this.findCounted(versions);
-    if (counted === undefined || !isRetired(counted) || findSuccessorReference(counted.content) !== undefined)
-      return false;
-    return !this.listClaims(versions).some(({ target }) => target[0].origin === counted.origin);
+    if (!isPlainRetirement(this.findCounted(versions))) return false;
+    return !this.listClaims(versions).some(({ target }) => target[0].origin === versions[0].origin);
   }
 
   private readonly listReplacingSteps = memoize((versions): readonly Step[] =>

@@ -73,6 +73,7 @@ const CASES: readonly (readonly [title: string, log: string, expected: string])[
   ['an imported chain', 'A >B, B >C <A, C ok <B', 'obsolete>C obsolete>C current'],
   ['a withdrawn replacement', 'A ok, B ok <A, B retired <A', 'current obsolete'],
   ['a restore', 'A ok, B ok <A, A >B, A ok, B >A <A', 'current obsolete>A'],
+  ['a cycle that ends at a retired entry', 'A ok, B ok <A, A retired, B >A <A', 'obsolete obsolete>A'],
   ['a restore without a retirement', 'A ok, B ok <A, A >B, A ok', 'current!B current'],
   ['a restore across a chain', 'A ok, B ok <A, C ok <B, A ok =again, C >A <B', 'current obsolete>A obsolete>A'],
   ['a reversed restore', 'A ok, B ok <A, A >B, A ok, B >A <A, B ok <A, A >B', 'obsolete>B current'],
