@@ -13,6 +13,7 @@ import { getDeclaredStage } from '../../entry/status';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { isOnDefaultBranch } from '../../git/default-branch';
 import { findFetchCommand } from '../../git/missing-history';
+import { sha256Hex } from '../../machine/files/sha256';
 import { removeFormatting } from '../../markdown/formatting';
 import type { MetadataFields } from '../../markdown/metadata-fields';
 import { omitStatus } from '../../records/writing/edit-status';
@@ -20,6 +21,7 @@ import { removeField } from '../../text/edit';
 import { parseRecordContent } from '../../text/record-content';
 import { buildVersion, isWithheldText } from '../outbox/build-version';
 import { formatOverwriteAdvice } from '../outbox/entry-versions';
+import { wasRetracted } from '../outbox/share-ledger';
 import { listForms, type TextForms } from '../project/legacy-text';
 import type { ProjectItem } from '../share-states/project-item';
 import { SharedTexts } from '../share-states/shared-texts';
@@ -159,6 +161,8 @@ export async function planOwnChange(
   const sendingStep = toSendingStep(item, buildVersion({ ...item, legacyContent: undefined, ...after }, new Date()));
   // The change has undone one that readers never got.
   if (sendingStep.version?.id === versions.at(-1)?.id) return step;
+  if (wasRetracted(versions, sha256Hex(after.content)))
+    return { ...step, held: `This text of ${quote(item)} was retracted, so this change wasn't shared.` };
   if (state === 'shared' || state === 'pending') return sendingStep;
 
   const newestText = await loaded.getHistory().readNewestText(versions, item);

@@ -13,11 +13,11 @@ import { readBranchHistory } from '../history/entry-history';
 import { readProjectName } from '../state/connection-file';
 import { deriveVersionId } from './build-version';
 import { readVersions } from './entry-versions';
-import type { Outbox } from './outbox';
+import { collectVersionIds, type Outbox } from './outbox';
 
 /**
- * Finds the queued edits of retracted versions that this folder never received. Their text can have arrived through
- * Git, and their IDs are derived from it.
+ * Finds the queued edits of retracted versions that this folder never received, and the versions queued after them.
+ * The retracted text can have arrived through Git, and its ID is derived from it.
  */
 async function findEditsOfUnseen(outbox: Outbox, ids: readonly string[]): Promise<readonly PublishedEntry[]> {
   const { project: paths, env } = outbox.folder;
@@ -27,12 +27,15 @@ async function findEditsOfUnseen(outbox: Outbox, ids: readonly string[]): Promis
   if (edits.length === 0) return [];
   const project = await readProjectName(paths, env, () => undefined);
   const history = await readBranchHistory(paths, project, [...new Set(edits.map(({ type }) => type))]);
-  return edits.filter(({ id, type, supersedes = '' }) => {
+  const directEdits = edits.filter(({ id, type, supersedes = '' }) => {
     const ruleId = getRuleEntryId(id);
     if (ruleId !== undefined) return unseenIds.some((unseenId) => getRuleEntryId(unseenId) === ruleId);
     const commits = (versions.get(id) ?? []).flatMap((version) => history?.texts.get(version.id)?.commits ?? []);
     return commits.some(({ content }) => unseenIds.includes(deriveVersionId({ id, type, content }, supersedes)));
   });
+  const directIds = directEdits.map(({ id }) => id);
+  const affectedIds = collectVersionIds(directIds, edits);
+  return edits.filter(({ id }) => affectedIds.has(id));
 }
 
 /**

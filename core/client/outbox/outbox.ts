@@ -76,7 +76,7 @@ const isSameEntry = (a: PublishedEntry | undefined, b: PublishedEntry): boolean 
  * Returns `ids` plus the IDs of any newer versions.
  * @param entries the entries to search, oldest first
  */
-function collectVersionIds(ids: readonly string[], entries: readonly PublishedEntry[]): Set<string> {
+export function collectVersionIds(ids: readonly string[], entries: readonly PublishedEntry[]): Set<string> {
   const versionIds = new Set(ids);
   for (const { id, supersedes = '' } of entries) if (versionIds.has(supersedes)) versionIds.add(id);
   return versionIds;

@@ -145,4 +145,35 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
     await output(ada, 'share', '--id', id, '--replace');
     assert.match(readTexts(), /Stop after thirty/);
   });
+
+  it('also rejects the versions that were queued after such an edit', async () => {
+    const { ada, bob, id } = await setUp();
+    edit(bob, 'DECISIONS.md', 'thirty seconds.', 'thirty seconds. The code is 1234.');
+    await output(bob, 'share', '--changed');
+    commit(bob);
+    git(bob, 'push', '-q');
+    await output(bob, 'retract', id);
+    git(ada, 'pull', '-q');
+    await whileOffline(async () => {
+      edit(ada, 'DECISIONS.md', 'Give up', 'Stop');
+      assert.equal((await ada.ctx(['share', '--changed'])).code, 75);
+      // A draft doesn't take the place of a queued version that counts.
+      git(ada, 'switch', '-q', '-c', 'idea');
+      edit(ada, 'DECISIONS.md', 'Stop', 'Pause');
+      assert.equal((await ada.ctx(['share', '--changed'])).code, 75);
+    });
+    assert.match((await ada.ctx(['sync'])).stderr, /was retracted.* wasn't shared/);
+    assert.doesNotMatch(readTexts(), /1234/);
+  });
+
+  it('is not brought back by a change of status that undoes its correction', async () => {
+    const { ada, id } = await setUp();
+    await output(ada, 'review', 'retire', id, 'Initech pays late');
+    await output(ada, 'retract', id);
+    edit(ada, 'DECISIONS.md', 'Initech pays late', 'No longer true');
+    await output(ada, 'share', '--id', id);
+    const { stderr } = await ada.ctx(['review', 'retire', id, 'Initech pays late']);
+    assert.doesNotMatch(readTexts(), /Initech/);
+    assert.match(stderr, /was retracted, so this change wasn't shared/);
+  });
 });
