@@ -331,7 +331,7 @@ export class Lifecycles {
     }),
   );
 
-  private isRetiredWithoutSuccessor(versions: Versions): boolean {
+  private isRetiredAndUnreplaced(versions: Versions): boolean {
     if (!isPlainRetirement(this.findCounted(versions))) return false;
     return !this.listClaims(versions).some(({ target }) => target[0].origin === versions[0].origin);
   }
@@ -339,7 +339,7 @@ export class Lifecycles {
   private readonly listReplacingSteps = memoize((versions): readonly Step[] =>
     this.listClaims(versions).filter(
       ({ target, since }) =>
-        !this.isRetiredWithoutSuccessor(target) &&
+        !this.isRetiredAndUnreplaced(target) &&
         (target[0].origin !== versions[0].origin || since > findLastRestore(versions)),
     ),
   );

@@ -191,7 +191,7 @@ const GUIDE_PATH = '/v1/guide';
 const latestGuide = responseFor<{
   readonly page: string;
   readonly guide: page.GuideDetail | undefined;
-  /** Why there is no guide. */
+  /** The reason that the guide can't be shown. */
   readonly problem: 'missing' | 'held' | 'failed';
 }>(GUIDE_PATH);
 /** Undefined while it loads. */

@@ -61,7 +61,7 @@ export class Model {
    * @param hadCounted whether the repository's version is gone too
    */
   erase(topic: string, key: string, hadCounted: boolean): void {
-    // The draft of a record is no exact copy of what is merged, because Git adds its authors.
+    // A record's draft differs from the merged text, which also lists the authors from Git.
     if (hadCounted || !key.includes('docs/adr/')) this.erasedKeys.add(key);
     if (hadCounted) this.eraseVersions(topic, (version) => hasKey(version, key));
   }

@@ -22,6 +22,17 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
     await output(team.bob, 'sync');
     return team;
   };
+  /** Ada gets Bob's retracted edit only through Git. */
+  const pullRetractedEdit = async () => {
+    const { ada, bob, id } = await setUp();
+    edit(bob, 'DECISIONS.md', 'thirty seconds.', 'thirty seconds. The code is 1234.');
+    await output(bob, 'share', '--changed');
+    commit(bob);
+    git(bob, 'push', '-q');
+    await output(bob, 'retract', id);
+    git(ada, 'pull', '-q');
+    return { ada, id };
+  };
   const readTexts = (): string =>
     logOf(hub)
       .flatMap(({ origin, content }) => (origin === `shop${count}` ? content : []))
@@ -130,13 +141,7 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
   });
 
   it('rejects an edit of a retracted version that arrived only through Git', async () => {
-    const { ada, bob, id } = await setUp();
-    edit(bob, 'DECISIONS.md', 'thirty seconds.', 'thirty seconds. The code is 1234.');
-    await output(bob, 'share', '--changed');
-    commit(bob);
-    git(bob, 'push', '-q');
-    await output(bob, 'retract', id);
-    git(ada, 'pull', '-q');
+    const { ada, id } = await pullRetractedEdit();
     edit(ada, 'DECISIONS.md', 'Give up', 'Stop');
     const { stderr } = await ada.ctx(['share', '--changed']);
     assert.match(stderr, /retracted/i);
@@ -147,13 +152,7 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
   });
 
   it('also rejects the versions that were queued after such an edit', async () => {
-    const { ada, bob, id } = await setUp();
-    edit(bob, 'DECISIONS.md', 'thirty seconds.', 'thirty seconds. The code is 1234.');
-    await output(bob, 'share', '--changed');
-    commit(bob);
-    git(bob, 'push', '-q');
-    await output(bob, 'retract', id);
-    git(ada, 'pull', '-q');
+    const { ada } = await pullRetractedEdit();
     await whileOffline(async () => {
       edit(ada, 'DECISIONS.md', 'Give up', 'Stop');
       assert.equal((await ada.ctx(['share', '--changed'])).code, 75);
