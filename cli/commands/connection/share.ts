@@ -328,14 +328,18 @@ const createAnswers = ({ allowSecret }: ShareFlags): SendOptions => ({
 });
 
 /** Sends with no overall timeout, and shows the progress. */
-function sendInBulk(plan: Plan, { checkout, flags, io }: ShareContext): Promise<ChangeResult> {
+function sendInBulk(
+  plan: Plan,
+  { checkout, flags, io }: ShareContext,
+  options: SendOptions = {},
+): Promise<ChangeResult> {
   const progress = showProgress(io, 'Publishing');
   const onRateLimit = (sharedCount: number): void => {
     progress.end();
     io.stderr(`The hub asked to slow down. ${sharedCount} shared so far.\n`);
   };
   const bulk = { onProgress: progress.update, onRateLimit };
-  return checkout.apply(plan, { ...createAnswers(flags), bulk, sendsQueued: true }).finally(progress.end);
+  return checkout.apply(plan, { ...createAnswers(flags), ...options, bulk }).finally(progress.end);
 }
 
 async function sendAndPrintOutcomes(plan: Plan, context: ShareContext, jsonFields = {}): Promise<number> {
@@ -365,7 +369,7 @@ async function sendAndPrintTotals(
   { summarize, skippedCount }: TotalsOptions = {},
 ): Promise<number> {
   const { flags, io } = context;
-  const result = await sendInBulk(plan, context);
+  const result = await sendInBulk(plan, context, { sendsQueued: true });
   const { sharedCount = 0, pendingCount = 0, rejections = [], sendError } = result.totals ?? {};
   reportHeld(result, io);
   if (sendError !== undefined) {

@@ -19,7 +19,7 @@ import { findLocalLinkFolder } from '../project/link-folder';
 import { type ChangeResult, type Plan, type Question, type Step, type StepResult, toError } from './change';
 import { createChangedError } from './edit-files';
 import type { LoadedProject } from './loaded-project';
-import { type BulkOptions, share } from './queue-and-send';
+import { type BulkOptions, share, type ShareResult } from './queue-and-send';
 
 export interface SendOptions {
   /**
@@ -32,7 +32,10 @@ export interface SendOptions {
   /** The total time to wait for the hub. */
   readonly timeoutMs?: number | undefined;
   readonly bulk?: BulkOptions | undefined;
-  /** Whether to send what is already queued, even if the plan has nothing to send. */
+  /**
+   * Whether to send what is already queued, even if the plan has nothing to send. The caller then reports the
+   * rejections in the totals.
+   */
   readonly sendsQueued?: boolean;
 }
 
@@ -124,6 +127,14 @@ function isAfterFirstImport(sharedIds: readonly string[], versions: readonly Pub
   return sharedIds.some((id) => isDerivedId(id) || (getIdTime(id) ?? Infinity) < oldMs);
 }
 
+/** A share also sends the entries that were queued earlier, and no step has their outcomes. */
+function describeEarlierRejections(outcomes: ShareResult['outcomes'], rejections: ShareResult['rejections']): string[] {
+  const ownIds = new Set(outcomes.map(({ id }) => id));
+  return rejections
+    .filter(({ entry }) => !ownIds.has(entry.id))
+    .map(({ entry, error }) => `Entry ${entry.id}, which was queued earlier, was rejected: ${error.message}`);
+}
+
 export async function sendSteps(
   loaded: LoadedProject,
   { isResend = false }: Plan,
@@ -135,7 +146,8 @@ export async function sendSteps(
   const steps = holdOrphanedRetirements(decidedSteps);
   const sendingSteps = steps.filter(({ version }) => version !== undefined);
   if (sendingSteps.length === 0 && options.sendsQueued !== true) return { steps };
-  for (const warning of new Set(sendingSteps.flatMap((step) => step.warning ?? []))) loaded.options.onNotice?.(warning);
+  const { onNotice } = loaded.options;
+  for (const warning of new Set(sendingSteps.flatMap((step) => step.warning ?? []))) onNotice?.(warning);
   const earlierVersions = await loaded.readVersions();
   if (isResend && sendingSteps.length > 0) await startBackfill(loaded.getFolder());
   const versions = sendingSteps.flatMap(({ version }) => version ?? []);
@@ -151,6 +163,8 @@ export async function sendSteps(
     isAfterFirstImport: !isResend && isAfterFirstImport([...earlierVersions.keys()], versions),
     assertCurrent: () => assertSameBases(loaded, sendingSteps),
   });
+  if (options.sendsQueued !== true)
+    for (const notice of describeEarlierRejections(outcomes, totals.rejections)) onNotice?.(notice);
   const outcomesByStep = new Map(sendingSteps.map((step, index) => [step, outcomes[index]]));
   const addOutcome = (step: StepResult): StepResult => {
     const outcome = step.outcome ?? outcomesByStep.get(step);
