@@ -1,7 +1,7 @@
 /** Reads what past commits changed in some files. `refs` are revisions in `git log` syntax. */
 
 import { PLAIN_LOG, queryGit } from './query';
-import { readGitLines, splitNul, streamGitLines, tryGit } from './stream';
+import { splitNul, streamGitLines, tryGit } from './stream';
 
 /** A file's new blob, which is all zeros if the file was deleted. */
 export type FileChange = readonly [blob: string, file: string, commit: string];
@@ -66,25 +66,30 @@ export function streamPatchLines(root: string, pathspecs: readonly string[]): As
   return streamGitLines(root, [...PLAIN_LOG, ...options, 'HEAD', '--', ...pathspecs]);
 }
 
-/** Lists the lines of the patches that add or remove a text, or none if Git fails. */
-export function listPatchLinesWithText(
+interface TextChange {
+  /** The commit's time, in epoch milliseconds. */
+  readonly timeMs: number;
+  readonly addedLines: readonly string[];
+  readonly removedLines: readonly string[];
+}
+
+/** Lists the commits that add or remove a text, newest first, with the lines that have it. Lists none if Git fails. */
+export async function listTextChanges(
   root: string,
   text: string,
   refs: readonly string[],
   pathspecs: readonly string[],
-): Promise<string[]> {
+): Promise<TextChange[]> {
   // A stash is a merge commit, for which Git prints a patch only with `-m`.
-  const args = [...PLAIN_LOG, ...refs, '-m', '--first-parent', '-p', '--unified=0', '--format=', `-S${text}`];
-  return readGitLines(root, [...args, '--', ...pathspecs]);
-}
-
-/** Lists when a branch added or removed a text, in epoch milliseconds, newest first. */
-export async function listTextChangeTimes(
-  root: string,
-  text: string,
-  ref: string,
-  pathspecs: readonly string[],
-): Promise<number[]> {
-  const args = [...PLAIN_LOG, ref, '-m', '--first-parent', '-s', '--format=%ct', `-S${text}`];
-  return (await readGitLines(root, [...args, '--', ...pathspecs])).map((seconds) => 1_000 * Number(seconds));
+  const options = ['-m', '--first-parent', '-p', '--unified=0', '--format=%x00%ct', `-S${text}`];
+  const output = await tryGit(root, [...PLAIN_LOG, ...refs, ...options, '--', ...pathspecs]);
+  return (output ?? '')
+    .split('\0')
+    .slice(1)
+    .map((patch) => {
+      const [seconds, ...lines] = patch.split(/\r?\n/);
+      const select = (sign: string): string[] =>
+        lines.flatMap((line) => (line.startsWith(sign) && line.includes(text) ? line.slice(1) : []));
+      return { timeMs: 1_000 * Number(seconds), addedLines: select('+'), removedLines: select('-') };
+    });
 }

@@ -93,7 +93,9 @@ export function removeComments(
 const ID_COMMENT =
   /(?:^|(?<![ \t\u00A0])[ \t\u00A0]+)<!--[ \u00A0]ctx:id=([A-Za-z0-9._:-]{1,128})[ \u00A0]-->[ \t\u00A0]*$/;
 
-export const renderIdComment = (id: string): string => `<!-- ctx:id=${id} -->`;
+export const ID_PREFIX = 'ctx:id=';
+
+export const renderIdComment = (id: string): string => `<!-- ${ID_PREFIX}${id} -->`;
 
 export interface IdComment {
   readonly id: string;
@@ -102,7 +104,7 @@ export interface IdComment {
 }
 
 export function parseIdComment(line: string, offset = 0): IdComment | undefined {
-  const match = line.includes('ctx:id=') ? ID_COMMENT.exec(line) : null;
+  const match = line.includes(ID_PREFIX) ? ID_COMMENT.exec(line) : null;
   if (match === null) return undefined;
   return { id: match[1] ?? '', span: { start: offset + match.index, end: offset + line.length } };
 }

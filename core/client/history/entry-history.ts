@@ -6,14 +6,15 @@ import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { listCommittedFiles, readFileVersions } from '../../git/committed-files';
-import { listPatchLinesWithText, listTextChangeTimes, listVersionNames, readPatches } from '../../git/file-changes';
+import { listTextChanges, listVersionNames, readPatches } from '../../git/file-changes';
 import { hasShallowHistory, listFileVersions, readLastCommit } from '../../git/file-history';
 import { listMissingBlobs } from '../../git/missing-history';
 import { findRepositoryRoot } from '../../git/repository';
 import { queryHead } from '../../git/revisions';
+import { formatReference } from '../../lifecycle/references';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { sha256Hex } from '../../machine/files/sha256';
-import { parseIdComment } from '../../markdown/comments';
+import { ID_PREFIX, parseIdComment } from '../../markdown/comments';
 import { isDerivedId } from '../../markdown/model';
 import { parseContext } from '../../markdown/parse';
 import { getTextForms, type TextForms } from '../project/legacy-text';
@@ -192,29 +193,48 @@ export function readBranchTip(
   return read().catch(onHubError(() => undefined));
 }
 
+interface NamedEntry {
+  readonly id: string;
+  readonly type: EntryType;
+  readonly title: string;
+}
+
+/** Lists the commits that add or delete an entry, newest first. A reference to it has its ID and title too. */
+async function listAdditionsAndDeletions(
+  paths: ProjectPaths,
+  { id, type, title }: NamedEntry,
+  refs: readonly string[],
+): Promise<{ readonly timeMs: number; readonly isDeletion: boolean }[]> {
+  const isOwnLine = (line: string): boolean =>
+    isDerivedId(id) ? !line.includes(formatReference({ id })) : parseIdComment(line)?.id === id;
+  const marker = isDerivedId(id) ? title : ID_PREFIX + id;
+  const changes = await listTextChanges(paths.root, marker, refs, getEntryPaths(paths, type));
+  return changes.flatMap(({ timeMs, addedLines, removedLines }) => {
+    const growth = addedLines.filter(isOwnLine).length - removedLines.filter(isOwnLine).length;
+    return growth === 0 ? [] : { timeMs, isDeletion: growth < 0 };
+  });
+}
+
 /**
  * Whether one of the commits deletes an entry. Such a commit has no text of the entry, so its history doesn't show it.
  * @param refs revisions in `git log` syntax
  */
 export async function isDeletedInCommits(
   paths: ProjectPaths,
-  { id, type, title }: { readonly id: string; readonly type: EntryType; readonly title: string },
+  entry: NamedEntry,
   refs: readonly string[],
 ): Promise<boolean> {
-  const marker = isDerivedId(id) ? title : id;
-  const lines = await listPatchLinesWithText(paths.root, marker, refs, getEntryPaths(paths, type));
-  return lines.some((line) => line.startsWith('-') && line.includes(marker));
+  return (await listAdditionsAndDeletions(paths, entry, refs)).some(({ isDeletion }) => isDeletion);
 }
 
 /** Returns when a branch that has an entry added it again, in epoch milliseconds, or undefined if it never deleted it. */
 export async function readRestoreTime(
   paths: ProjectPaths,
-  { id, type, title }: { readonly id: string; readonly type: EntryType; readonly title: string },
+  entry: NamedEntry,
   ref: string,
 ): Promise<number | undefined> {
-  const marker = isDerivedId(id) ? title : id;
-  const [restoredMs, , addedMs] = await listTextChangeTimes(paths.root, marker, ref, getEntryPaths(paths, type));
-  return addedMs === undefined ? undefined : restoredMs;
+  const [latest, previous] = await listAdditionsAndDeletions(paths, entry, [ref]);
+  return latest?.isDeletion === false && previous?.isDeletion === true ? latest.timeMs : undefined;
 }
 
 /** Returns the IDs of all entries ever committed to the branch, or `undefined` if the history is unavailable. */
