@@ -316,8 +316,9 @@ export class CacheWriter {
     }));
     this.progress = cacheState?.progress;
     this.appliedCursor = this.progress?.cursor;
-    await this.ledger.recordEntries(cacheState?.projectEntries ?? []);
-    await this.ledger.applyRetractions(cacheState?.projectRetractions ?? []);
+    const { projectEntries = [], projectRetractions = [] } = cacheState ?? {};
+    await this.ledger.recordCachedEntries(projectEntries, projectRetractions);
+    await this.ledger.applyRetractions(projectRetractions);
   }
 
   /**

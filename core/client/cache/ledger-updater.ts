@@ -5,6 +5,7 @@ import type { WithheldVersion } from '../../entry/version-chains';
 import type { Retraction } from '../../machine/cache-db/entry-cache';
 import type { SequencedMark } from '../../sync/validate-incoming';
 import { applyRetraction } from '../outbox/apply-retraction';
+import { deriveVersionId } from '../outbox/build-version';
 import type { Outbox } from '../outbox/outbox';
 import { createWithheldRecord } from '../outbox/share-ledger';
 
@@ -27,6 +28,26 @@ export class LedgerUpdater {
     const newEntries = projectEntries.filter(({ id }) => !this.recordedIds.has(id));
     await this.outbox.recordSeen(newEntries);
     for (const { id } of newEntries) this.recordedIds.add(id);
+  }
+
+  /**
+   * Records entries that another folder has received. The cache links them past retracted versions, but the hub
+   * recognizes a resent version only with its real parent.
+   */
+  async recordCachedEntries(projectEntries: readonly StoredEntry[], retractions: readonly Retraction[]): Promise<void> {
+    const retractedIds = retractions.flatMap(({ ids }) => ids);
+    const parents: WithheldVersion[] = [];
+    const entries = projectEntries.map((entry) => {
+      const { origin, type, sequence, supersedes } = entry;
+      if (supersedes === undefined || retractedIds.length === 0) return entry;
+      const id = [supersedes, ...retractedIds].find((parentId) => deriveVersionId(entry, parentId) === entry.id);
+      if (id === undefined || id === supersedes) return entry;
+      // The parent's own number is gone. With this one, it still comes before the entry.
+      parents.push({ origin, type, id, sequence, supersedes });
+      return { ...entry, supersedes: id };
+    });
+    await this.recordWithheldVersions(parents);
+    await this.recordEntries(entries);
   }
 
   /** Records versions that this folder never received, so that the versions around them form one chain. */

@@ -288,8 +288,12 @@ export function selectProjectEntries(sql: Sqlite, origin: string, excludedIds: R
   const rows = sql.all('select sequence, id from entries where origin = ? order by sequence', origin);
   return rows
     .filter(({ id }) => !excludedIds.has(String(id)))
-    .flatMap(({ sequence }) => sql.all('select line from entries where sequence = ?', sequence ?? null))
-    .map(({ line }) => parseStoredEntry(line));
+    .flatMap(({ sequence }) => sql.all('select line, supersedes from entries where sequence = ?', sequence ?? null))
+    .map(({ line, supersedes }) => ({
+      ...parseStoredEntry(line),
+      // The line may name a version that was retracted later. The column skips that one.
+      ...(typeof supersedes === 'string' && { supersedes }),
+    }));
 }
 
 /** The minimum number of candidates scored per query. Scoring more candidates than this doesn't change the results. */

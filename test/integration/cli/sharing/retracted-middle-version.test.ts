@@ -66,6 +66,20 @@ describe('an entry whose middle versions were retracted (needs Git)', () => {
     assert.equal(await clones.stateOf(staleClone), 'shared');
   });
 
+  for (const when of ['had', 'never'] as const)
+    it(`is shared in a new clone on a machine that ${when} received them, and can be edited there`, async () => {
+      const { remote, id, stateOf } = clones;
+      const reader = when === 'had' ? early : late;
+      await output(reader, 'sync');
+      const newClone = clone(remote, { home: reader.env['HOME'] ?? '' });
+      await connect(newClone, hub, ['--client', 'eve@shop']);
+      await output(newClone, 'sync');
+      assert.equal(await stateOf(newClone), 'shared');
+      await output(newClone, 'share', '--id', id);
+      edit(newClone, 'DECISIONS.md', 'Give up', 'Stop');
+      assert.equal(await stateOf(newClone), 'edited');
+    });
+
   it('is listed once in the web UI', async () => {
     const { token, trust } = await requireConnection(projectPaths(late.dir), late.env);
     const { body } = await (await visitPage(hub.address, token, trust)).get('/v1/entries?project=shop');
