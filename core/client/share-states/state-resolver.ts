@@ -21,6 +21,7 @@ import { EvidenceCache } from './evidence-cache';
 import { type ItemHistory, MergeLocator } from './merge-location';
 import { type ItemFacts, type ProjectItem, getComparedText } from './project-item';
 import { SharedTexts } from './shared-texts';
+import { recognizeUnseenVersion } from './unseen-version';
 import { isFromOwnFile, removeStaleWarning } from './version-base';
 
 /** The part of the comparison that differs between entries and rules. */
@@ -90,7 +91,8 @@ export class StateResolver {
   }
 
   /** A checkout isn't behind a draft that has expired or was withdrawn, unless that was merged after all. */
-  async resolve(item: ItemFacts): Promise<ProjectItem> {
+  async resolve(facts: ItemFacts): Promise<ProjectItem> {
+    const item = { ...facts, versions: recognizeUnseenVersion(facts, this.comparer.unseenIds) };
     const result = await this.compare(item);
     const lacksNewest = result.state === 'behind' || result.state === 'unmerged';
     if (!lacksNewest || result.newerVersion?.merged === true) return result;

@@ -151,6 +151,18 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
     assert.match(readTexts(), /Stop after thirty/);
   });
 
+  it('does not take a return to such a version for an edit of its correction', async () => {
+    const { ada, id } = await pullRetractedEdit();
+    await output(ada, 'sync');
+    edit(ada, 'DECISIONS.md', ' The code is 1234.', ' Ask for the code.');
+    await output(ada, 'share', '--id', id, '--replace');
+    commit(ada);
+    git(ada, 'revert', '--no-edit', 'HEAD');
+    await output(ada, 'share', '--changed');
+    assert.match((await ada.ctx(['share', '--id', id, '--replace'])).stderr, /This text was retracted/);
+    assert.doesNotMatch(readTexts(), /1234/);
+  });
+
   it('also rejects the versions that were queued after such an edit', async () => {
     const { ada } = await pullRetractedEdit();
     await whileOffline(async () => {
