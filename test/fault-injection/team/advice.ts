@@ -4,7 +4,7 @@ import type { Action } from './action';
 import { getState } from './check-answers';
 import { ENTRY_ACTIONS } from './entry-actions';
 import type { State } from './expected-states';
-import { findAwaited } from './queries';
+import { findAwaited, getId } from './queries';
 import { History, pull } from './repository';
 import { Surfaces } from './surfaces';
 import { syncAndCheck } from './sync';
@@ -20,10 +20,20 @@ interface Remedy {
 
 const merge: Remedy = { advice: /\b(?:pull|merge)\b/i, follow: ({ model }, folder) => pull(model, folder, 'merge') };
 
+/** A private edit doesn't go along with a retirement, so the command then says how to share it. */
+async function shareReplacement(world: World, folder: Folder, topic: Topic, replacement: Topic): Promise<void> {
+  const hasPrivateEdit = !world.model.isWordShared(folder.name, topic);
+  const { stderr } = await ENTRY_ACTIONS.share.run(world, folder, replacement);
+  if (!hasPrivateEdit) return;
+  const isAdvised = stderr.includes(`ctx share --id ${getId(world.model, topic)}`);
+  expectThat(isAdvised, '4: a retirement is held back without advice', stderr);
+  await ENTRY_ACTIONS.share.run(world, folder, topic);
+}
+
 function chooseRemedy({ model }: World, folder: Folder, topic: Topic, state: State): Remedy | undefined {
   const awaited = findAwaited(model, folder.name, topic);
   if (state === 'edited' && awaited !== undefined)
-    return { advice: /ctx share --id/, follow: (world) => ENTRY_ACTIONS.share.run(world, folder, awaited) };
+    return { advice: /ctx share --id/, follow: (world) => shareReplacement(world, folder, topic, awaited) };
   if (state === 'edited') return { advice: /ctx share --changed/, follow: ENTRY_ACTIONS['share-changed'].run };
   // Deleting a rule counts as changing it, unless a teammate has a newer version.
   const deletionAdvice =

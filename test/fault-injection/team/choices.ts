@@ -1,7 +1,7 @@
 /** What a command or a tool call allows ctx to send. Work out the choices before running it. */
 
 import { type FolderName, FOLDERS, type Model, type Wish } from './model';
-import { getId } from './queries';
+import { findAwaited, getId, listPredecessors } from './queries';
 import { History } from './repository';
 import { describeText, KINDS, readTexts, type Topic } from './texts';
 import { expectThat } from './violation';
@@ -38,15 +38,24 @@ export function chooseForReplacement(
   shouldShare: boolean,
 ): Choice[] {
   const retirement = shouldShare || model.isReleased(folder) ? allowChange(model, folder, oldTopic) : [];
-  return shouldShare ? [{ topic, what: 'file', isRequired: true }, ...retirement] : retirement;
+  if (!shouldShare) return retirement;
+  return [{ topic, what: 'file', isRequired: true }, ...retirement, ...allowWaiting(model, folder, topic, oldTopic)];
 }
+
+/** Replacing an unshared replacement passes the retirements that were waiting for it on to the new one. */
+const allowWaiting = (model: Model, folder: FolderName, replacement: Topic, awaited: Topic): Choice[] =>
+  listPredecessors(model, replacement)
+    .slice(1)
+    .filter((topic) => findAwaited(model, folder, topic) === awaited && model.isWordShared(folder, topic))
+    .map((topic) => ({ topic, what: 'file' }));
 
 /** Sharing a replacement later sends the retirement that was waiting for it, unless that has a private wording. */
 export function allowWithReplacement(model: Model, folder: FolderName, replacement: Topic): Choice[] {
   const topic = model.replaced.get(replacement);
-  if (topic === undefined || !model.isWordShared(folder, topic)) return [];
+  const earlier = allowWaiting(model, folder, replacement, replacement);
+  if (topic === undefined || !model.isWordShared(folder, topic)) return earlier;
   const file = model.getFile(folder, topic);
-  if (file?.verdict.includes(getId(model, replacement)) !== true) return [];
+  if (file?.verdict.includes(getId(model, replacement)) !== true) return earlier;
   // Require it only where nothing else can be in its way.
   const [first, second] = model.getVersions(topic);
   const isUntouched = second === undefined && first?.word === file.word && first.hasQuestion === file.hasQuestion;

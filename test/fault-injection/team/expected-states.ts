@@ -26,6 +26,7 @@ const includes = (model: Model, text: Text, version: Version): boolean =>
 function isAbandoned(model: Model, folder: FolderName, history: History, version: Version): boolean {
   return (
     version.wish.folder === folder &&
+    !version.hasNoFile &&
     !listTexts(model, folder, history, version.topic).some((text) => includes(model, text, version))
   );
 }

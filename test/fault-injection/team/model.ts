@@ -6,6 +6,7 @@
 import { isMerged, listOpenDrafts, type Merged } from './drafts';
 import {
   describeText,
+  isReformatted,
   isRemoval,
   isSameText,
   isSuperseded,
@@ -68,6 +69,11 @@ export interface Version extends Text {
   readonly sequence: number;
   readonly wish: Wish;
   readonly isDraft: boolean;
+  /** Whether it only ends the drafts before it. They still count once they are merged. */
+  readonly isWithdrawal: boolean;
+  /** Whether it was shared by a folder whose files didn't have the entry. */
+  readonly hasNoFile: boolean;
+  readonly isReformatted: boolean;
   isRetracted: boolean;
   /** The users who have run ctx online while readers could get it. */
   readonly receivers: Set<User>;
@@ -81,7 +87,7 @@ interface Retraction {
   readonly informedUsers: Set<string>;
 }
 
-type Arrival = Text & Pick<Version, 'isDraft'>;
+type Arrival = Text & Pick<Version, 'isDraft' | 'isWithdrawal' | 'hasNoFile' | 'isReformatted'>;
 
 interface Fault {
   readonly kind: string;
@@ -236,6 +242,13 @@ export class Model {
     this.wishes = this.wishes.filter((wish) => !wishes.includes(wish));
   }
 
+  /** Records that a command has told its user about queued entries that the hub rejected. */
+  readRejections(folder: FolderName, stderr: string): void {
+    const notices = stderr.match(/queued earlier, was rejected.*/g) ?? [];
+    for (const wish of this.getWishes(folder))
+      if (notices.some((notice) => notice.includes(this.ids.get(wish.topic) ?? wish.topic))) wish.isPromised = false;
+  }
+
   /** Records that a folder was replaced. The new one has shared nothing. */
   forgetFolder(folder: FolderName): void {
     for (const wish of [...this.wishes, ...this.log.map((version) => version.wish)])
@@ -256,22 +269,31 @@ export class Model {
       }
       const text = mark === undefined ? parseText(content) : undefined;
       if (text === undefined) continue;
-      if (meta?.tool === 'ctx-merge') this.addPromotion(text, line);
-      else this.addVersion({ ...text, isDraft: meta?.draft !== undefined }, line);
+      const arrival = {
+        ...text,
+        isDraft: meta?.draft !== undefined,
+        isWithdrawal: meta?.tool?.startsWith('ctx-withdraw') === true,
+        hasNoFile: meta?.via === 'no file',
+        isReformatted: isReformatted(content),
+      };
+      if (meta?.tool === 'ctx-merge') this.addPromotion(arrival, line);
+      else this.addVersion(arrival, line);
     }
   }
 
   /** Only this needs no wish: any clone may repeat a draft that it finds on the default branch. */
-  private addPromotion(text: Text, { sequence, client, meta }: LogLine): void {
+  private addPromotion(text: Arrival, { sequence, client }: LogLine): void {
     const { topic, word, isRetired } = text;
     const arrival = `${client} promoted ${topic} ${describeText(text)} as #${sequence}`;
-    const isOpen = this.listOpenDrafts(topic).some((draft) => isSameText(draft, text));
-    expectThat(isOpen && meta?.draft === undefined, '3: something other than a draft was promoted', arrival);
+    const visible = this.getVersions(topic).filter(({ isRetracted, isWithdrawal }) => !isRetracted && !isWithdrawal);
+    const drafts = this.getNewest(topic)?.isRetracted === false ? listOpenDrafts(visible) : [];
+    const isOpen = drafts.some((draft) => isSameText(draft, text));
+    expectThat(isOpen && !text.isDraft, '3: something other than a draft was promoted', arrival);
     const folder = FOLDER_NAMES.find((name) => client.startsWith(`${FOLDERS[name].user}@`) && this.isOwn(name, topic));
     if (folder === undefined || !isMerged(text, this.readMerged(folder, topic)))
       throw new Violation('5: an unmerged draft was promoted', arrival);
     const wish = { folder: undefined, user: FOLDERS[folder].user, topic, word, isRetired, afterSequence: sequence };
-    this.append({ ...text, sequence, wish, isDraft: false });
+    this.append({ ...text, sequence, wish });
     // The check after a sync finds nothing if this has happened.
     markExercised('7');
   }
@@ -285,7 +307,7 @@ export class Model {
     this.log.push({ ...version, isRetracted: false, receivers: new Set([version.wish.user]) });
   }
 
-  private addVersion(text: Arrival, { sequence, client, meta }: LogLine): void {
+  private addVersion(text: Arrival, { sequence, client }: LogLine): void {
     const { topic, word, isRetired } = text;
     const isKnownWord = word === '' || this.getVersions(topic).some((old) => old.word === word);
     const matchingWishes = this.wishes.filter(
@@ -307,13 +329,15 @@ export class Model {
     if (wish === undefined) return;
     // A machine that never had the chance to receive a text can't recognize it, and only an overwrite gets that far.
     const isKnown = (old: Version): boolean => wish.isOverwrite !== true || old.receivers.has(wish.user);
-    const isErased = this.getVersions(topic).some((old) => old.isRetracted && isSameText(old, text) && isKnown(old));
+    // Only the hash of a retracted version is left, so a reformatted copy is an edit, which needs consent as such.
+    const isCopy = (old: Version): boolean => isSameText(old, text) && old.isReformatted === text.isReformatted;
+    const isErased = this.getVersions(topic).some((old) => old.isRetracted && isCopy(old) && isKnown(old));
     expectThat(!isErased || word === '', '3: retracted text arrived again', arrival);
     const fault = this.findFault(text, wish);
     if (fault !== undefined) throw new Violation(fault.kind, `${arrival}, ${fault.detail}`);
     this.withdraw([wish]);
     // A draft that was accepted in a folder that lacks it is still not that folder's work.
-    if (meta?.via === 'no file' && !isRemoval(text)) wish.folder = undefined;
+    if (text.hasNoFile && !isRemoval(text)) wish.folder = undefined;
     this.append({ ...text, sequence, wish });
   }
 

@@ -29,10 +29,16 @@ export function listPredecessors(model: Model, topic: Topic): Topic[] {
 export const findSuccessor = (model: Model, text: Text): Topic | undefined =>
   isSuperseded(text) ? [...model.ids].find(([, id]) => text.verdict.includes(id))?.[0] : undefined;
 
-/** Finds the unshared replacement that an entry's retirement waits for. They are shared together. */
+/** Finds the entry that an entry's retirement waits for: the last of its unshared replacements. */
 export function findAwaited(model: Model, folder: FolderName, topic: Topic): Topic | undefined {
-  const file = model.getFile(folder, topic);
-  const successor = file && findSuccessor(model, file);
-  const isUnshared = successor !== undefined && model.getNewest(successor) === undefined;
-  return isUnshared && isCurrentEntry(model, folder, successor) ? successor : undefined;
+  const topics = new Set([topic]);
+  // The set grows during this loop, and ends a cycle.
+  for (const oldTopic of topics) {
+    const file = model.getFile(folder, oldTopic);
+    const successor = file && findSuccessor(model, file);
+    if (successor === undefined || model.getNewest(successor) !== undefined) return undefined;
+    if (isCurrentEntry(model, folder, successor)) return successor;
+    topics.add(successor);
+  }
+  return undefined;
 }

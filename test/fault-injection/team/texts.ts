@@ -45,6 +45,7 @@ export const formatTitle = (topic: Topic): string => `Topic ${topic}`;
 export const formatBody = (word: string): string => `Says ${word}, *really*.`;
 /** Changes what a formatter would change. */
 export const reformat = (markdown: string): string => markdown.replaceAll(', *really*.', ',\n_really_.');
+export const isReformatted = (markdown: string): boolean => markdown.includes('_really_');
 
 export function getFile(topic: Topic): string {
   const kind = KINDS[topic];
