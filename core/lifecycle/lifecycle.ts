@@ -80,7 +80,7 @@ const hasStage = (stage: DeclaredStage) => (version: Version) => getDeclaredStag
 const isAccepted = hasStage('current');
 const isProposed = hasStage('proposed');
 const isRetired = hasStage('obsolete');
-/** Whether a version retires its entry without naming a successor. */
+/** Whether a version retires its entry without a reference to follow. Its status may name a successor in words. */
 const isPlainRetirement = (version: Version | undefined): boolean =>
   version !== undefined && isRetired(version) && findSuccessorReference(version.content) === undefined;
 const listFinal = (versions: Versions): Version[] => versions.filter((version) => !isDraft(version));

@@ -1,5 +1,7 @@
 /** A decision record, such as an ADR or an RFC, and the files that it is read from. */
 
+import { classifyStatusText, type DeclaredStage } from '../text/status';
+
 /** The commit that added a file. */
 export interface FileOrigin {
   /** `YYYY-MM-DD`. */
@@ -53,6 +55,9 @@ export interface DecisionRecord extends RecordLocation {
    */
   readonly formerReadings?: readonly Partial<DecisionRecord>[];
 }
+
+export const getRecordStage = ({ status = '', replacedBy }: DecisionRecord): DeclaredStage =>
+  replacedBy.length > 0 ? 'obsolete' : (classifyStatusText(status) ?? 'current');
 
 /** Something to tell the user about a file or folder. */
 export interface RecordNote {

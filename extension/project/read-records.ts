@@ -4,7 +4,7 @@ import { compareNaturally } from '../../core/base/compare-naturally';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { checkRecords } from '../../core/client/records/load-records';
 import { getFolderStatus, getName, getParent, isInFolder } from '../../core/records/paths';
-import type { DecisionRecord } from '../../core/records/record';
+import { type DecisionRecord, getRecordStage } from '../../core/records/record';
 import { classifyStatusText } from '../../core/text/status';
 import type { EntryView } from '../../core/view/entry-view';
 
@@ -37,13 +37,14 @@ const ACTIONS_BY_STAGE = {
 } as const;
 
 /** These edit the file, so they follow its status. */
-function listStatusActions({ path, key, status = '', replacedBy }: DecisionRecord): readonly RecordAction[] {
+function listStatusActions(record: DecisionRecord): readonly RecordAction[] {
+  const { path, key } = record;
   // ctx writes only Markdown, and doesn't edit a log.
   if (key !== '' || !/\.(?:mdx?|markdown)$/i.test(path)) return [];
   // No status line can undo a folder such as `superseded`.
   const folderStatus = getFolderStatus(getName(getParent(path))) ?? '';
   if (!folderStatus.startsWith('archive') && classifyStatusText(folderStatus) === 'obsolete') return [];
-  return ACTIONS_BY_STAGE[replacedBy.length > 0 ? 'obsolete' : (classifyStatusText(status) ?? 'current')];
+  return ACTIONS_BY_STAGE[getRecordStage(record)];
 }
 
 /** The team may have another status than the file: a retirement is still a draft, or the file is yet to be pulled. */

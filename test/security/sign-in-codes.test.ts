@@ -2,8 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { openSession } from '../../core/client/transport/hub-session';
-import { onEachLayout } from '../support/deployments';
-import { hubCommand } from '../support/hub-log';
+import { onEachLayout, untilNodesKnowEachOther } from '../support/deployments';
 import { type HubProcess, registerClient } from '../support/hub-process';
 import { until } from '../support/processes';
 import { requestPage } from '../support/web-ui-client';
@@ -23,11 +22,7 @@ onEachLayout('sign-in codes', (getLayout) => {
     const { hubs } = getLayout();
     const [first] = hubs;
     const pickNode = (index: number): HubProcess => hubs[index % hubs.length] ?? first;
-    await until(
-      'all nodes know each other',
-      async () => (await hubCommand(first.dataDir, 'invite', 'probe', '--browser')).code === 0,
-      60_000,
-    );
+    await untilNodesKnowEachOther(first);
     const tokens: string[] = [];
     while (tokens.length < USERS) tokens.push((await registerClient(first, `project-${tokens.length}`)).token);
     const codes = (await Promise.all(tokens.map((token, index) => requestCodes(pickNode(index), token)))).flat();

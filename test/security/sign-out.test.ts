@@ -7,7 +7,7 @@ import path from 'node:path';
 import { WebSocket } from 'ws';
 import { openSession } from '../../core/client/transport/hub-session';
 import { secretFileIn, startCluster, startNode } from '../support/cluster-processes';
-import { type Layout, onEachLayout } from '../support/deployments';
+import { type Layout, onEachLayout, untilNodesKnowEachOther } from '../support/deployments';
 import { hubCommand } from '../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../support/hub-process';
 import { operate } from '../support/people';
@@ -39,11 +39,7 @@ onEachLayout('signing out', (getLayout) => {
     const ended: string[] = [];
     const kept: string[] = [];
     const backup = path.join(tempDir('ctx-backup'), 'backup');
-    await until(
-      'all nodes know each other',
-      async () => (await hubCommand(first.dataDir, 'invite', 'probe', '--browser')).code === 0,
-      60_000,
-    );
+    await untilNodesKnowEachOther(first);
     const { token } = await registerClient(first, 'shop');
     for (const signIn of Object.values(SIGN_IN_WAYS)) {
       const [one = '', other = ''] = await signIn(first, 2);

@@ -166,3 +166,11 @@ export function onLayout(title: string, name: keyof typeof LAYOUTS, cases: (hub:
 export function onEachLayout(title: string, cases: (hub: () => Layout) => void): void {
   for (const name of Object.keys(LAYOUTS) as (keyof typeof LAYOUTS)[]) onLayout(title, name, cases);
 }
+
+/** A hub issues a browser invitation only once it knows that all of its nodes support one. */
+export const untilNodesKnowEachOther = ({ dataDir }: HubProcess): Promise<unknown> =>
+  until(
+    'all nodes know each other',
+    async () => (await hubCommand(dataDir, 'invite', 'probe', '--browser')).code === 0,
+    60_000,
+  );

@@ -6,12 +6,11 @@ import { shellQuote } from '../../base/shell-quote';
 import { getDeclaredStage } from '../../entry/status';
 import type { EntryReference } from '../../lifecycle/references';
 import { toRelativePath } from '../../machine/files/relative-path';
-import type { DecisionRecord } from '../../records/record';
+import { type DecisionRecord, getRecordStage } from '../../records/record';
 import { editStatus, type Mention, removeSupersedes } from '../../records/writing/edit-status';
 import { parseName } from '../../records/writing/file-name';
 import { escapeInline, outlineRecord } from '../../records/writing/outline';
 import type { StatusKind } from '../../records/writing/status-style';
-import { classifyStatusText, type DeclaredStage } from '../../text/status';
 import { listNeighbors, splitRecordPath } from '../records/numbering';
 import type { ProjectItem } from '../share-states/project-item';
 import type { RecordEdit, Step, Verdict } from './change';
@@ -35,10 +34,6 @@ export interface StatusChange {
   readonly successor?: Target | undefined;
   readonly reason?: string | undefined;
 }
-
-const getOwnStage = ({ status = '' }: DecisionRecord): DeclaredStage => classifyStatusText(status) ?? 'current';
-export const getRecordStage = (record: DecisionRecord): DeclaredStage =>
-  record.replacedBy.length > 0 ? 'obsolete' : getOwnStage(record);
 
 /** A link's text is the record's heading, as in adr-tools. */
 export const toTarget = ({ path: file, key, label, title }: DecisionRecord, id: string, text: string): Target => ({

@@ -8,7 +8,7 @@ import { readAuthorName } from '../../git/config';
 import { listDirectory } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { formatLocalDate, formatLocalDay } from '../../markdown/draft';
-import type { DecisionRecord } from '../../records/record';
+import { type DecisionRecord, getRecordStage } from '../../records/record';
 import { chooseSeries, type Series } from '../../records/series';
 import { getStem, nameRecord } from '../../records/writing/file-name';
 import { listEmptyFields, listEmptySections } from '../../records/writing/outline';
@@ -21,7 +21,6 @@ import type { LoadedProject } from './loaded-project';
 import {
   assertReplaceable,
   findTarget,
-  getRecordStage,
   planStatusChanges,
   type StatusChange,
   type Target,

@@ -6,9 +6,9 @@ import { openSession } from '../../../core/client/transport/hub-session';
 import { requestLocalHub } from '../../../core/machine/local-hub/control-client';
 import { listAccessibilityViolations } from '../../support/accessibility';
 import { CHROME, launchChrome } from '../../support/chrome';
-import { type Layout, onLayout, OVER_POSTGRES } from '../../support/deployments';
+import { type Layout, onLayout, OVER_POSTGRES, untilNodesKnowEachOther } from '../../support/deployments';
 import { filesWith } from '../../support/files-with';
-import { hubCommand, published } from '../../support/hub-log';
+import { published } from '../../support/hub-log';
 import { type HubProcess, registerClient } from '../../support/hub-process';
 import { operate } from '../../support/people';
 import { until } from '../../support/processes';
@@ -48,11 +48,7 @@ describe('signing in with only a browser', () => {
       await restart([...provider.hubFlags, '--sso-web-redirect-uri', redirectUri]);
       first = hubs[0];
       last = hubs.at(-1) ?? first;
-      await until(
-        'all nodes know each other',
-        async () => (await hubCommand(first.dataDir, 'invite', 'probe', '--browser')).code === 0,
-        60_000,
-      );
+      await untilNodesKnowEachOther(first);
       const session = await openSession({ address: last.address, token: (await registerClient(last, 'shop')).token });
       await session.publish([published('cents', 'Prices are in cents')]);
       await session.close();
