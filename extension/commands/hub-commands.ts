@@ -13,7 +13,7 @@ import { ENTRY_TYPES } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { WEB_UI_HOST } from '../../core/protocol/web-api';
 import { pickMany } from '../common/pick-many';
-import { showConfirmation, showError, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
+import { showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import { isLocalHubStopped } from '../project/connection-status';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
@@ -84,22 +84,19 @@ export async function publishPending({ log }: App, project: Project): Promise<vo
     showSuccess('No pending entries');
     return;
   }
-  const { totals } = await (await openEditorCheckout(project.paths)).apply({ steps: [] }, { sendsQueued: true });
+  await (await openEditorCheckout(project.paths)).apply({ steps: [] }, { sendsQueued: true });
   // If the hub is reachable again, reconnect the feed too.
   project.syncNow();
   await project.refresh();
   const remainingCount = project.shares.pending;
   const error = project.status.kind === 'connected' ? project.status.sync.lastError?.message : undefined;
   const reason = isLocalHubStopped(project.status) ? 'The local hub is stopped.' : error;
-  const showLog = { title: 'Show Log', run: () => log.show() };
-  const rejections = totals?.rejections ?? [];
-  for (const rejection of rejections) log.warn(`not shared: ${rejection.entry.id}: ${rejection.error.message}`);
-  if (rejections[0] !== undefined) {
-    const subject = pluralize(rejections.length, 'entry was', 'entries were');
-    void showError(`${subject} not shared: ${rejections[0].error.message}`, showLog);
-  } else if (remainingCount === 0) showSuccess(`Shared ${pluralize(pendingBefore, 'entry', 'entries')}`);
+  if (remainingCount === 0) showSuccess(`Shared ${pluralize(pendingBefore, 'entry', 'entries')}`);
   else
-    void showWarning(`${pluralize(remainingCount, 'entry is', 'entries are')} still pending. ${reason ?? ''}`, showLog);
+    void showWarning(`${pluralize(remainingCount, 'entry is', 'entries are')} still pending. ${reason ?? ''}`, {
+      title: 'Show Log',
+      run: () => log.show(),
+    });
 }
 
 interface Manifest {

@@ -11,7 +11,6 @@ import { hasShallowHistory, listFileVersions, readLastCommit } from '../../git/f
 import { listMissingBlobs } from '../../git/missing-history';
 import { findRepositoryRoot } from '../../git/repository';
 import { queryHead } from '../../git/revisions';
-import { formatReference } from '../../lifecycle/references';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { sha256Hex } from '../../machine/files/sha256';
 import { ID_PREFIX, parseIdComment } from '../../markdown/comments';
@@ -199,14 +198,14 @@ interface NamedEntry {
   readonly title: string;
 }
 
-/** Lists the commits that add or delete an entry, newest first. A reference to it has its ID and title too. */
+/** Lists the commits that add or delete an entry, newest first. Other lines may have its ID or its title too. */
 async function listAdditionsAndDeletions(
   paths: ProjectPaths,
   { id, type, title }: NamedEntry,
   refs: readonly string[],
 ): Promise<{ readonly timeMs: number; readonly isDeletion: boolean }[]> {
   const isOwnLine = (line: string): boolean =>
-    isDerivedId(id) ? !line.includes(formatReference({ id })) : parseIdComment(line)?.id === id;
+    isDerivedId(id) ? parseContext(type, line).entries[0]?.title === title : parseIdComment(line)?.id === id;
   const marker = isDerivedId(id) ? title : ID_PREFIX + id;
   const changes = await listTextChanges(paths.root, marker, refs, getEntryPaths(paths, type));
   return changes.flatMap(({ timeMs, addedLines, removedLines }) => {

@@ -54,11 +54,13 @@ for (const hasIdComment of [true, false])
       assert.match(logOf(hub).at(-1)?.content ?? '', /Retired/);
     });
 
-    it('is edited once a commit has brought it back', async () => {
+    it('is edited once a commit has brought it back, even if a later title contains its title', async () => {
       commit(ada);
       git(ada, 'push', '-q');
       git(bob, 'pull', '-q');
       git(bob, 'revert', '--no-edit', 'HEAD');
+      await output(bob, 'add', 'decision', `${TITLE} for uploads`, '-m', 'Retry for an hour.');
+      commit(bob);
       edit(bob, 'DECISIONS.md', 'twice', 'three times');
       assert.equal(await readState(), 'edited');
     });
