@@ -78,21 +78,23 @@ export async function chooseSubscriptions(_: App, project: Project): Promise<voi
   await project.refresh();
 }
 
-export async function publishPending({ log }: App, project: Project): Promise<void> {
+export async function publishPending({ log, sharing }: App, project: Project): Promise<void> {
   const pendingBefore = project.shares.pending;
   if (pendingBefore === 0) {
     showSuccess('No pending entries');
     return;
   }
-  await (await openEditorCheckout(project.paths)).apply({ steps: [] }, { sendsQueued: true });
+  const result = await (await openEditorCheckout(project.paths)).apply({ steps: [] }, { sendsQueued: true });
+  sharing.reportEarlierRejections(result);
   // If the hub is reachable again, reconnect the feed too.
   project.syncNow();
   await project.refresh();
   const remainingCount = project.shares.pending;
   const error = project.status.kind === 'connected' ? project.status.sync.lastError?.message : undefined;
   const reason = isLocalHubStopped(project.status) ? 'The local hub is stopped.' : error;
-  if (remainingCount === 0) showSuccess(`Shared ${pluralize(pendingBefore, 'entry', 'entries')}`);
-  else
+  const sharedCount = pendingBefore - (result.totals?.rejections.length ?? 0);
+  if (remainingCount === 0 && sharedCount > 0) showSuccess(`Shared ${pluralize(sharedCount, 'entry', 'entries')}`);
+  if (remainingCount > 0)
     void showWarning(`${pluralize(remainingCount, 'entry is', 'entries are')} still pending. ${reason ?? ''}`, {
       title: 'Show Log',
       run: () => log.show(),

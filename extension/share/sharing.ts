@@ -169,6 +169,7 @@ export class Sharing {
     project.syncNow();
     await project.refreshShares();
     this.reportOutcomes(result);
+    this.reportEarlierRejections(result);
     if (outcomes.some(({ kind }) => kind === 'shared')) this.shareEmitter.fire(project);
     if (pendingOutcome !== undefined && !wasRestarted) {
       this.log.warn(`${name}: not shared yet: ${pendingOutcome.reason.message}`);
@@ -181,6 +182,15 @@ export class Sharing {
       this.log.warn(`${name}: ${getErrorMessage(error)}`),
     );
     return result.steps[0]?.outcome;
+  }
+
+  /** Says which of the entries that were queued before a share have been rejected. */
+  reportEarlierRejections({ totals }: ChangeResult): void {
+    const [firstMessage, ...otherMessages] = totals?.earlierRejections ?? [];
+    if (firstMessage === undefined) return;
+    for (const message of [firstMessage, ...otherMessages]) this.log.warn(message);
+    const rest = otherMessages.length === 0 ? '' : ` The log has ${otherMessages.length} more.`;
+    void showError(toMessageText(firstMessage) + rest, this.showLogAction);
   }
 
   private reportOutcomes({ steps, outcomes }: ChangeResult): void {

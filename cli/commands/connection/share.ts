@@ -372,6 +372,8 @@ async function sendAndPrintTotals(
   const result = await sendInBulk(plan, context, { sendsQueued: true });
   const { sharedCount = 0, pendingCount = 0, rejections = [], sendError } = result.totals ?? {};
   reportHeld(result, io);
+  for (const { entry, error } of rejections)
+    io.stderr(`ctx: entry ${entry.id} was rejected (${error.code}): ${error.message}\n`);
   if (sendError !== undefined) {
     const subject = pluralize(pendingCount, 'entry is', 'entries are');
     io.stderr(`ctx: ${subject} still pending (${sendError.code}): ${sendError.message}\n`);
@@ -394,7 +396,6 @@ async function sendAndPrintTotals(
     skipped: skippedCount,
   };
   printResult(flags, io, 'published', fields, text + (summary?.text ?? ''));
-  for (const { id, code, reason } of jsonRejections) io.stderr(`ctx: entry ${id} was rejected (${code}): ${reason}\n`);
   return rejections[0]?.error.codeInfo.exit ?? 0;
 }
 

@@ -252,6 +252,8 @@ export interface MergedDraft {
 
 interface SendTotals extends Pick<ShareResult, 'sharedCount' | 'pendingCount' | 'sendError'> {
   readonly rejections: readonly { readonly entry: Pick<PublishedEntry, 'id'>; readonly error: HubError }[];
+  /** A message for each of those that was queued earlier. */
+  readonly earlierRejections: readonly string[];
 }
 
 export interface ChangeResult {

@@ -3,7 +3,7 @@
 import fsp from 'node:fs/promises';
 import { type HubError, onHubError } from '../../base/errors';
 import { BACKLOG_AGE_MS } from '../../entry/backlog';
-import { checkPublishedEntry, type PublishedEntry } from '../../entry/entry';
+import { checkPublishedEntry, getTitle, type PublishedEntry } from '../../entry/entry';
 import { getIdTime } from '../../entry/entry-time';
 import { getFirstNumber } from '../../entry/shared-versions';
 import { isMergeTool, JOB_TOOL } from '../../entry/stage';
@@ -132,7 +132,10 @@ function describeEarlierRejections(outcomes: ShareResult['outcomes'], rejections
   const ownIds = new Set(outcomes.map(({ id }) => id));
   return rejections
     .filter(({ entry }) => !ownIds.has(entry.id))
-    .map(({ entry, error }) => `Entry ${entry.id}, which was queued earlier, was rejected: ${error.message}`);
+    .map(
+      ({ entry, error }) =>
+        `"${toSingleLine(getTitle(entry.content))}", which was queued earlier, was rejected: ${error.message}`,
+    );
 }
 
 export async function sendSteps(
@@ -163,8 +166,8 @@ export async function sendSteps(
     isAfterFirstImport: !isResend && isAfterFirstImport([...earlierVersions.keys()], versions),
     assertCurrent: () => assertSameBases(loaded, sendingSteps),
   });
-  if (options.sendsQueued !== true)
-    for (const notice of describeEarlierRejections(outcomes, totals.rejections)) onNotice?.(notice);
+  const earlierRejections = describeEarlierRejections(outcomes, totals.rejections);
+  if (options.sendsQueued !== true) earlierRejections.forEach((notice) => onNotice?.(notice));
   const outcomesByStep = new Map(sendingSteps.map((step, index) => [step, outcomes[index]]));
   const addOutcome = (step: StepResult): StepResult => {
     const outcome = step.outcome ?? outcomesByStep.get(step);
@@ -178,6 +181,6 @@ export async function sendSteps(
   );
   return {
     steps: steps.map(addOutcome),
-    totals: { ...totals, rejections: [...earlyRejections, ...totals.rejections] },
+    totals: { ...totals, rejections: [...earlyRejections, ...totals.rejections], earlierRejections },
   };
 }
