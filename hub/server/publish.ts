@@ -88,7 +88,7 @@ export async function handlePublish(
   const isMirrored = identity.credential !== 'repository' && engine.clients.findMirror(project) !== undefined;
   const followsRedacted = ({ supersedes }: PublishedEntry): boolean =>
     supersedes !== undefined && hiddenEntries.isRedacted({ origin: project, id: supersedes });
-  // The checks of such versions don't apply if the hub has them already, as when a client resends them after a restore.
+  // Skip the promotion and retraction checks for a version that the hub already has, such as one resent after a restore.
   const storedIds = new Set<string>();
   for (const { id } of entries.filter((entry) => (isMirrored && isPromotion(entry)) || followsRedacted(entry)))
     if ((await engine.find({ origin: project, id })) !== undefined) storedIds.add(id);

@@ -116,7 +116,7 @@ describe('T16: a queued newer version', () => {
       const before = versions();
       const { code, stderr } = await shop.ctx(publish);
       assert.equal(code, 65);
-      assert.match(stderr, /This text was retracted\. Edit the entry/);
+      assert.match(stderr, /This text was retracted\. Remove what/);
       edit(from, to);
       succeeded(await shop.ctx(publish));
       assert.equal(versions(), before + 1);

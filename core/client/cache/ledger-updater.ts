@@ -42,7 +42,7 @@ export class LedgerUpdater {
       if (supersedes === undefined || retractedIds.length === 0) return entry;
       const id = [supersedes, ...retractedIds].find((parentId) => deriveVersionId(entry, parentId) === entry.id);
       if (id === undefined || id === supersedes) return entry;
-      // The parent's own number is gone. With this one, it still comes before the entry.
+      // The parent's sequence number is unknown. Reusing the entry's keeps the parent before it.
       parents.push({ origin, type, id, sequence, supersedes });
       return { ...entry, supersedes: id };
     });

@@ -22,6 +22,7 @@ import { parseRecordContent } from '../../text/record-content';
 import { buildVersion, isWithheldText } from '../outbox/build-version';
 import { formatOverwriteAdvice } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
+import { listUnseenIds, recognizeUnseenVersion } from '../outbox/unseen-versions';
 import { listForms, type TextForms } from '../project/legacy-text';
 import type { ProjectItem } from '../share-states/project-item';
 import { SharedTexts } from '../share-states/shared-texts';
@@ -115,7 +116,7 @@ export async function planWholeText(
   const step = sendText(item);
   if (state !== 'retracted' && step.version?.id === versions.at(-1)?.id) return step;
   if (isWithheldText(item, await loaded.readVersions())) {
-    const advice = `${isRuleEntryId(item.id) ? 'Change the rule' : 'Edit the entry'} before sharing it again.`;
+    const advice = `Remove what had to be erased, and then share the ${isRuleEntryId(item.id) ? 'rule' : 'entry'} again.`;
     return { ...toStep(item), refusal: { code: 'invalid', problem: 'This text was retracted.', advice } };
   }
   if (state === 'retracted') return planAfterRetraction(loaded, item, options);
@@ -161,7 +162,8 @@ export async function planOwnChange(
   const sendingStep = toSendingStep(item, buildVersion({ ...item, legacyContent: undefined, ...after }, new Date()));
   // The change has undone one that readers never got.
   if (sendingStep.version?.id === versions.at(-1)?.id) return step;
-  if (wasRetracted(versions, sha256Hex(after.content)))
+  const unseenIds = listUnseenIds((await loaded.readVersions()).values());
+  if (wasRetracted(recognizeUnseenVersion(item, after.content, unseenIds), sha256Hex(after.content)))
     return { ...step, held: `This text of ${quote(item)} was retracted, so this change wasn't shared.` };
   if (state === 'shared' || state === 'pending') return sendingStep;
 

@@ -11,9 +11,9 @@ import { formatRetractionAdvice } from '../../entry/shared-versions';
 import type { RejectedResult } from '../../sync/outbox-batches';
 import { readBranchHistory } from '../history/entry-history';
 import { readProjectName } from '../state/connection-file';
-import { deriveVersionId } from './build-version';
 import { readVersions } from './entry-versions';
 import { collectVersionIds, type Outbox } from './outbox';
+import { hasUnseenSuccessor } from './unseen-versions';
 
 /**
  * Finds the queued edits of retracted versions that this folder never received, and the versions queued after them.
@@ -30,8 +30,12 @@ async function findEditsOfUnseen(outbox: Outbox, ids: readonly string[]): Promis
   const directEdits = edits.filter(({ id, type, supersedes = '' }) => {
     const ruleId = getRuleEntryId(id);
     if (ruleId !== undefined) return unseenIds.some((unseenId) => getRuleEntryId(unseenId) === ruleId);
-    const commits = (versions.get(id) ?? []).flatMap((version) => history?.texts.get(version.id)?.commits ?? []);
-    return commits.some(({ content }) => unseenIds.includes(deriveVersionId({ id, type, content }, supersedes)));
+    const chain = versions.get(id) ?? [];
+    const texts = chain
+      .flatMap((version) => history?.texts.get(version.id)?.commits ?? [])
+      .map(({ content }) => content);
+    const earlierVersions = chain.slice(0, chain.findIndex((version) => version.id === supersedes) + 1);
+    return hasUnseenSuccessor({ id, type, versions: earlierVersions }, texts, new Set(unseenIds));
   });
   const directIds = directEdits.map(({ id }) => id);
   const affectedIds = collectVersionIds(directIds, edits);

@@ -38,11 +38,3 @@ export function formatOverwriteAdvice(id: string, fetchCommand?: string): string
     ? advice
     : `This clone lacks history that may show otherwise. To fetch it, run "${fetchCommand}". ${advice}`;
 }
-
-/** Lists the withheld versions of which this folder knows only the ID. */
-export const listUnseenIds = (chains: Iterable<readonly EntryVersion[]>): ReadonlySet<string> =>
-  new Set(
-    [...chains].flatMap((chain) =>
-      (chain[0]?.sequence === 0 ? chain : []).flatMap(({ id, sequence }) => (sequence === 0 ? id : [])),
-    ),
-  );

@@ -10,10 +10,10 @@ import { type Evidence, getShareState, MERGE_WAIT_MS, type NewerVersion } from '
 import { getDeclaredStage } from '../../entry/status';
 import { isOnDefaultBranch } from '../../git/default-branch';
 import { sha256Hex } from '../../machine/files/sha256';
-import { deriveVersionId } from '../outbox/build-version';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { Outbox } from '../outbox/outbox';
 import { wasRetracted } from '../outbox/share-ledger';
+import { hasUnseenSuccessor, recognizeUnseenVersion } from '../outbox/unseen-versions';
 import { listForms } from '../project/legacy-text';
 import { isMirrored } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
@@ -21,7 +21,6 @@ import { EvidenceCache } from './evidence-cache';
 import { type ItemHistory, MergeLocator } from './merge-location';
 import { type ItemFacts, type ProjectItem, getComparedText } from './project-item';
 import { SharedTexts } from './shared-texts';
-import { recognizeUnseenVersion } from './unseen-version';
 import { isFromOwnFile, removeStaleWarning } from './version-base';
 
 /** The part of the comparison that differs between entries and rules. */
@@ -92,7 +91,7 @@ export class StateResolver {
 
   /** A checkout isn't behind a draft that has expired or was withdrawn, unless that was merged after all. */
   async resolve(facts: ItemFacts): Promise<ProjectItem> {
-    const item = { ...facts, versions: recognizeUnseenVersion(facts, this.comparer.unseenIds) };
+    const item = { ...facts, versions: recognizeUnseenVersion(facts, facts.content ?? '', this.comparer.unseenIds) };
     const result = await this.compare(item);
     const lacksNewest = result.state === 'behind' || result.state === 'unmerged';
     if (!lacksNewest || result.newerVersion?.merged === true) return result;
@@ -232,11 +231,7 @@ export class StateResolver {
   /** Whether this branch has had a later version, which was withheld before this folder could receive it. */
   private async hasUnseenBase(item: ItemFacts): Promise<boolean> {
     const { unseenIds, listTexts } = this.comparer;
-    const { id, type, versions } = item;
-    const texts = unseenIds.size === 0 ? [] : ((await listTexts(item, [])) ?? []);
-    return [...new Set(texts)].some((content) =>
-      unseenIds.has(deriveVersionId({ id, type, content }, versions.at(-1)?.id ?? id)),
-    );
+    return unseenIds.size > 0 && hasUnseenSuccessor(item, (await listTexts(item, [])) ?? [], unseenIds);
   }
 
   /** Whether only later drafts were retracted, so that readers still have the file's text. */

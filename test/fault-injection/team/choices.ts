@@ -107,10 +107,11 @@ export async function recordSharing(
   });
   // Pending text may give way to a later choice about the same entry.
   for (const wish of isAccepted ? wishes : [])
-    for (const earlier of model.getWishes(folder.name, wish.topic).filter(({ isPromised }) => isPromised)) {
+    for (const earlier of model.getWishes(folder.name, wish.topic)) {
+      wish.isDeliberate ||= earlier.isDeliberate === true && !model.predatesRetraction(earlier);
+      if (earlier.isPromised !== true) continue;
       wish.isPromised ||= earlier.word === wish.word && model.isOffline(folder.name);
       wish.isOverwrite ||= earlier.isOverwrite === true;
-      wish.isDeliberate ||= earlier.isDeliberate === true && !model.predatesRetraction(earlier);
       earlier.isPromised = false;
     }
   model.wishes.push(...wishes);

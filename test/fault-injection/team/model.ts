@@ -243,10 +243,9 @@ export class Model {
   }
 
   /** Records that a command has told its user about queued entries that the hub rejected. */
-  readRejections(folder: FolderName, stderr: string): void {
-    const notices = stderr.match(/queued earlier, was rejected.*/g) ?? [];
+  recordRejections(folder: FolderName, stderr: string): void {
     for (const wish of this.getWishes(folder))
-      if (notices.some((notice) => notice.includes(this.ids.get(wish.topic) ?? wish.topic))) wish.isPromised = false;
+      if (stderr.includes(`${wish.topic}", which was queued earlier, was rejected`)) wish.isPromised = false;
   }
 
   /** Records that a folder was replaced. The new one has shared nothing. */
@@ -329,7 +328,7 @@ export class Model {
     if (wish === undefined) return;
     // A machine that never had the chance to receive a text can't recognize it, and only an overwrite gets that far.
     const isKnown = (old: Version): boolean => wish.isOverwrite !== true || old.receivers.has(wish.user);
-    // Only the hash of a retracted version is left, so a reformatted copy is an edit, which needs consent as such.
+    // Only the hash of a retracted version is left, so ctx treats a reformatted copy like any other edit.
     const isCopy = (old: Version): boolean => isSameText(old, text) && old.isReformatted === text.isReformatted;
     const isErased = this.getVersions(topic).some((old) => old.isRetracted && isCopy(old) && isKnown(old));
     expectThat(!isErased || word === '', '3: retracted text arrived again', arrival);

@@ -190,7 +190,7 @@ export class World {
     const done = await runCommand(args, { cwd: dir, env: { ...env, ...moreEnv }, program: this.getProgram(name) });
     const record = `${name}$ ctx ${args.join(' ')}\n${done.stdout}${done.stderr}[exit code ${String(done.code)}]`;
     this.transcript.push(record);
-    if (name !== 'reader') this.model.readRejections(name, done.stderr);
+    if (name !== 'reader') this.model.recordRejections(name, done.stderr);
     expectThat(EXPECTED_EXIT_CODES.has(done.code), `ctx ${args[0]} failed with exit code ${String(done.code)}`, record);
     return done;
   }

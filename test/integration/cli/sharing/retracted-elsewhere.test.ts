@@ -22,9 +22,13 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
     await output(team.bob, 'sync');
     return team;
   };
-  /** Ada gets Bob's retracted edit only through Git. */
-  const pullRetractedEdit = async () => {
+  /** Ada gets Bob's retracted edit only through Git. If he shares two, he commits only the second. */
+  const pullRetractedEdit = async (editCount = 1) => {
     const { ada, bob, id } = await setUp();
+    if (editCount > 1) {
+      edit(bob, 'DECISIONS.md', 'after', 'following');
+      await output(bob, 'share', '--changed');
+    }
     edit(bob, 'DECISIONS.md', 'thirty seconds.', 'thirty seconds. The code is 1234.');
     await output(bob, 'share', '--changed');
     commit(bob);
@@ -140,30 +144,37 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
     assert.doesNotMatch(readTexts(), /thirty/);
   });
 
-  it('rejects an edit of a retracted version that arrived only through Git', async () => {
-    const { ada, id } = await pullRetractedEdit();
-    edit(ada, 'DECISIONS.md', 'Give up', 'Stop');
-    const { stderr } = await ada.ctx(['share', '--changed']);
-    assert.match(stderr, /retracted/i);
-    assert.doesNotMatch(readTexts(), /1234/);
-    edit(ada, 'DECISIONS.md', ' The code is 1234.', '');
-    await output(ada, 'share', '--id', id, '--replace');
-    assert.match(readTexts(), /Stop after thirty/);
-  });
+  for (const [editCount, name] of [
+    [1, 'a retracted version'],
+    [2, 'the second of two retracted versions'],
+  ] as const) {
+    for (const hasSynced of [false, true])
+      it(`rejects an edit of ${name} that arrived only through Git, ${hasSynced ? 'after' : 'before'} a sync`, async () => {
+        const { ada, id } = await pullRetractedEdit(editCount);
+        if (hasSynced) await output(ada, 'sync');
+        edit(ada, 'DECISIONS.md', 'Give up', 'Stop');
+        const { stdout, stderr } = await ada.ctx(['share', '--changed']);
+        assert.match(stdout + stderr, /retracted/i);
+        assert.doesNotMatch(readTexts(), /1234/);
+        edit(ada, 'DECISIONS.md', ' The code is 1234.', '');
+        await output(ada, 'share', '--id', id, '--replace');
+        assert.match(readTexts(), /Stop \w+ thirty/);
+      });
 
-  it('does not take a return to such a version for an edit of its correction', async () => {
-    const { ada, id } = await pullRetractedEdit();
-    await output(ada, 'sync');
-    edit(ada, 'DECISIONS.md', ' The code is 1234.', ' Ask for the code.');
-    await output(ada, 'share', '--id', id, '--replace');
-    commit(ada);
-    git(ada, 'revert', '--no-edit', 'HEAD');
-    await output(ada, 'share', '--changed');
-    assert.match((await ada.ctx(['share', '--id', id, '--replace'])).stderr, /This text was retracted/);
-    assert.doesNotMatch(readTexts(), /1234/);
-  });
+    it(`does not take a return to ${name} for an edit of its correction`, async () => {
+      const { ada, id } = await pullRetractedEdit(editCount);
+      await output(ada, 'sync');
+      edit(ada, 'DECISIONS.md', ' The code is 1234.', ' Ask for the code.');
+      await output(ada, 'share', '--id', id, '--replace');
+      commit(ada);
+      git(ada, 'revert', '--no-edit', 'HEAD');
+      await output(ada, 'share', '--changed');
+      assert.match((await ada.ctx(['share', '--id', id, '--replace'])).stderr, /This text was retracted/);
+      assert.doesNotMatch(readTexts(), /1234/);
+    });
+  }
 
-  it('also rejects the versions that were queued after such an edit', async () => {
+  it('also rejects the versions that were queued after an edit of text that arrived only through Git', async () => {
     const { ada } = await pullRetractedEdit();
     await whileOffline(async () => {
       edit(ada, 'DECISIONS.md', 'Give up', 'Stop');
@@ -177,14 +188,20 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
     assert.doesNotMatch(readTexts(), /1234/);
   });
 
-  it('is not brought back by a change of status that undoes its correction', async () => {
-    const { ada, id } = await setUp();
-    await output(ada, 'review', 'retire', id, 'Initech pays late');
-    await output(ada, 'retract', id);
-    edit(ada, 'DECISIONS.md', 'Initech pays late', 'No longer true');
-    await output(ada, 'share', '--id', id);
-    const { stderr } = await ada.ctx(['review', 'retire', id, 'Initech pays late']);
-    assert.doesNotMatch(readTexts(), /Initech/);
-    assert.match(stderr, /was retracted, so this change wasn't shared/);
-  });
+  for (const author of ['ada', 'bob'] as const)
+    it(`is not brought back by a change of status that undoes its correction, if ${author} wrote it`, async () => {
+      const team = await setUp();
+      const { ada, id } = team;
+      await output(team[author], 'review', 'retire', id, 'Initech pays late');
+      await output(team[author], 'retract', id);
+      commit(team[author]);
+      git(team[author], 'push', '-q');
+      git(ada, 'pull', '-q');
+      await output(ada, 'sync');
+      edit(ada, 'DECISIONS.md', 'Initech pays late', 'No longer true');
+      await output(ada, 'share', '--id', id, '--replace');
+      const { stderr } = await ada.ctx(['review', 'retire', id, 'Initech pays late']);
+      assert.doesNotMatch(readTexts(), /Initech/);
+      assert.match(stderr, /was retracted, so this change wasn't shared/);
+    });
 });

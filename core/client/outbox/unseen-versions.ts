@@ -1,0 +1,66 @@
+/**
+ * Recognizes retracted text that a folder got only through Git. The folder knows only that version's ID, which is
+ * derived from its text and from the ID of the version before it. No I/O.
+ */
+
+import type { EntryType } from '../../entry/entry';
+import { sha256Hex } from '../../machine/files/sha256';
+import { deriveVersionId } from './build-version';
+import type { EntryVersion } from './entry-versions';
+import { createWithheldRecord } from './share-ledger';
+
+interface VersionedEntry {
+  readonly id: string;
+  readonly type: EntryType;
+  /** Oldest first. */
+  readonly versions: readonly EntryVersion[];
+}
+
+/** Lists the withheld versions of which this folder knows only the ID. */
+export const listUnseenIds = (chains: Iterable<readonly EntryVersion[]>): ReadonlySet<string> =>
+  new Set(
+    [...chains].flatMap((chain) =>
+      (chain[0]?.sequence === 0 ? chain : []).flatMap(({ id, sequence }) => (sequence === 0 ? id : [])),
+    ),
+  );
+
+/**
+ * Returns an entry's versions. If an earlier one that this folder never received has this text, they include it, as
+ * they would if the folder had received it.
+ */
+export function recognizeUnseenVersion(
+  { id, type, versions }: VersionedEntry,
+  content: string,
+  unseenIds: ReadonlySet<string>,
+): readonly EntryVersion[] {
+  // A placeholder has no hash.
+  const candidateIds = new Set([...unseenIds, ...versions.flatMap((old) => (old.sha256 === '' ? old.id : []))]);
+  if (candidateIds.size === 0 || versions.length < 2) return versions;
+  const parentIds = [...versions.slice(0, -1).map((version) => version.id), ...unseenIds];
+  const supersedes = parentIds.find((parentId) => candidateIds.has(deriveVersionId({ id, type, content }, parentId)));
+  if (supersedes === undefined) return versions;
+  const unseenId = deriveVersionId({ id, type, content }, supersedes);
+  const recognized = { ...createWithheldRecord(unseenId), type, sha256: sha256Hex(content), supersedes };
+  const index = versions.findIndex((version) => version.id === unseenId);
+  return index === -1 ? versions.toSpliced(-1, 0, recognized) : versions.with(index, recognized);
+}
+
+/**
+ * Whether a branch has had an unseen version that came after the last of these versions.
+ * @param committedTexts the entry's text in each commit, newest first
+ */
+export function hasUnseenSuccessor(
+  { id, type, versions }: VersionedEntry,
+  committedTexts: readonly string[],
+  unseenIds: ReadonlySet<string>,
+): boolean {
+  const base = versions.at(-1);
+  const texts = [...new Set(committedTexts)];
+  const isUnseen = (content: string, parentId: string): boolean =>
+    unseenIds.has(deriveVersionId({ id, type, content }, parentId));
+  if (texts.some((text) => isUnseen(text, base?.id ?? id))) return true;
+  // After several unseen versions, only the last one may have been committed. Then only the commits show the order.
+  const baseIndex = texts.findIndex((text) => sha256Hex(text) === base?.sha256);
+  const laterTexts = baseIndex === -1 ? [] : texts.slice(0, baseIndex);
+  return laterTexts.some((text) => [...unseenIds].some((parentId) => isUnseen(text, parentId)));
+}
