@@ -8,10 +8,12 @@ interface RecordedVersion {
   readonly redacted?: boolean | undefined;
 }
 
-/** Whether the newest version was retracted, and is one that this folder shared. Its user knows what has to go. */
+/** Whether the newest version was retracted, and has text that this folder shared. Its user knows what has to go. */
 export function isOwnRetraction(chain: readonly RecordedVersion[] = []): boolean {
-  const { redacted, sha256, received_at: receivedAt } = chain.at(-1) ?? {};
-  return redacted === true && sha256 !== '' && receivedAt === undefined;
+  const { redacted, sha256 } = chain.at(-1) ?? {};
+  if (redacted !== true || sha256 === '') return false;
+  // Any clone may have made this folder's draft count.
+  return chain.some((old) => old.redacted === true && old.sha256 === sha256 && old.received_at === undefined);
 }
 
 /** Returns the command that shares an entry again after its retraction. */

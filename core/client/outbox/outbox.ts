@@ -14,6 +14,7 @@ import { MAX_OUTBOX_BYTES, MAX_OUTBOX_ENTRIES } from '../../base/limits';
 import { shellQuote } from '../../base/shell-quote';
 import { pluralize } from '../../base/units';
 import type { Mark, PublishedEntry } from '../../entry/entry';
+import { isMergeTool } from '../../entry/stage';
 import { getDeclaredStage } from '../../entry/status';
 import { buildVersionChains } from '../../entry/version-chains';
 import { isDraft } from '../../lifecycle/lifecycle';
@@ -382,10 +383,12 @@ export class Outbox {
     });
     const needsErasing = ({ id, entry, redacted }: SharedRecord): boolean =>
       idsToErase.has(id) && (entry !== undefined || redacted !== true);
-    // Without its text, only the missing time of receipt shows that this folder shared a version.
+    // Without its text, only the missing time of receipt shows that this folder shared a version. One that it only
+    // made count may be a teammate's text.
     const erase = ({ entry, received_at, ...record }: SharedRecord): SharedRecord => ({
       ...record,
       ...(entry === undefined && { received_at }),
+      ...(isMergeTool(entry?.meta?.tool) && { received_at: received_at ?? entry?.timestamp }),
       redacted: true,
     });
     await this.rewriteFile<SharedRecord>(this.folder.ledger, (lines) => {

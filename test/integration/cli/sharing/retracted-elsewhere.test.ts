@@ -99,6 +99,28 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
     assert.match(readTexts(), /Stop after thirty/);
   });
 
+  for (const promoter of ['ada', 'bob'] as const)
+    it(`needs --replace only from the teammate of a draft's author, if ${promoter} made the draft count`, async () => {
+      const team = await setUp();
+      const { ada, bob, id } = team;
+      git(ada, 'switch', '-q', '-c', 'idea');
+      edit(ada, 'DECISIONS.md', 'thirty seconds.', 'thirty seconds. The code is 1234.');
+      await output(ada, 'share', '--changed');
+      commit(ada);
+      git(ada, 'push', '-q', 'origin', 'HEAD:main');
+      git(ada, 'switch', '-q', 'main');
+      for (const user of [ada, bob]) git(user, 'pull', '-q');
+      assert.match(await output(team[promoter], 'sync'), /no longer a draft/);
+      await output(ada, 'hub', 'redact', `shop${count}/${id}`, '--data-dir', hub.dataDir);
+      for (const user of [ada, bob]) await output(user, 'sync');
+
+      edit(bob, 'DECISIONS.md', 'Give up', 'Stop');
+      assert.match((await bob.ctx(['share', '--id', id])).stderr, /was retracted.*--replace/);
+      edit(ada, 'DECISIONS.md', '1234', 'in the vault');
+      await output(ada, 'share', '--id', id);
+      assert.doesNotMatch(readTexts(), /1234/);
+    });
+
   it('is not shared again from a worktree that was created afterward', async () => {
     const { ada, id } = await setUp();
     await output(ada, 'retract', id);
