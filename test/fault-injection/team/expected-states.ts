@@ -39,8 +39,10 @@ function listTexts(model: Model, folder: FolderName, history: History, topic: To
 }
 
 function listWithoutFile(model: Model, folder: FolderName, history: History, newest: Version): readonly State[] {
-  if (newest.isRetired) return ['shared'];
   const wasCommitted = history.list(newest.topic, 'HEAD').length > 0;
+  // If the entry is deleted instead, a draft of its retirement is never merged, and readers keep it as current.
+  const isStillCurrent = newest.isDraft && !isRemoval(newest) && model.getFinal(newest.topic)?.isRetired === false;
+  if (newest.isRetired) return isStillCurrent && wasCommitted ? ['shared', 'deleted'] : ['shared'];
   // A shallow clone never reports an entry as unmerged.
   if (!model.isShallow(folder) && isAbandoned(model, folder, history, newest)) return ['unmerged', 'deleted'];
   if (wasCommitted) return ['deleted'];
