@@ -3,7 +3,7 @@
 import { isMerged, listOpenDrafts } from './drafts';
 import { FOLDER_NAMES, type FolderName, FOLDERS, type Model, type Version } from './model';
 import type { History } from './repository';
-import { isRemoval, isSameText, isSuperseded, type Text, type Topic } from './texts';
+import { isExactCopy, isRemoval, isSameText, isSuperseded, type Text, type Topic } from './texts';
 
 /** A state of `shared` also stands for an entry that `ctx status` has no reason to list. */
 export type State =
@@ -72,8 +72,13 @@ function listWithFile(
   const isOlder = model.getVersions(file.topic).some((version) => isSameText(file, version));
   const staleState = isOlder ? 'behind' : 'diverged';
   // Retracted text can never be shared again, so it isn't an edit.
-  if (model.getVersions(file.topic).some((version) => version.isRetracted && isSameText(file, version)))
-    return history.has(newest, 'HEAD') ? ['retracted', 'behind'] : ['behind', 'diverged', 'unmerged'];
+  const erased = model.getVersions(file.topic).filter((version) => version.isRetracted && isSameText(file, version));
+  if (erased.length > 0) {
+    if (!history.has(newest, 'HEAD')) return ['behind', 'diverged', 'unmerged'];
+    return erased.some((version) => isExactCopy(file, version))
+      ? ['retracted', 'behind']
+      : ['edited', 'retracted', 'behind'];
+  }
   if (newest.word === '' && model.wasKept(file)) return ['edited', staleState];
   // A commit with this text may predate the edit that the newest version undid.
   const isRevert = model.getVersions(file.topic).some((version) => version !== newest && isSameText(version, newest));

@@ -6,7 +6,7 @@
 import { isMerged, listOpenDrafts, type Merged } from './drafts';
 import {
   describeText,
-  isReformatted,
+  isExactCopy,
   isRemoval,
   isSameText,
   isSuperseded,
@@ -73,7 +73,6 @@ export interface Version extends Text {
   readonly isWithdrawal: boolean;
   /** Whether it was shared by a folder whose files didn't have the entry. */
   readonly hasNoFile: boolean;
-  readonly isReformatted: boolean;
   isRetracted: boolean;
   /** The users who have run ctx online while readers could get it. */
   readonly receivers: Set<User>;
@@ -87,7 +86,7 @@ interface Retraction {
   readonly informedUsers: Set<string>;
 }
 
-type Arrival = Text & Pick<Version, 'isDraft' | 'isWithdrawal' | 'hasNoFile' | 'isReformatted'>;
+type Arrival = Text & Pick<Version, 'isDraft' | 'isWithdrawal' | 'hasNoFile'>;
 
 interface Fault {
   readonly kind: string;
@@ -273,7 +272,6 @@ export class Model {
         isDraft: meta?.draft !== undefined,
         isWithdrawal: meta?.tool?.startsWith('ctx-withdraw') === true,
         hasNoFile: meta?.via === 'no file',
-        isReformatted: isReformatted(content),
       };
       if (meta?.tool === 'ctx-merge') this.addPromotion(arrival, line);
       else this.addVersion(arrival, line);
@@ -328,9 +326,7 @@ export class Model {
     if (wish === undefined) return;
     // A machine that never had the chance to receive a text can't recognize it, and only an overwrite gets that far.
     const isKnown = (old: Version): boolean => wish.isOverwrite !== true || old.receivers.has(wish.user);
-    // Only the hash of a retracted version is left, so ctx treats a reformatted copy like any other edit.
-    const isCopy = (old: Version): boolean => isSameText(old, text) && old.isReformatted === text.isReformatted;
-    const isErased = this.getVersions(topic).some((old) => old.isRetracted && isCopy(old) && isKnown(old));
+    const isErased = this.getVersions(topic).some((old) => old.isRetracted && isExactCopy(old, text) && isKnown(old));
     expectThat(!isErased || word === '', '3: retracted text arrived again', arrival);
     const fault = this.findFault(text, wish);
     if (fault !== undefined) throw new Violation(fault.kind, `${arrival}, ${fault.detail}`);

@@ -33,6 +33,7 @@ export interface Text {
   readonly isRetired: boolean;
   readonly isProposed: boolean;
   readonly hasQuestion: boolean;
+  readonly isReformatted: boolean;
 }
 
 export type Texts = ReadonlyMap<Topic, Text>;
@@ -45,7 +46,6 @@ export const formatTitle = (topic: Topic): string => `Topic ${topic}`;
 export const formatBody = (word: string): string => `Says ${word}, *really*.`;
 /** Changes what a formatter would change. */
 export const reformat = (markdown: string): string => markdown.replaceAll(', *really*.', ',\n_really_.');
-export const isReformatted = (markdown: string): boolean => markdown.includes('_really_');
 
 export function getFile(topic: Topic): string {
   const kind = KINDS[topic];
@@ -74,6 +74,7 @@ export function parseText(content: string): Text | undefined {
       isRetired: /\*\*: (?:Retired|Superseded|Removed)/.test(verdict),
       isProposed: verdict.includes('**: Proposed'),
       hasQuestion: /^\*\*Questions\*\*: /m.test(content),
+      isReformatted: content.includes('_really_'),
     }
   );
 }
@@ -99,6 +100,9 @@ export const isSameText = (a: Text | undefined, b: Text | undefined): boolean =>
   a.word === b.word &&
   a.verdict === b.verdict &&
   a.hasQuestion === b.hasQuestion;
+
+/** Only the hash of a retracted version is left, so ctx takes a reformatted copy of it for an edit. */
+export const isExactCopy = (a: Text, b: Text): boolean => isSameText(a, b) && a.isReformatted === b.isReformatted;
 
 /** A superseded entry rightly becomes current again if its replacement goes away. */
 export const isSuperseded = ({ verdict }: Text): boolean => verdict.includes('Superseded');
