@@ -252,7 +252,7 @@ export interface MergedDraft {
 
 interface SendTotals extends Pick<ShareResult, 'sharedCount' | 'pendingCount' | 'sendError'> {
   readonly rejections: readonly { readonly entry: Pick<PublishedEntry, 'id'>; readonly error: HubError }[];
-  /** A message for each of those that was queued earlier. */
+  /** A message for each rejected entry that was queued earlier. */
   readonly earlierRejections: readonly string[];
 }
 

@@ -9,6 +9,7 @@ import type { Env } from '../../machine/files/platform';
 import { getSourcePath } from '../../text/parse';
 import { Catalog } from '../catalog/catalog';
 import { readVersions, type VersionIndex } from '../outbox/entry-versions';
+import { listUnseenIds } from '../outbox/unseen-versions';
 import { getTextForms } from '../project/legacy-text';
 import { type LocalEntry, readLocalEntries } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
@@ -72,6 +73,8 @@ export class LoadedProject {
     const folder = findHubFolder(this.paths, this.options.env);
     return folder === undefined ? Promise.resolve(new Map()) : readVersions(folder);
   });
+
+  readonly readUnseenIds = lazy(async () => listUnseenIds((await this.readVersions()).values()));
 
   private readonly readAllEntries = lazy(() => readLocalEntries(this.paths, this.project));
 

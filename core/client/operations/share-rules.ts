@@ -22,7 +22,7 @@ import { parseRecordContent } from '../../text/record-content';
 import { buildVersion, isWithheldText } from '../outbox/build-version';
 import { formatOverwriteAdvice } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
-import { listUnseenIds, recognizeUnseenVersion } from '../outbox/unseen-versions';
+import { recognizeUnseenVersion } from '../outbox/unseen-versions';
 import { listForms, type TextForms } from '../project/legacy-text';
 import type { ProjectItem } from '../share-states/project-item';
 import { SharedTexts } from '../share-states/shared-texts';
@@ -162,8 +162,8 @@ export async function planOwnChange(
   const sendingStep = toSendingStep(item, buildVersion({ ...item, legacyContent: undefined, ...after }, new Date()));
   // The change has undone one that readers never got.
   if (sendingStep.version?.id === versions.at(-1)?.id) return step;
-  const unseenIds = listUnseenIds((await loaded.readVersions()).values());
-  if (wasRetracted(recognizeUnseenVersion(item, after.content, unseenIds), sha256Hex(after.content)))
+  const knownVersions = recognizeUnseenVersion(item, after.content, await loaded.readUnseenIds());
+  if (wasRetracted(knownVersions, sha256Hex(after.content)))
     return { ...step, held: `This text of ${quote(item)} was retracted, so this change wasn't shared.` };
   if (state === 'shared' || state === 'pending') return sendingStep;
 

@@ -91,7 +91,11 @@ export class StateResolver {
 
   /** A checkout isn't behind a draft that has expired or was withdrawn, unless that was merged after all. */
   async resolve(facts: ItemFacts): Promise<ProjectItem> {
-    const item = { ...facts, versions: recognizeUnseenVersion(facts, facts.content ?? '', this.comparer.unseenIds) };
+    const { content } = facts;
+    const item =
+      content === undefined
+        ? facts
+        : { ...facts, versions: recognizeUnseenVersion(facts, content, this.comparer.unseenIds) };
     const result = await this.compare(item);
     const lacksNewest = result.state === 'behind' || result.state === 'unmerged';
     if (!lacksNewest || result.newerVersion?.merged === true) return result;
