@@ -33,9 +33,10 @@ export function recognizeUnseenVersion(
   content: string,
   unseenIds: ReadonlySet<string>,
 ): readonly EntryVersion[] {
+  if (versions.length < 2) return versions;
   // A placeholder has no hash.
   const candidateIds = new Set([...unseenIds, ...versions.flatMap((old) => (old.sha256 === '' ? old.id : []))]);
-  if (candidateIds.size === 0 || versions.length < 2) return versions;
+  if (candidateIds.size === 0) return versions;
   const parentIds = [...versions.slice(0, -1).map((version) => version.id), ...unseenIds];
   const supersedes = parentIds.find((parentId) => candidateIds.has(deriveVersionId({ id, type, content }, parentId)));
   if (supersedes === undefined) return versions;

@@ -139,9 +139,9 @@ export class Model {
     return this.getVersions(topic).findLast(({ isRetracted, isDraft }) => !isRetracted && !isDraft);
   }
 
-  /** Lists the drafts that a clone may make count if it finds them merged. */
-  listOpenDrafts(topic: Topic): readonly Version[] {
-    const visible = this.getVersions(topic).filter(({ isRetracted }) => !isRetracted);
+  /** Lists the drafts among these versions that a clone may make count if it finds them merged. */
+  listOpenDrafts(topic: Topic, versions = this.getVersions(topic)): readonly Version[] {
+    const visible = versions.filter(({ isRetracted }) => !isRetracted);
     return this.getNewest(topic)?.isRetracted === false ? listOpenDrafts(visible) : [];
   }
 
@@ -282,9 +282,8 @@ export class Model {
   private addPromotion(text: Arrival, { sequence, client }: LogLine): void {
     const { topic, word, isRetired } = text;
     const arrival = `${client} promoted ${topic} ${describeText(text)} as #${sequence}`;
-    const visible = this.getVersions(topic).filter(({ isRetracted, isWithdrawal }) => !isRetracted && !isWithdrawal);
-    const drafts = this.getNewest(topic)?.isRetracted === false ? listOpenDrafts(visible) : [];
-    const isOpen = drafts.some((draft) => isSameText(draft, text));
+    const versions = this.getVersions(topic).filter(({ isWithdrawal }) => !isWithdrawal);
+    const isOpen = this.listOpenDrafts(topic, versions).some((draft) => isSameText(draft, text));
     expectThat(isOpen && !text.isDraft, '3: something other than a draft was promoted', arrival);
     const folder = FOLDER_NAMES.find((name) => client.startsWith(`${FOLDERS[name].user}@`) && this.isOwn(name, topic));
     if (folder === undefined || !isMerged(text, this.readMerged(folder, topic)))
