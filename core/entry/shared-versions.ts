@@ -8,12 +8,15 @@ interface RecordedVersion {
   readonly redacted?: boolean | undefined;
 }
 
+/** Whether a record only stands for a withheld version that this folder never received. */
+export const isPlaceholder = ({ sha256 }: RecordedVersion): boolean => sha256 === '';
+
 /** Whether the newest version was retracted, and has text that this folder shared. Its user knows what has to go. */
 export function isOwnRetraction(chain: readonly RecordedVersion[] = []): boolean {
-  const { redacted, sha256 } = chain.at(-1) ?? {};
-  if (redacted !== true || sha256 === '') return false;
+  const newest = chain.at(-1);
+  if (newest?.redacted !== true || isPlaceholder(newest)) return false;
   // Any clone may have made this folder's draft count.
-  return chain.some((old) => old.redacted === true && old.sha256 === sha256 && old.received_at === undefined);
+  return chain.some((old) => old.redacted === true && old.sha256 === newest.sha256 && old.received_at === undefined);
 }
 
 /** Returns the command that shares an entry again after its retraction. */

@@ -1,6 +1,7 @@
 /** Keeps the ledger in step with the project's entries on the hub, including those that other machines shared. */
 
 import type { StoredEntry } from '../../entry/entry';
+import { isPlaceholder } from '../../entry/shared-versions';
 import type { WithheldVersion } from '../../entry/version-chains';
 import type { Retraction } from '../../machine/cache-db/entry-cache';
 import type { SequencedMark } from '../../sync/validate-incoming';
@@ -17,10 +18,10 @@ export class LedgerUpdater {
   constructor(private readonly outbox: Outbox) {}
 
   async load(): Promise<void> {
-    for (const { id, redacted, sha256 } of (await this.outbox.compact()).values()) {
-      // A placeholder record has no hash. The entry that it stands for hasn't been received and may still arrive.
-      if (sha256 !== '') this.recordedIds.add(id);
-      if (redacted === true) this.erasedIds.add(id);
+    for (const record of (await this.outbox.compact()).values()) {
+      // The entry that a placeholder stands for may still arrive.
+      if (!isPlaceholder(record)) this.recordedIds.add(record.id);
+      if (record.redacted === true) this.erasedIds.add(record.id);
     }
   }
 

@@ -4,6 +4,7 @@
  */
 
 import type { EntryType } from '../../entry/entry';
+import { isPlaceholder } from '../../entry/shared-versions';
 import { sha256Hex } from '../../machine/files/sha256';
 import { deriveVersionId } from './build-version';
 import type { EntryVersion } from './entry-versions';
@@ -34,8 +35,7 @@ export function recognizeUnseenVersion(
   unseenIds: ReadonlySet<string>,
 ): readonly EntryVersion[] {
   if (versions.length < 2) return versions;
-  // A placeholder has no hash.
-  const candidateIds = new Set([...unseenIds, ...versions.flatMap((old) => (old.sha256 === '' ? old.id : []))]);
+  const candidateIds = new Set([...unseenIds, ...versions.filter(isPlaceholder).map((old) => old.id)]);
   if (candidateIds.size === 0) return versions;
   const parentIds = [...versions.slice(0, -1).map((version) => version.id), ...unseenIds];
   const supersedes = parentIds.find((parentId) => candidateIds.has(deriveVersionId({ id, type, content }, parentId)));
