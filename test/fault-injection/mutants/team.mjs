@@ -84,6 +84,47 @@ const TABLE_MUTANTS = [
   },
 ];
 
+const SHARING = 'test/integration/cli/sharing';
+
+/** Few seeds of the simulation reach these, so tests with two clones must catch them. */
+const CLONE_MUTANTS = [
+  {
+    name: 'clones: a share is silent about a rejected entry that was queued earlier',
+    tests: [`${SHARING}/queued-earlier.test.ts`],
+    edits: [['describeEarlierRejections', '!ownIds.has(entry.id)', 'false']],
+  },
+  {
+    name: 'clones: a longer title passes for a deleted entry',
+    tests: [`${SHARING}/deleted-elsewhere.test.ts`],
+    grep: 'later commits refer|later title contains',
+    edits: [['listAdditionsAndDeletions', 'entries[0]?.title === title', 'entries.length > 0']],
+  },
+  {
+    name: 'clones: a new clone loses an entry whose middle version was retracted',
+    tests: [`${SHARING}/retracted-middle-version.test.ts`],
+    grep: 'in a new clone',
+    edits: [['selectProjectEntries', "typeof supersedes === 'string'", 'false']],
+  },
+  {
+    name: 'clones: a revert brings back retracted text that came through Git',
+    tests: [`${SHARING}/retracted-elsewhere.test.ts`],
+    grep: 'does not take a return',
+    edits: [['recognizeUnseenVersion', 'versions.length < 2', 'true']],
+  },
+  {
+    name: 'clones: an edit of the second of two retracted versions is shared',
+    tests: [`${SHARING}/retracted-elsewhere.test.ts`],
+    grep: 'rejects an edit of',
+    edits: [['hasUnseenSuccessor', 'texts.slice(0, baseIndex)', '[]']],
+  },
+  {
+    name: "clones: making a teammate's draft count is enough to share it after a retraction",
+    tests: [`${SHARING}/retracted-elsewhere.test.ts`],
+    grep: 'made the draft count',
+    edits: [['isOwnRetraction', ' && old.received_at === undefined', '']],
+  },
+];
+
 export const teamMutants = [
   ...MUTANTS.map((mutant) => ({
     ...mutant,
@@ -91,4 +132,5 @@ export const teamMutants = [
     tests: ['test/fault-injection/team/team.test.ts'],
   })),
   ...TABLE_MUTANTS,
+  ...CLONE_MUTANTS,
 ];
