@@ -204,8 +204,11 @@ async function listAdditionsAndDeletions(
   { id, type, title }: NamedEntry,
   refs: readonly string[],
 ): Promise<{ readonly timeMs: number; readonly isDeletion: boolean }[]> {
+  // A heading without a date starts an entry only if a field follows it.
+  const readTitle = (line: string): string | undefined =>
+    parseContext(type, `${line}\n\n**Context**: Any`).entries[0]?.title;
   const isOwnLine = (line: string): boolean =>
-    isDerivedId(id) ? parseContext(type, line).entries[0]?.title === title : parseIdComment(line)?.id === id;
+    isDerivedId(id) ? readTitle(line) === title : parseIdComment(line)?.id === id;
   const marker = isDerivedId(id) ? title : ID_PREFIX + id;
   const changes = await listTextChanges(paths.root, marker, refs, getEntryPaths(paths, type));
   return changes.flatMap(({ timeMs, addedLines, removedLines }) => {

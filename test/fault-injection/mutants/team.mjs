@@ -97,7 +97,7 @@ const CLONE_MUTANTS = [
     name: 'clones: a longer title passes for a deleted entry',
     tests: [`${SHARING}/deleted-elsewhere.test.ts`],
     grep: 'later commits refer|later title contains',
-    edits: [['listAdditionsAndDeletions', 'entries[0]?.title === title', 'entries.length > 0']],
+    edits: [['listAdditionsAndDeletions', 'readTitle(line) === title', 'readTitle(line) !== undefined']],
   },
   {
     name: 'clones: a new clone loses an entry whose middle version was retracted',

@@ -9,9 +9,15 @@ import { type CliProject, logOf } from '../../../support/projects';
 import { createTwoClones, json, type ListedEntry, output } from '../../../support/two-clones';
 
 const TITLE = 'Retry policy';
+const FORMS = {
+  'with an ID comment': `## [2026-01-05] ${TITLE}\n\n<!-- ctx:id=retry -->\n\nRetry twice.`,
+  'without an ID comment': `## [2026-01-05] ${TITLE}\n\nRetry twice.`,
+  'without a date': `## ${TITLE}\n\n**Context**: Retry twice.`,
+  "under a day's heading": `## 2026-01-05\n\n### ${TITLE}\n\nRetry twice.`,
+};
 
-for (const hasIdComment of [true, false])
-  describe(`an entry ${hasIdComment ? 'with' : 'without'} an ID comment that a teammate has deleted (needs Git)`, () => {
+for (const [form, text] of Object.entries(FORMS))
+  describe(`an entry ${form} that a teammate has deleted (needs Git)`, () => {
     let hub: HubProcess;
     let [ada, bob] = [] as unknown as [CliProject, CliProject];
     let id: string;
@@ -31,8 +37,7 @@ for (const hasIdComment of [true, false])
     beforeEach(async () => {
       const team = await createTwoClones(hub, `shop-${++count}`);
       ({ ada, bob } = team);
-      const comment = hasIdComment ? '<!-- ctx:id=retry -->\n\n' : '';
-      fs.appendFileSync(ada.file('DECISIONS.md'), `\n---\n\n## [2026-01-05] ${TITLE}\n\n${comment}Retry twice.\n`);
+      fs.appendFileSync(ada.file('DECISIONS.md'), `\n---\n\n${text}\n`);
       id = (await team.find(ada, TITLE, 'list', '--local'))?.id ?? '';
       await output(ada, 'share', '--id', id);
       commit(ada);
