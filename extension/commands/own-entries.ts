@@ -15,7 +15,7 @@ import type { Project } from '../project/project';
 import { describePlanAudience } from '../share/audience';
 import { showFollowUpOffers, showRestoreOffer } from '../share/follow-up-offers';
 import { saveEntryFiles } from '../share/local-entry';
-import { confirmStep } from '../share/sharing';
+import { confirmStep, type Sharing } from '../share/sharing';
 import { foldOtherEntries } from '../share/writing-view';
 import { type App, requireTrust } from './app';
 
@@ -37,7 +37,7 @@ export async function editEntry({ projects }: App, { source, entry }: SelectedEn
 }
 
 /** Makes a proposal, a draft or an obsolete entry current, after a confirmation that names what it retires. */
-export async function acceptEntry({ projects, hub }: App, { source, entry }: SelectedEntry): Promise<void> {
+export async function acceptEntry({ projects, hub, sharing }: App, { source, entry }: SelectedEntry): Promise<void> {
   const project = projects.findOwner(source, entry.origin);
   if (project === undefined || !(await requireTrust())) return;
   await saveEntryFiles(project);
@@ -58,7 +58,7 @@ export async function acceptEntry({ projects, hub }: App, { source, entry }: Sel
   ];
   const verb = was === 'obsolete' ? 'Restore' : 'Accept';
   if (!(await showConfirmation(`${verb} ${name}?`, detail.join(' '), verb))) return;
-  await reportChange(project, await checkout.apply(plan), `${ACCEPTANCE_LABELS[was]}: ${name}`);
+  await reportChange(sharing, project, await checkout.apply(plan), `${ACCEPTANCE_LABELS[was]}: ${name}`);
 }
 
 /** Hides a draft from readers, after a confirmation that names its author and branch. */
@@ -75,7 +75,10 @@ export async function withdrawDraft({ projects }: App, { source, entry }: Select
 }
 
 /** Marks an entry or a record as obsolete. Its readers get the new status, and any unshared edit if the user agrees. */
-export async function retireEntry({ projects, context, hub }: App, { source, entry }: SelectedEntry): Promise<void> {
+export async function retireEntry(
+  { projects, context, hub, sharing }: App,
+  { source, entry }: SelectedEntry,
+): Promise<void> {
   const project = projects.findOwner(source, entry.origin);
   if (project === undefined || !(await requireTrust())) return;
   const name = `"${toPlainTitle(entry.title, 60)}"`;
@@ -99,14 +102,15 @@ export async function retireEntry({ projects, context, hub }: App, { source, ent
     ask: (question, step) => confirmStep(project, question, step),
   });
   saved.value = '';
-  await reportChange(project, result, `Retired: ${name}`);
+  await reportChange(sharing, project, result, `Retired: ${name}`);
   if (result.steps.some(({ version }) => version !== undefined)) await showFollowUpOffers(project, result);
   else await showRestoreOffer(project, [id], false);
 }
 
-async function reportChange(project: Project, result: ChangeResult, summary: string): Promise<void> {
+async function reportChange(sharing: Sharing, project: Project, result: ChangeResult, summary: string): Promise<void> {
   project.syncNow();
   await project.refreshShares();
+  sharing.reportEarlierRejections(result);
   const problems = result.steps.flatMap(({ held, warning, outcome }) =>
     outcome?.kind === 'refused'
       ? outcome.error.message
