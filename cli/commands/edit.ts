@@ -52,9 +52,9 @@ async function askToShare(
  * Keeps the text before the edit from being sent.
  * @returns whether it was queued
  */
-async function withdrawPreviousText(checkout: Checkout, id: string, io: ProgramIo): Promise<boolean> {
-  const { steps } = await checkout.change({ kind: 'withdraw', id });
-  if (!steps.some(({ wasWithdrawn }) => wasWithdrawn)) return false;
+async function unqueuePreviousText(checkout: Checkout, id: string, io: ProgramIo): Promise<boolean> {
+  const { steps } = await checkout.change({ kind: 'unqueue', id });
+  if (!steps.some(({ wasUnqueued }) => wasUnqueued)) return false;
   const { versions = [] } = (await checkout.findItem(id)) ?? {};
   const state = versions.length > 0 ? 'Other projects keep the version before it.' : "The entry isn't shared.";
   io.stderr(`The previous text was waiting in the outbox, and will not be sent. ${state}\n`);
@@ -169,11 +169,11 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
   context.exit.code = reportShares(outcomes, io, flags.json);
   // A conflict means that the queued text is another branch's, and not the text that was just edited.
   const isHeldBack = shouldShare === false || (outcome?.kind === 'refused' && outcome.error.code !== 'id_conflict');
-  const withdrawn = isHeldBack && !isQueuedFromElsewhere(item) && (await withdrawPreviousText(checkout, id, io));
+  const wasUnqueued = isHeldBack && !isQueuedFromElsewhere(item) && (await unqueuePreviousText(checkout, id, io));
   if (shouldShare === false && (await checkout.isMirrored())) io.stderr('Readers get the edit once it is merged.\n');
   else if (shouldShare === false)
     io.stderr(
-      `${withdrawn ? '' : 'Other projects still have the previous version. '}To share yours: ctx share --id ${id}\n`,
+      `${wasUnqueued ? '' : 'Other projects still have the previous version. '}To share yours: ctx share --id ${id}\n`,
     );
   if (outcome !== undefined) await offerToClearFlags(checkout, [outcome], flags, io);
   const fields = {
@@ -182,7 +182,7 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
     file,
     line,
     changed: isChanged,
-    withdrawn,
+    withdrawn: wasUnqueued,
     ...(outcome && { share: shareOutcomeToJson(outcome) }),
   };
   if (flags.json === true) io.stdout(formatJsonOutput('edited', fields));
@@ -193,7 +193,7 @@ Opens one of this project's entries or rules in your editor ($VISUAL, $EDITOR or
 Git's core.editor), and saves it if it is valid. An empty or unchanged file
 cancels. If it was shared, asks whether to share the new version. Text that is
 still waiting in the outbox is replaced if you share the edit, and otherwise
-withdrawn.
+dropped.
 
 Examples:
   $ ctx edit 12

@@ -25,7 +25,8 @@ export interface RuleTarget {
 }
 
 const MAX_DETAIL_LENGTH = 500;
-export const WITHHELD_NOTE = 'Its source withdrew this rule. Update the source to remove the pinned text.';
+export const WITHHELD_NOTE =
+  'This rule was retracted or hidden in its source. Update the source to remove the pinned text.';
 
 export function createOpenCommand(file: string, line: number): vscode.Command {
   const position = new vscode.Position(line - 1, 0);
@@ -68,7 +69,7 @@ export function createRuleRow(rule: RuleDetails, isWithheld: boolean, note?: str
   const { id, root, source, path, line, off, severity = 'no check' } = rule;
   const label = toPlainTitle(rule.title);
   const violationText = violationCount > 0 ? pluralize(violationCount, 'violation') : undefined;
-  const details = [isWithheld ? 'withdrawn' : undefined, note, off ?? severity].filter(Boolean);
+  const details = [isWithheld ? 'withheld' : undefined, note, off ?? severity].filter(Boolean);
   const description = toSingleLine(details.join(' · '), MAX_DETAIL_LENGTH);
   // The count is a badge, which a screen reader doesn't announce.
   const spokenDetails = violationText === undefined ? description : `${violationText}, ${description}`;

@@ -98,7 +98,7 @@ export interface ChangeArguments {
   /** Removes an item from the files, and drops what it has queued. `Checkout.delete` applies its plan. */
   readonly delete: { readonly id: string };
   /** Drops the versions that an item has queued. */
-  readonly withdraw: { readonly id: string };
+  readonly unqueue: { readonly id: string };
   /**
    * Hides a draft from readers. `Checkout.withdrawDraft` applies its plan.
    * @param branch chooses among several
@@ -208,7 +208,7 @@ export interface Step extends Pick<ProjectItem, 'id' | 'type' | 'title'> {
   /** The text in the form that would be shared, before and after an update. */
   readonly contents?: { readonly before: string; readonly after: string };
   /** Drops the item's queued versions, and for a deleted item also the retirements that it caused. */
-  readonly withdrawal?: 'edited' | 'deleted' | undefined;
+  readonly unqueueReason?: 'edited' | 'deleted' | undefined;
   readonly question?: Question | undefined;
   /** Why nothing is sent. With a question, this applies unless the user agrees. */
   readonly refusal?: Refusal | undefined;
@@ -236,7 +236,7 @@ export interface Plan {
 export interface StepResult extends Step {
   /** Whether a file was written, or for an item without one, whether anything was done. */
   readonly isChanged: boolean;
-  readonly wasWithdrawn?: boolean;
+  readonly wasUnqueued?: boolean;
   /** What else was written because a rule's file has changed. */
   readonly ruleUpdate?: { readonly files: readonly string[]; readonly warnings: readonly string[] };
   /** Undefined if nothing was to be sent, or the user declined. */

@@ -46,9 +46,9 @@ const PLANNERS = {
   restore: async (...args) => (await import('./plan-update')).planRestore(...args),
   warn: async (loaded, _, policy) => (await import('./plan-update')).planWarnings(loaded, policy),
   delete: async (loaded, change) => (await import('./plan-unfiled')).planDeletion(loaded, change),
-  withdraw: async (loaded, { id }): Promise<Plan> => {
+  unqueue: async (loaded, { id }): Promise<Plan> => {
     const { type, title } = await loaded.requireItem(id);
-    return { steps: [{ id, type, title, withdrawal: 'edited' }] };
+    return { steps: [{ id, type, title, unqueueReason: 'edited' }] };
   },
   'withdraw draft': async (loaded, change) => (await import('./plan-withdrawal')).planWithdrawal(loaded, change),
   share: async (...args) => (await import('./plan-share')).planShare(...args),
@@ -317,7 +317,7 @@ export class Checkout {
    * @returns the number of texts
    */
   async dropRejected(id: string): Promise<number> {
-    return (await import('./withdraw-queued')).dropRejected(this.loaded.getFolder(), id);
+    return (await import('./unqueue')).dropRejected(this.loaded.getFolder(), id);
   }
 
   /** Lists the user's open drafts as of the last sync, and what has become of each. */
@@ -385,13 +385,13 @@ export class Checkout {
     const ids = steps.flatMap(({ version, outcome }) =>
       version !== undefined && outcome?.kind !== 'shared' ? version.id : [],
     );
-    if (ids.length > 0) await (await import('./withdraw-queued')).withdrawVersions(this.loaded.getFolder(), ids);
+    if (ids.length > 0) await (await import('./unqueue')).unqueueVersions(this.loaded.getFolder(), ids);
   }
 
   private async save({ steps }: Plan): Promise<StepResult[]> {
     const saveSteps = async (): Promise<StepResult[]> => {
       const savedSteps: StepResult[] = [];
-      for (const step of steps) savedSteps.push(await this.withdraw(await editFiles(this.loaded, step)));
+      for (const step of steps) savedSteps.push(await this.unqueue(await editFiles(this.loaded, step)));
       return savedSteps;
     };
     const records = steps.flatMap(({ edit }) => (edit?.kind === 'record' ? edit : []));
@@ -400,12 +400,12 @@ export class Checkout {
       : (await import('./record-files')).writeRecords(this.loaded, records, saveSteps);
   }
 
-  private async withdraw(step: StepResult): Promise<StepResult> {
-    if (step.withdrawal === undefined) return step;
-    const { withdrawDeleted, withdrawQueued } = await import('./withdraw-queued');
-    if (step.withdrawal === 'edited')
-      return { ...step, wasWithdrawn: await withdrawQueued(this.loaded.getFolder(), step.id) };
-    await withdrawDeleted(this.loaded.getFolder(), step.id);
+  private async unqueue(step: StepResult): Promise<StepResult> {
+    if (step.unqueueReason === undefined) return step;
+    const { unqueueDeleted, unqueueItem } = await import('./unqueue');
+    if (step.unqueueReason === 'edited')
+      return { ...step, wasUnqueued: await unqueueItem(this.loaded.getFolder(), step.id) };
+    await unqueueDeleted(this.loaded.getFolder(), step.id);
     return step;
   }
 

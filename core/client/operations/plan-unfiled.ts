@@ -85,7 +85,7 @@ export async function planDeletion(loaded: LoadedProject, { id }: Change<'delete
   const step: Step = {
     ...toStep(item),
     edit: location && { kind: 'delete' },
-    withdrawal: original !== undefined || isQueuedFromElsewhere(item) ? undefined : 'deleted',
+    unqueueReason: original !== undefined || isQueuedFromElsewhere(item) ? undefined : 'deleted',
   };
   return {
     steps: [step],

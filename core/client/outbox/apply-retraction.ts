@@ -50,7 +50,7 @@ export async function applyRetraction(outbox: Outbox, ids: readonly string[]): P
   const hasQueued = (await outbox.count()) > 0;
   const queuedVersions = hasQueued ? await readVersions(outbox.folder) : undefined;
   const editsOfUnseen = hasQueued ? await findEditsOfUnseen(outbox, ids) : [];
-  await outbox.withdraw(editsOfUnseen);
+  await outbox.unqueue(editsOfUnseen);
   const edits = await outbox.eraseText(ids, { keepsCorrections: true });
   await outbox.recordWithheld([{ ids }]);
   if (queuedVersions === undefined) return [];

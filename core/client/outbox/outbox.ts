@@ -165,7 +165,7 @@ export class Outbox {
       for (let old; (old = unsentById.get(entry.supersedes ?? '')) !== undefined;) {
         // A draft may never be merged, so readers still need the text that counts.
         if (isDraft(entry) && !isDraft(old)) break;
-        // If the retirement is withdrawn, only this version shows that the entry was never accepted.
+        // If the retirement is unqueued, only this version shows that the entry was never accepted.
         if (onlyRetiresProposal(entry, old)) break;
         tombstones.push(...(tombstonesById.get(old.id) ?? []), { settled: old.id, sha256: sha256Hex(old.content) });
         for (const map of [unsentById, pendingById, tombstonesById]) map.delete(old.id);
@@ -197,7 +197,7 @@ export class Outbox {
   }
 
   /** Drops queued entries, and optionally queues others in the same step. */
-  withdraw(entries: readonly PublishedEntry[], successors: readonly PublishedEntry[] = []): Promise<void> {
+  unqueue(entries: readonly PublishedEntry[], successors: readonly PublishedEntry[] = []): Promise<void> {
     return this.withOutboxLock(async ({ pendingById, replacedVersions }) => {
       const currentEntries = entries.filter((entry) => isSameEntry(pendingById.get(entry.id), entry));
       const ids = new Set(currentEntries.map(({ id }) => id));

@@ -112,7 +112,7 @@ export class OutdatedVersions {
       if (original === undefined || (original.id === edit.id && original.content === edit.content)) continue;
       const rebased = rebaseVersion(edit, original.id);
       const drafts = pendingEntries.filter(({ supersedes }) => supersedes === edit.id);
-      await outbox.withdraw([edit, ...drafts], [rebased, ...drafts.map((draft) => rebaseVersion(draft, rebased.id))]);
+      await outbox.unqueue([edit, ...drafts], [rebased, ...drafts.map((draft) => rebaseVersion(draft, rebased.id))]);
       outbox.options.onNotice?.(
         `The hub already had the earlier text of entry ${original.id}, so your edit is a new version. To erase both: ctx retract ${original.id}`,
       );

@@ -186,7 +186,7 @@ async function requeueRivals(outbox: Outbox, outcome: BatchOutcome): Promise<Bat
     .filter(({ entry, error }) => error.code === 'id_conflict' && entry.supersedes === undefined)
     .map(({ entry }) => entry);
   if (rivals.length === 0) return outcome;
-  await outbox.withdraw(
+  await outbox.unqueue(
     rivals,
     rivals.map((entry) => rebaseVersion(entry, entry.id)),
   );

@@ -51,7 +51,7 @@ interface Row {
   /** Whether the user asked to send the whole entry, or the command is documented to. */
   readonly sendsEdits?: true;
   /** Whether it drops the text that is queued. */
-  readonly withdraws?: true;
+  readonly unqueues?: true;
   readonly needsHub?: true;
   /** Whether every run tries all conditions, offline and online. */
   readonly isExhaustive?: true;
@@ -138,7 +138,7 @@ const ROWS: Readonly<Record<ChangeKind, readonly [Row, ...Row[]]>> = {
       sendsEdits: true,
     },
   ],
-  withdraw: [{ name: 'ctx edit', run: (bob) => bob.cli('edit', bob.id), withdraws: true }],
+  unqueue: [{ name: 'ctx edit', run: (bob) => bob.cli('edit', bob.id), unqueues: true }],
   'withdraw draft': [{ name: 'ctx withdraw without a draft', run: (bob) => bob.cli('withdraw', bob.id) }],
   update: [
     {
@@ -212,20 +212,20 @@ const ROWS: Readonly<Record<ChangeKind, readonly [Row, ...Row[]]>> = {
     },
   ],
   warn: [{ name: 'the warning about deleted code', run: (bob) => bob.editor({ kind: 'warn' }) }],
-  delete: [{ name: 'ctx delete', run: (bob) => bob.cli('delete', bob.id, '--yes'), withdraws: true }],
+  delete: [{ name: 'ctx delete', run: (bob) => bob.cli('delete', bob.id, '--yes'), unqueues: true }],
   'share deletion': [
     {
       name: "the editor's Delete",
       isExhaustive: true,
       run: ({ id, editor }) => editor({ kind: 'delete', id }).then(() => editor({ kind: 'share deletion', id })),
       arrives: /Retired/,
-      withdraws: true,
+      unqueues: true,
     },
     ...forEntriesAndRules({
       name: 'ctx delete --share',
       run: (bob) => bob.cli('delete', bob.id, '--yes', '--share'),
       arrives: /Retired/,
-      withdraws: true,
+      unqueues: true,
     }),
   ],
   share: [
@@ -281,7 +281,7 @@ const ROWS: Readonly<Record<ChangeKind, readonly [Row, ...Row[]]>> = {
         return bob.cli('share', '--from', bob.writeFile('lost.jsonl', `${line}\n`));
       },
       arrives: CHANGED,
-      withdraws: true,
+      unqueues: true,
     },
   ],
 };
@@ -303,7 +303,7 @@ describe('every change, in every state (needs Git)', () => {
   });
 
   async function tryRow(row: Row): Promise<void> {
-    const { subject, run, arrives, sendsEdits, withdraws, needsHub, isExhaustive = fullScale } = row;
+    const { subject, run, arrives, sendsEdits, unqueues, needsHub, isExhaustive = fullScale } = row;
     const conditions = isExhaustive ? CONDITIONS : BASIC_CONDITIONS;
     const origin = `shop${++count}`;
     const networks = needsHub || !isExhaustive ? ['online'] : ['offline', 'online'];
@@ -406,16 +406,16 @@ describe('every change, in every state (needs Git)', () => {
         const newest = versions.at(-1)?.content ?? '';
         const output = `${told.get(condition) ?? ''}${stdout}${stderr}`;
         const context = `${name}\n--- on the hub\n${texts}\n--- Bob was told\n${output}`;
-        const isRuleDeletion = subject === 'rule' && withdraws === true;
+        const isRuleDeletion = subject === 'rule' && unqueues === true;
         if (condition === 'retracted') {
           assert.equal(texts.trim(), '', context);
-          if (arrives !== undefined && withdraws !== true) assert.match(output, /retracted/i, context);
+          if (arrives !== undefined && unqueues !== true) assert.match(output, /retracted/i, context);
         } else if (condition === 'behind' || condition === 'diverged') {
           if (!isRuleDeletion) assert.match(newest, /corrected/, context);
           assert.doesNotMatch(texts, /confidential/, context);
           if (arrives?.test(newest) === false) assert.match(output, /newer version|edits that aren't shared/, context);
         } else if (condition === 'queued') {
-          if (withdraws !== true) assert.match(newest, /waiting/, context);
+          if (unqueues !== true) assert.match(newest, /waiting/, context);
         } else if (condition === 'private') {
           assert.equal(texts.includes('confidential'), sendsEdits === true, context);
           if (arrives !== undefined && !arrives.test(newest)) assert.match(output, /edits that aren't shared/, context);

@@ -220,8 +220,8 @@ const TABLES: Readonly<Record<string, Table>> = {
         change: ({ id }) => ({ kind: 'delete', id }),
         expected: { ...NOTHING, pending: 'drops queued edit' },
       },
-      'withdrawing it': {
-        change: ({ id }) => ({ kind: 'withdraw', id }),
+      'unqueuing it': {
+        change: ({ id }) => ({ kind: 'unqueue', id }),
         expected: { ...NOTHING, pending: 'drops queued edit' },
       },
       'promoting drafts': { change: () => ({ kind: 'promote' }), expected: NOTHING },
@@ -420,12 +420,12 @@ async function describePlan(checkout: Checkout, row: Row, item: Item, plan: Prom
   const { versions = [], state } = (await checkout.findItem(item.id)) ?? {};
   const ownSteps = steps.filter(({ id }) => id === item.id || versions.some((version) => version.id === id));
   assert.ok(ownSteps.length <= 1);
-  const { version, question, refusal, held, withdrawal } = ownSteps[0] ?? {};
+  const { version, question, refusal, held, unqueueReason } = ownSteps[0] ?? {};
   if (refusal !== undefined && question === undefined)
     return `rejects: ${toReason(`${refusal.problem} ${refusal.advice ?? ''}`)}`;
   if (version === undefined) {
     if (held !== undefined) return `holds: ${toReason(held)}`;
-    return withdrawal !== undefined && state === 'pending' ? 'drops queued edit' : 'nothing';
+    return unqueueReason !== undefined && state === 'pending' ? 'drops queued edit' : 'nothing';
   }
   if (version.id === versions.at(-1)?.id) return 'repeats the newest version';
   assert.equal(version.supersedes, versions.at(-1)?.id);

@@ -30,9 +30,9 @@ async function withUnsent<T>(
 const selectVersionsOf = (id: string, entries: readonly PublishedEntry[], versions: VersionIndex): PublishedEntry[] =>
   entries.filter((entry) => versions.get(entry.id) === versions.get(id));
 
-export async function withdrawVersions(folder: HubFolder, ids: readonly string[]): Promise<void> {
+export async function unqueueVersions(folder: HubFolder, ids: readonly string[]): Promise<void> {
   await withUnsent(folder, (outbox, unsentEntries) =>
-    outbox.withdraw(unsentEntries.filter(({ id }) => ids.includes(id))),
+    outbox.unqueue(unsentEntries.filter(({ id }) => ids.includes(id))),
   );
   await new Outbox(folder).forgetRejected(ids);
 }
@@ -51,17 +51,17 @@ export async function dropRejected(folder: HubFolder, id: string): Promise<numbe
  * Drops the queued versions of an entry or rule.
  * @returns whether there were any
  */
-export async function withdrawQueued(folder: HubFolder, id: string): Promise<boolean> {
+export async function unqueueItem(folder: HubFolder, id: string): Promise<boolean> {
   const wasQueued = await withUnsent(folder, async (outbox, unsentEntries, versions) => {
     const entries = selectVersionsOf(id, unsentEntries, versions);
-    await outbox.withdraw(entries);
+    await outbox.unqueue(entries);
     return entries.length > 0;
   });
   return wasQueued === true;
 }
 
 /** Drops the queued versions of a deleted entry or rule, and the retirements of the entries that it replaced. */
-export async function withdrawDeleted(folder: HubFolder, id: string): Promise<void> {
+export async function unqueueDeleted(folder: HubFolder, id: string): Promise<void> {
   await withUnsent(folder, async (outbox, unsentEntries, versions) => {
     const chain = versions.get(id) ?? [];
     const entries = selectVersionsOf(id, unsentEntries, versions);
@@ -69,7 +69,7 @@ export async function withdrawDeleted(folder: HubFolder, id: string): Promise<vo
     // Readers who have the entry must still learn that it was retired.
     const isNeeded =
       entries.length < chain.length && newestEntry !== undefined && getDeclaredStage(newestEntry) === 'obsolete';
-    if (!isNeeded) await outbox.withdraw(entries);
+    if (!isNeeded) await outbox.unqueue(entries);
     // If it was replaced in turn, the entries before it stay obsolete.
     if (isSuperseded(newestEntry?.content ?? '')) return;
     const ids = [id, ...chain.map((version) => version.id)];
@@ -81,7 +81,7 @@ export async function withdrawDeleted(folder: HubFolder, id: string): Promise<vo
       const content = setField(retirement.content, 'status', status);
       const baseHash = retiredVersions.find((version) => version.id === supersedes)?.sha256;
       // The retirement may have taken the place of other queued text, which is still to be sent.
-      if ([content, bareContent].some((text) => sha256Hex(text) === baseHash)) await outbox.withdraw([retirement]);
+      if ([content, bareContent].some((text) => sha256Hex(text) === baseHash)) await outbox.unqueue([retirement]);
       else
         await outbox.add([
           {
