@@ -15,7 +15,7 @@ export const isPlaceholder = ({ sha256 }: RecordedVersion): boolean => sha256 ==
 export function isOwnRetraction(chain: readonly RecordedVersion[] = []): boolean {
   const newest = chain.at(-1);
   if (newest?.redacted !== true || isPlaceholder(newest)) return false;
-  // Any clone may have made this folder's draft count.
+  // The newest version may be another clone's promotion of this folder's draft, so compare the texts.
   return chain.some((old) => old.redacted === true && old.sha256 === newest.sha256 && old.received_at === undefined);
 }
 

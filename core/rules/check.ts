@@ -2,6 +2,7 @@
 
 import { groupBy } from '../base/group-by';
 import { lazy } from '../base/lazy';
+import { createTextNumbering } from '../base/number-texts';
 import { toSingleLine } from '../entry/untrusted-text';
 import { hasGeneratedCodeHeader } from '../syntax/generated-code';
 import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END, isInstructionFile } from './base/agent-block';
@@ -212,8 +213,7 @@ export const listMatchedLines = ({ lineText, followingLines = [] }: RuleViolatio
 function createFindingKeys(): (finding: Finding) => string {
   // Keys contain numeric IDs instead of line text. Otherwise, a long minified line would be copied once for every rule
   // that it violates.
-  const idsByText = new Map<string, number>();
-  const getId = (text: string): number => idsByText.get(text) ?? idsByText.set(text, idsByText.size).size - 1;
+  const getId = createTextNumbering();
   return (finding) => {
     if (isIgnore(finding)) return `${finding.state} ${finding.reference} ${getId(finding.reason)}`;
     const texts = finding.detail === undefined ? listMatchedLines(finding) : [finding.pattern];

@@ -1,6 +1,7 @@
 /** Decides which findings are new by comparing two versions of a file. Takes linear time, unlike a full diff. */
 
 import { groupBy } from '../base/group-by';
+import { createTextNumbering } from '../base/number-texts';
 
 /** A version of a file, and its findings. */
 export interface FileFindings<T> {
@@ -27,13 +28,14 @@ export function findAddedFindings<T extends { readonly line: number }>(
   previousFile: FileFindings<T>,
   getKey: (finding: T) => string,
 ): T[] {
-  const lineIds = new Map<string, number>();
+  const getLineId = createTextNumbering();
   const createIdLookup = (lines: readonly string[]): ((index: number) => number) => {
     const ids: number[] = [];
     return (index) => {
       const text = lines[index];
       if (text === undefined) return -1;
-      return (ids[index] ??= lineIds.get(text) ?? lineIds.set(text, lineIds.size).size - 1);
+      ids[index] ??= getLineId(text);
+      return ids[index];
     };
   };
   const getCurrentId = createIdLookup(currentFile.lines);

@@ -383,8 +383,8 @@ export class Outbox {
     });
     const needsErasing = ({ id, entry, redacted }: SharedRecord): boolean =>
       idsToErase.has(id) && (entry !== undefined || redacted !== true);
-    // Without its text, only the missing time of receipt shows that this folder shared a version. One that it only
-    // made count may be a teammate's text.
+    // Without its text, only the missing time of receipt shows that this folder wrote a version. A version that
+    // only promotes a draft may have a teammate's text, so it gets such a time.
     const erase = ({ entry, received_at, ...record }: SharedRecord): SharedRecord => ({
       ...record,
       ...(entry === undefined && { received_at }),

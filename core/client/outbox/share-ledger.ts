@@ -15,8 +15,8 @@ export interface SharedRecord {
   readonly sha256: string;
   readonly supersedes?: string | undefined;
   /**
-   * When the hub received the entry (RFC 3339). Set only for entries sent by another machine, and not recorded by older
-   * ctx versions.
+   * When the hub received the entry (RFC 3339). Set for entries sent by another machine, and for erased versions that
+   * only promoted a draft. Older ctx versions don't record it.
    */
   readonly received_at?: string | undefined;
   /** The entry as this machine sent it. Absent if another machine sent it. */

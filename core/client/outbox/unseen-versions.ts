@@ -17,12 +17,14 @@ interface VersionedEntry {
   readonly versions: readonly EntryVersion[];
 }
 
-/** Lists the withheld versions of which this folder knows only the ID. */
+/** Lists the withheld versions of which this folder knows only the ID, so not their number or their entry. */
 export const listUnseenIds = (chains: Iterable<readonly EntryVersion[]>): ReadonlySet<string> =>
   new Set(
-    [...chains].flatMap((chain) =>
-      (chain[0]?.sequence === 0 ? chain : []).flatMap(({ id, sequence }) => (sequence === 0 ? id : [])),
-    ),
+    [...chains]
+      .filter(([first]) => first?.sequence === 0)
+      .flat()
+      .filter(({ sequence }) => sequence === 0)
+      .map(({ id }) => id),
   );
 
 /**

@@ -83,7 +83,8 @@ export function readAsciiDocTable(delimiter: string, lines: readonly string[], a
     const column = freeRows.indexOf(rowIndex);
     freeRows.fill(rowIndex + Math.max(rowSpan, 1), column, column + columnSpan);
     const row = rows.get(rowIndex) ?? [];
-    checkTableSize(columnCount, rows.set(rowIndex, row).size);
+    rows.set(rowIndex, row);
+    checkTableSize(columnCount, rows.size);
     while (row.length < column) row.push({ text: '' });
     row.push({ text, style: style ?? (hasHeader && rowIndex === 0 ? undefined : styles[column]) });
   }

@@ -155,7 +155,9 @@ story('a default VS Code profile', function () {
       await window.page.locator('.getting-started-step .step-title', { hasText: title }).click();
       await until(`the screenshot for "${title}" loads`, async () => {
         const source = await window.page.evaluate<string | undefined>(loaded);
-        return source !== undefined && seen.size < seen.add(source).size;
+        if (source === undefined || seen.has(source)) return false;
+        seen.add(source);
+        return true;
       });
     }
     assert.ok(steps.length >= 4);
