@@ -16,6 +16,7 @@ import { sha256Hex } from '../../machine/files/sha256';
 import { ID_PREFIX, parseIdComment } from '../../markdown/comments';
 import { isDerivedId } from '../../markdown/model';
 import { parseContext } from '../../markdown/parse';
+import { renderField } from '../../text/labels';
 import { getTextForms, type TextForms } from '../project/legacy-text';
 import { getLocalId } from '../project/local-entries';
 import { type ProjectPaths, isEntryFileName } from '../project/project-directory';
@@ -206,7 +207,7 @@ async function listAdditionsAndDeletions(
 ): Promise<{ readonly timeMs: number; readonly isDeletion: boolean }[]> {
   // A heading without a date starts an entry only if a field follows it.
   const readTitle = (line: string): string | undefined =>
-    parseContext(type, `${line}\n\n**Context**: Any`).entries[0]?.title;
+    parseContext(type, `${line}\n\n${renderField('context', 'Any')}`).entries[0]?.title;
   const isOwnLine = (line: string): boolean =>
     isDerivedId(id) ? readTitle(line) === title : parseIdComment(line)?.id === id;
   const marker = isDerivedId(id) ? title : ID_PREFIX + id;
