@@ -35,8 +35,10 @@ export class MirroredRepository {
     git(maintainer, 'init', '-q', '--bare', remote);
     git(maintainer, 'init', '-q');
     git(maintainer, 'remote', 'add', 'origin', remote);
-    // Repositories with the same first commit would be forks of each other.
-    fs.writeFileSync(path.join(maintainer.cwd, 'README.md'), remote);
+    // Repositories with the same first commit would be forks of each other. The path is random, so it stays out of
+    // the README, where a search could find it.
+    fs.writeFileSync(path.join(maintainer.cwd, '.remote'), remote);
+    fs.writeFileSync(path.join(maintainer.cwd, 'README.md'), `${name}.git`);
     await maintainer.print('init');
     await maintainer.print('add', 'decision', 'Road', '-m', 'Use trucks.', '--id', 'road');
     repository.push();
