@@ -9,10 +9,8 @@ import type { EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { toFileError } from '../../core/machine/files/file-errors';
 import type { InputFlags } from '../../core/machine/terminal/prompts';
-import { removeEmptyFields } from '../../core/markdown/body-fields';
-import { splitContent } from '../../core/markdown/draft';
+import { parseNewBody, parseNewDocument } from '../../core/markdown/entry-document';
 import type { Draft } from '../../core/markdown/model';
-import { capitalize, readLabelKey } from '../../core/text/labels';
 import { sanitizeLine } from '../common/output';
 
 /**
@@ -101,43 +99,6 @@ function parseJsonInput(type: EntryType, text: string, source: string): Partial<
   return { ...properties, fields };
 }
 
-/** Starts the instructions in the template for `--edit`. */
-export const HELP_COMMENT_START = '<!-- ctx:help';
-const HELP_COMMENT = new RegExp(`^${HELP_COMMENT_START}[^<>]*-->(?:\\r?\\n){0,2}`, 'm');
-
-/** Matches the `#` before a title, or a title and its `===` underline. */
-const TITLE_MARKUP = /^#{1,6}[ \t]+|^(.+)\r?\n=+[ \t]*(?=[\r\n]|$)/;
-
-type WholeText = Pick<Draft, 'title' | 'fields' | 'body' | 'isWholeText'> & Pick<NewEntry, 'source'>;
-
-const listTemplateLabels = (type: EntryType): string[] => getTypeInfo(type).requiredFields.map(capitalize);
-
-function toWholeText(type: EntryType, content: string, isTemplate = false): WholeText {
-  const templateLabels = isTemplate ? listTemplateLabels(type) : [];
-  const { title, body = '' } = splitContent(content);
-  return { title, fields: {}, body: removeEmptyFields(type, body, templateLabels), isWholeText: true };
-}
-
-/** Parses a title, which is often a heading, and keeps the text below it as written. */
-export function parseMarkdownInput(type: EntryType, text: string): WholeText {
-  const markdown = text.replace(HELP_COMMENT, '').trimStart();
-  const isTemplate = HELP_COMMENT.test(text);
-  // Don't take the first sentence or field for a title that was left empty.
-  const startsWithField = ['context', 'rationale', 'lesson'].includes(readLabelKey(markdown));
-  const [emptyTitle] = startsWithField ? [''] : (/^#{1,6}[ \t]*(?=[\r\n]|$)/.exec(markdown) ?? []);
-  const source = {
-    text: isTemplate ? removeEmptyFields(type, markdown, listTemplateLabels(type)) : markdown,
-    hasTitle: true,
-  };
-  if (emptyTitle === undefined)
-    return { ...toWholeText(type, markdown.replace(TITLE_MARKUP, '$1'), isTemplate), source };
-  return {
-    ...toWholeText(type, `Untitled\n\n${markdown.slice(emptyTitle.length)}`, isTemplate),
-    title: '',
-    source: undefined,
-  };
-}
-
 async function readInputFile(
   type: EntryType,
   title: string | undefined,
@@ -153,9 +114,8 @@ async function readInputFile(
   const markdownSource = title === '-' ? '-' : file;
   if (markdownSource === undefined) return {};
   const text = await readFileOrStdin(markdownSource, io);
-  if (title === undefined || title === '-') return parseMarkdownInput(type, text);
-  // The title came from the command line, so the whole file is the body.
-  return { ...toWholeText(type, `Untitled\n\n${text}`), source: { text, hasTitle: false } };
+  if (title === undefined || title === '-') return parseNewDocument(type, text);
+  return parseNewBody(type, text);
 }
 
 export async function readEntryInput(

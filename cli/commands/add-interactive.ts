@@ -6,18 +6,22 @@ import { shellQuote } from '../../core/base/shell-quote';
 import type { NewEntry } from '../../core/client/operations/change';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import type { Prompter } from '../../core/machine/terminal/prompter';
-import { overrideBodyFields, readBodyFields } from '../../core/markdown/body-fields';
+import { readBodyFields } from '../../core/markdown/body-fields';
 import { hasExplanation } from '../../core/markdown/completeness';
 import { readDraftParts } from '../../core/markdown/draft';
+import {
+  HELP_COMMENT_START,
+  type NewText,
+  parseNewDocument,
+  renderNewDocument,
+} from '../../core/markdown/entry-document';
 import { isPlaceholder } from '../../core/markdown/fields';
-import type { Draft } from '../../core/markdown/model';
 import { capitalize, renderField } from '../../core/text/labels';
 import { editText, writeDraftFile } from '../common/draft-file';
 import { sanitizeLine } from '../common/output';
-import { type AddFlags, HELP_COMMENT_START, parseMarkdownInput } from './add-input';
+import type { AddFlags } from './add-input';
 
-export type EditableEntry = Pick<Draft, 'type' | 'title' | 'fields' | 'body' | 'isWholeText'> &
-  Pick<NewEntry, 'source'>;
+export type EditableEntry = NewText & Pick<NewEntry, 'source'>;
 
 const QUESTIONS: Readonly<Record<string, string>> = {
   context: 'what led to this?',
@@ -27,20 +31,21 @@ const QUESTIONS: Readonly<Record<string, string>> = {
   application: 'what will you do differently?',
 };
 
-/** Renders the text in the form that `--file` reads, with an empty field for each missing one. */
+/** Renders the entry's document with instructions below its title, and an empty field for each missing one. */
 function renderTemplate(entry: EditableEntry): string {
-  const { type, title, fields, body } = overrideBodyFields(entry);
-  const { fields: standardNames, requiredFields } = getTypeInfo(type);
-  const bodyKeys = readBodyFields(type, body).map(({ key }) => key);
-  const paragraphs = [...new Set([...standardNames, ...Object.keys(fields)])]
-    .filter((name) => name in fields || (requiredFields.includes(name) && !bodyKeys.includes(name)))
-    .map((name) => renderField(name, fields[name] ?? ''));
+  const { requiredFields } = getTypeInfo(entry.type);
+  const document = renderNewDocument(entry);
+  const keys = readBodyFields(entry.type, document).map(({ key }) => key);
+  const emptyFields = requiredFields
+    .filter((name) => !keys.includes(name))
+    .map((name) => `${renderField(name, '').trimEnd()} `);
   const advice =
     requiredFields.length === 0
       ? 'Any text below is optional.'
       : 'One sentence below, or in any field, is enough. Empty fields are dropped.';
   const help = `${HELP_COMMENT_START} The first line is the title.\n${advice}\nTo cancel, empty the file, or close it without saving. -->`;
-  return `${[`# ${title}`, help, body?.trimEnd() ?? '', ...paragraphs].join('\n\n').trimEnd()}${paragraphs.length > 0 ? ' ' : '\n'}\n`;
+  const text = document.trimEnd().replace(/^#.*/, (heading) => `${heading.padEnd(2)}\n\n${help}`);
+  return `${[text, ...emptyFields].join('\n\n')}${emptyFields.length > 0 ? '' : '\n'}\n`;
 }
 
 const describeDraft = ({ type }: EditableEntry, file: string): string =>
@@ -60,7 +65,7 @@ export async function addInEditor<T>(
   const document = isWholeDocument(source) ? source : undefined;
   const parse = (text: string): EditableEntry => ({
     type,
-    ...parseMarkdownInput(type, text),
+    ...parseNewDocument(type, text),
     ...(document && { fields, source: { ...document, text } }),
     ...(document?.hasTitle === false && { title: entry.title }),
   });

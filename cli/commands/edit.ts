@@ -14,6 +14,7 @@ import { formatRetractionAdvice } from '../../core/entry/shared-versions';
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
+import { fromEntryDocument, toEntryDocument } from '../../core/markdown/entry-document';
 import { editFile, editText } from '../common/draft-file';
 import { offerToClearFlags } from '../common/flag-offer';
 import {
@@ -141,10 +142,11 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
   const result = await editText(
     {
       fileName: kind === 'rule' ? path.basename(file) : `${kind}.md`,
-      text: kind === 'rule' ? oldText : `${oldText.replaceAll(/\r\n?/g, '\n')}\n`,
+      text: kind === 'rule' ? oldText : toEntryDocument(kind, oldText),
       alternative: `Edit ${location} directly, then run "ctx share --changed" if it was shared.`,
       describeDraft: (draftFile) => `Your text is in ${draftFile}.`,
-      save: (text) => checkout.change({ kind: 'edit', item, text }),
+      save: (text) =>
+        checkout.change({ kind: 'edit', item, text: kind === 'rule' ? text : fromEntryDocument(kind, oldText, text) }),
     },
     flags,
     io,

@@ -1,6 +1,6 @@
 /** Finds comments in Markdown, including entry ID comments. Runs in linear time. */
 
-import { scanBlocks } from '../base/blocks';
+import { type MarkdownBlock, scanBlocks } from '../base/blocks';
 import { blankLooseFence } from '../base/code-fence';
 import { findCodeSpans } from '../text/code-spans';
 import type { Span } from '../text/fields';
@@ -107,4 +107,13 @@ export function parseIdComment(line: string, offset = 0): IdComment | undefined 
   const match = line.includes(ID_PREFIX) ? ID_COMMENT.exec(line) : null;
   if (match === null) return undefined;
   return { id: match[1] ?? '', span: { start: offset + match.index, end: offset + line.length } };
+}
+
+/** Finds the first ID comment that is a block of its own. */
+export function findIdLine(text: string, blocks: readonly MarkdownBlock[]): IdComment | undefined {
+  for (const { kind, depth, start, end } of blocks) {
+    const idComment = kind === 'html' && depth === 0 ? parseIdComment(text.slice(start, end), start) : undefined;
+    if (idComment?.span.start === start) return idComment;
+  }
+  return undefined;
 }

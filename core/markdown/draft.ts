@@ -26,7 +26,7 @@ import { separateTags } from './tags';
  */
 const CONTROL_CHARACTERS = /[\u0000-\u0008\u000B\u000C\u000E-\u001F\u007F-\u009F\u2028\u2029]/g;
 
-const cleanText = (text: string): string =>
+export const cleanText = (text: string): string =>
   normalizeContent(toLf(text.toWellFormed()).replaceAll(CONTROL_CHARACTERS, ''));
 
 const collapseWhitespace = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();

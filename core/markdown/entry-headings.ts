@@ -25,6 +25,8 @@ export function parseHeadingDate(title: string): string | undefined {
   return bracketedDate ?? bareDate;
 }
 
+export const removeHeadingDate = (title: string): string => title.replace(DATE_PREFIX, '');
+
 export interface EntryHeading {
   readonly heading: HeadingBlock;
   /** May be invalid. */

@@ -11,6 +11,11 @@ import { renderIdComment } from './comments';
 import type { Draft } from './model';
 import { hasHeadingEntries } from './parse';
 
+/** Escapes a trailing `#`, which Markdown would treat as the heading's closing sequence. */
+export const escapeTitle = (title: string): string => title.replace(/(^|\s)(#+)$/, '$1\\$2');
+
+export const unescapeTitle = (title: string): string => title.replace(/\\(#+)$/, '$1');
+
 function renderHeadingEntry({ type, title, date, id, body, isWholeText, fields: draftFields }: Draft): string {
   const standardFields = getTypeInfo(type).fields;
   const needsStatus =
@@ -22,8 +27,7 @@ function renderHeadingEntry({ type, title, date, id, body, isWholeText, fields: 
   const paragraphs = [...standardFields, ...customFields].flatMap((name) =>
     fields[name] === undefined ? [] : [renderField(name, fields[name])],
   );
-  // Escape a trailing `#`, which Markdown would treat as the heading's closing sequence.
-  const heading = `## [${date}] ${title.replace(/(^|\s)(#+)$/, '$1\\$2')}`;
+  const heading = `## [${date}] ${escapeTitle(title)}`;
   return [heading, renderIdComment(id), ...(body === undefined ? [] : [body]), ...paragraphs].join('\n\n');
 }
 

@@ -6,6 +6,7 @@ import { type ParsedText, parseText } from './add-drafts';
 import { renderIdComment } from './comments';
 import { diagnose } from './diagnose';
 import { isSeparator } from './entry-bounds';
+import { toLf } from './fields';
 import { applySplice, closeEntry, detectLineEnding } from './insert';
 import type { ContextEntry } from './model';
 import { getEntryHeading, hasHeadingEntries } from './parse';
@@ -60,6 +61,8 @@ export function removeOldTitleCopy(text: string, oldEntry: ContextEntry, newEntr
 export function replaceEntry(source: ParsedText, entry: ContextEntry, id: string, editedText: string): string {
   const { type } = entry;
   const markdown = editedText.trim();
+  // Writing it again could change its line endings, or add a separator.
+  if (markdown === toLf(source.text.slice(entry.span.start, entry.span.end)).trim()) return source.text;
   let { newSource, newEntry } = spliceEntry(source, entry, markdown);
   const isIdImplied = entry.id === undefined && newEntry && getEntryHeading(newEntry) === getEntryHeading(entry);
   if (newEntry !== undefined && newEntry.id === undefined && isIdImplied !== true) {

@@ -9,12 +9,13 @@ import { overrideBodyFields } from '../../markdown/body-fields';
 import { checkDraft, cleanDraft, copyEntryToDraft, formatLocalDate, getParsedTitle } from '../../markdown/draft';
 import { addMetadataFields } from '../../markdown/metadata-fields';
 import type { Draft } from '../../markdown/model';
+import { nestDraft } from '../../markdown/nest-body';
 import { renderDraft } from '../../markdown/render';
 import { getLayout } from '../project/context-file';
 import type { Change, EntryUpdate, NewEntry, Plan, Policy, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 
-/** Cleans the input, and gives it an ID and a date. */
+/** Cleans the input, fits it below an entry's heading, and gives it an ID and a date. */
 function buildDraft(input: NewEntry): Draft {
   const { id = uuid(), fields = {}, questions = [], about = [], replaces = [], ...parts } = input;
   const metadata = {
@@ -23,7 +24,7 @@ function buildDraft(input: NewEntry): Draft {
     replaces: replaces.map(formatReference).join('; '),
   };
   const draft = addMetadataFields({ ...parts, id, fields, date: formatLocalDate(new Date()) }, metadata);
-  return cleanDraft(overrideBodyFields(draft));
+  return nestDraft(cleanDraft(overrideBodyFields(draft)));
 }
 
 /** @throws HubError `invalid` if the entry is incomplete or malformed */

@@ -99,7 +99,7 @@ describe('written text (needs a POSIX shell)', () => {
     },
     'ctx edit': async (title, body) => {
       const { id } = await json<{ id: string }>(author, 'add', 'decision', title, '-m', 'For now.');
-      const script = `head -n 4 "$1" | cat - '${writeTempFile(body)}' > "$1.new" && mv "$1.new" "$1"`;
+      const script = `head -n 2 "$1" | cat - '${writeTempFile(body)}' > "$1.new" && mv "$1.new" "$1"`;
       succeeded(await runWithEditor(script, 'edit', id, '--share'));
     },
     'typing in the file': (title, body) => {
@@ -155,10 +155,9 @@ describe('written text (needs a POSIX shell)', () => {
 
   it('refuses text that would not arrive whole, names the cause, and keeps the draft', async () => {
     for (const [text, cause] of [
-      ['## Options', /heading "## Options"/],
+      ['## [2025-01-01] Other\n\n<!-- ctx:id=other -->', /another entry/],
       ['```\nopen', /unclosed code fence/],
       ['<!--\n## [2025-01-01] Old\n-->', /commented-out entry/],
-      ['---\n\n<!-- note -->', /"<!-- note -->" wouldn't be read/],
     ] as const) {
       const { code, stderr } = await addWithEditor(`# Refused\n\nIt matters.\n\n${text}`);
       assert.equal(code, 65, stderr);
