@@ -6,17 +6,11 @@ import { shellQuote } from '../../core/base/shell-quote';
 import type { NewEntry } from '../../core/client/operations/change';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import type { Prompter } from '../../core/machine/terminal/prompter';
-import { readBodyFields } from '../../core/markdown/body-fields';
 import { hasExplanation } from '../../core/markdown/completeness';
 import { readDraftParts } from '../../core/markdown/draft';
-import {
-  HELP_COMMENT_START,
-  type NewText,
-  parseNewDocument,
-  renderNewDocument,
-} from '../../core/markdown/entry-document';
+import { type NewText, parseNewDocument, renderTemplate } from '../../core/markdown/entry-document';
 import { isPlaceholder } from '../../core/markdown/fields';
-import { capitalize, renderField } from '../../core/text/labels';
+import { capitalize } from '../../core/text/labels';
 import { editText, writeDraftFile } from '../common/draft-file';
 import { sanitizeLine } from '../common/output';
 import type { AddFlags } from './add-input';
@@ -31,21 +25,13 @@ const QUESTIONS: Readonly<Record<string, string>> = {
   application: 'what will you do differently?',
 };
 
-/** Renders the entry's document with instructions below its title, and an empty field for each missing one. */
-function renderTemplate(entry: EditableEntry): string {
-  const { requiredFields } = getTypeInfo(entry.type);
-  const document = renderNewDocument(entry);
-  const keys = readBodyFields(entry.type, document).map(({ key }) => key);
-  const emptyFields = requiredFields
-    .filter((name) => !keys.includes(name))
-    .map((name) => `${renderField(name, '').trimEnd()} `);
+function renderWithHelp(entry: EditableEntry): string {
   const advice =
-    requiredFields.length === 0
+    getTypeInfo(entry.type).requiredFields.length === 0
       ? 'Any text below is optional.'
       : 'One sentence below, or in any field, is enough. Empty fields are dropped.';
-  const help = `${HELP_COMMENT_START} The first line is the title.\n${advice}\nTo cancel, empty the file, or close it without saving. -->`;
-  const text = document.trimEnd().replace(/^#.*/, (heading) => `${heading.padEnd(2)}\n\n${help}`);
-  return `${[text, ...emptyFields].join('\n\n')}${emptyFields.length > 0 ? '' : '\n'}\n`;
+  const lines = ['The first line is the title.', advice, 'To cancel, empty the file, or close it without saving.'];
+  return renderTemplate(entry, lines.join('\n'));
 }
 
 const describeDraft = ({ type }: EditableEntry, file: string): string =>
@@ -73,7 +59,7 @@ export async function addInEditor<T>(
   const result = await editText(
     {
       fileName: `${type}.md`,
-      text: document?.text ?? renderTemplate(entry),
+      text: document?.text ?? renderWithHelp(entry),
       acceptsUnchanged: isComplete,
       alternative: 'Pass the text with -m or --file instead.',
       describeDraft: (file) => describeDraft(entry, file),
@@ -119,7 +105,7 @@ export async function addWithPrompts<T>(
 
 function keepAnswers(entry: EditableEntry, io: ProgramIo): void {
   try {
-    io.stderr(`${sanitizeLine(describeDraft(entry, writeDraftFile(`${entry.type}.md`, renderTemplate(entry))))}\n`);
+    io.stderr(`${sanitizeLine(describeDraft(entry, writeDraftFile(`${entry.type}.md`, renderWithHelp(entry))))}\n`);
   } catch (error) {
     // The answers are still on the screen, and the first error matters more.
     onHubError(() => undefined)(error);

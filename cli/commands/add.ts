@@ -247,13 +247,14 @@ const TYPE_HELP: Readonly<Record<EntryType, TypeHelp>> = {
 
 const SENTENCE_HELP = `
 A title and one sentence are enough: use -m, or any one field. With only a
-title, asks for the fields in a terminal.
+title, asks for the fields in a terminal. In .context, headings move down to fit
+below the entry's own, so "## Rollout" becomes "### Rollout".
 `;
 
 const COMMON_HELP = `
 Input formats (options override fields from the file):
-  --file       A title, a blank line and a body, which is saved as written.
-               Labeled paragraphs such as "${renderField('context', '…')}" are optional
+  --file       Markdown: "# Title", then any text. Sections, and labeled
+               paragraphs such as "${renderField('context', '…')}", are optional
   --json-file  {"title": "…", "context": "…"} (keys match the option names)
 
 Exit codes:

@@ -5,7 +5,7 @@ import type { Command } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
 import type { ProgramIo } from '../../core/base/program-io';
-import type { ShareOutcome } from '../../core/client/operations/change';
+import type { ChangeResult, ShareOutcome } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { isQueuedFromElsewhere, type ProjectItem } from '../../core/client/share-states/project-item';
 import { requireConnection } from '../../core/client/state/connection-file';
@@ -15,6 +15,7 @@ import { readRegularFile } from '../../core/machine/files/regular-file';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
 import { fromEntryDocument, toEntryDocument } from '../../core/markdown/entry-document';
+import { toLf } from '../../core/markdown/fields';
 import { editFile, editText } from '../common/draft-file';
 import { offerToClearFlags } from '../common/flag-offer';
 import {
@@ -139,14 +140,17 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
   const { file, line, text: oldText } = item.location;
   const location = sanitizeLine(`${path.relative(io.cwd, file)}:${line}`);
   const prompter = createPrompter(flags, io);
+  const save = async (document: string): Promise<ChangeResult | undefined> => {
+    const text = kind === 'rule' ? document : fromEntryDocument(kind, oldText, document);
+    return text === toLf(oldText) ? undefined : checkout.change({ kind: 'edit', item, text });
+  };
   const result = await editText(
     {
       fileName: kind === 'rule' ? path.basename(file) : `${kind}.md`,
       text: kind === 'rule' ? oldText : toEntryDocument(kind, oldText),
       alternative: `Edit ${location} directly, then run "ctx share --changed" if it was shared.`,
       describeDraft: (draftFile) => `Your text is in ${draftFile}.`,
-      save: (text) =>
-        checkout.change({ kind: 'edit', item, text: kind === 'rule' ? text : fromEntryDocument(kind, oldText, text) }),
+      save,
     },
     flags,
     io,
@@ -192,10 +196,11 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
 
 const HELP = `
 Opens one of this project's entries or rules in your editor ($VISUAL, $EDITOR or
-Git's core.editor), and saves it if it is valid. An empty or unchanged file
-cancels. If it was shared, asks whether to share the new version. Text that is
-still waiting in the outbox is replaced if you share the edit, and otherwise
-dropped.
+Git's core.editor), and saves it if it is valid. A decision or learning opens as
+a Markdown document, "# Title" and its text, and keeps its ID and date. An empty
+or unchanged file cancels. If it was shared, asks whether to share the new
+version. Text that is still waiting in the outbox is replaced if you share the
+edit, and otherwise dropped.
 
 Examples:
   $ ctx edit 12

@@ -1,10 +1,10 @@
 /** Finds comments in Markdown, including entry ID comments. Runs in linear time. */
 
-import { type MarkdownBlock, scanBlocks } from '../base/blocks';
+import { type HeadingBlock, type MarkdownBlock, scanBlocks } from '../base/blocks';
 import { blankLooseFence } from '../base/code-fence';
 import { findCodeSpans } from '../text/code-spans';
 import type { Span } from '../text/fields';
-import { isInside } from './outline';
+import { findFirstIndexFrom, getHeadingText, isInside } from './outline';
 
 function findCodeRanges(text: string): readonly Span[] {
   return scanBlocks(text).flatMap((block): readonly Span[] => {
@@ -116,4 +116,16 @@ export function findIdLine(text: string, blocks: readonly MarkdownBlock[]): IdCo
     if (idComment?.span.start === start) return idComment;
   }
   return undefined;
+}
+
+/** Finds the ID comment at the end of a heading, or directly below it. */
+export function findHeadingId(
+  text: string,
+  heading: HeadingBlock,
+  blocks: readonly MarkdownBlock[],
+): IdComment | undefined {
+  const index = findFirstIndexFrom(blocks, heading.end);
+  return (
+    parseIdComment(getHeadingText(text, heading), heading.textStart) ?? findIdLine(text, blocks.slice(index, index + 1))
+  );
 }

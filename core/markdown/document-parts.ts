@@ -5,7 +5,7 @@ import { BACKTICK_FENCE } from '../base/code-fence';
 import { HubError } from '../base/errors';
 import { normalizeContent } from '../entry/entry';
 import { renderField } from '../text/labels';
-import { findIdLine, parseIdComment, renderIdComment } from './comments';
+import { findHeadingId, findIdLine, renderIdComment } from './comments';
 import { removeHeadingDate } from './entry-headings';
 import { splitFrontMatter } from './front-matter';
 import { listHeadings } from './nest-body';
@@ -45,8 +45,9 @@ function readSetting(frontMatter: string, name: string): string {
  */
 export function unwrapFrontMatter(text: string): Readonly<Record<'markdown' | 'title' | 'appendix', string>> {
   const parts = splitFrontMatter(text);
+  const firstLine = parts?.frontMatter.split('\n').find((line) => line.trim() !== '' && !line.startsWith('#'));
   // A text can also start with a rule.
-  if (parts === undefined || !/^[\w-]+[ \t]*[:=]/.test(parts.frontMatter.trimStart()))
+  if (parts === undefined || !/^[\w-]+[ \t]*[:=]/.test(firstLine ?? ''))
     return { markdown: text, title: '', appendix: '' };
   const { frontMatter, isToml, body } = parts;
   const fence = (frontMatter.match(/`{3,}/g) ?? []).reduce(
@@ -63,12 +64,10 @@ export function unwrapFrontMatter(text: string): Readonly<Record<'markdown' | 't
 }
 
 /** Finds the heading's title and the ID comment that belongs to it, and where both end. */
-function readHead(text: string, heading: HeadingBlock, blocksBelow: readonly MarkdownBlock[]) {
-  const headingText = getHeadingText(text, heading);
-  const inlineId = parseIdComment(headingText);
-  const idLine = inlineId === undefined ? findIdLine(text, blocksBelow.slice(0, 1)) : undefined;
-  const title = headingText.slice(0, inlineId?.span.start).trimEnd();
-  return { title, id: (inlineId ?? idLine)?.id, end: idLine?.span.end ?? heading.end };
+function readHead(text: string, heading: HeadingBlock, blocks: readonly MarkdownBlock[]) {
+  const { id, span = { start: heading.textEnd, end: heading.end } } = findHeadingId(text, heading, blocks) ?? {};
+  const title = getHeadingText(text, heading).slice(0, span.start - heading.textStart);
+  return { title: title.trimEnd(), id, end: Math.max(heading.end, span.end) };
 }
 
 /**
@@ -85,7 +84,7 @@ export function splitDocument(text: string): DocumentParts | undefined {
     const body = joinParagraphs(markdown, appendix);
     return appendix === '' ? undefined : { title: escapeTitle(settingTitle), body };
   }
-  const { title, id, end } = readHead(markdown, heading, blocks.slice(index + 1));
+  const { title, id, end } = readHead(markdown, heading, blocks);
   const comments = markdown.slice(0, heading.start).trim();
   const body = joinParagraphs(comments, normalizeContent(markdown.slice(end)), appendix);
   return { heading, title: heading.isSetext ? escapeTitle(title) : title, id, body };
@@ -99,7 +98,7 @@ export function splitEntry(text: string): EntryParts {
   const { blocks, headings } = buildOutline(text);
   const [heading] = headings;
   if (heading === undefined || heading !== blocks[0]) throw new HubError('invalid', 'The entry has no heading.');
-  const head = readHead(text, heading, blocks.slice(1));
+  const head = readHead(text, heading, blocks);
   const title = removeHeadingDate(head.title);
   const titleEnd = heading.textStart + head.title.length;
   const rest = text.slice(head.end);

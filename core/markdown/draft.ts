@@ -9,12 +9,13 @@ import { getTypeInfo } from '../entry/entry-types';
 import { type UntrustedEntry, removeInvisible } from '../entry/untrusted-text';
 import { renderField } from '../text/labels';
 import { removeReferenceTitles } from '../text/reference-titles';
-import { readBodyFields, replaceBodyFields } from './body-fields';
+import { readBodyFields, replaceFields } from './body-fields';
 import { removeHtmlComments } from './comments';
 import { hasExplanation } from './completeness';
 import { findCommentedOutEntries, findCommentedOutItems, isSeparator } from './entry-bounds';
 import { toDraftFieldName, isPlaceholder, toLf } from './fields';
 import type { Draft } from './model';
+import { nestDraft } from './nest-body';
 import { isInside, isOpaque, parseRegionMarker } from './outline';
 import { hasHeadingEntries, parseContext } from './parse';
 import { renderDraft } from './render';
@@ -107,7 +108,7 @@ function checkText(textName: string, text: string, type: EntryType): void {
     const [commentedEntry] = findCommentedOutEntries(text, { start: 0, end: text.length }, blocks);
     if (commentedEntry !== undefined) {
       throw createInvalidError(
-        `The ${textName} has a comment with a heading in it, which counts as another, commented-out entry. Remove it.`,
+        `The ${textName} has a comment with a heading in it, which counts as another, commented-out entry. Remove the comment, or the heading's "#" marks.`,
       );
     }
     const marker = blocks.find((block) => parseRegionMarker(block, text) !== undefined);
@@ -250,11 +251,13 @@ export function copyEntryToDraft(entry: UntrustedEntry, localIdentity: Pick<Draf
   const { title, body = '' } = splitContent(stripAllComments(removeInvisible(content)));
   const provenance = `${origin} #${sequence} (${client.replace(/@.*/, '')}, ${timestamp.slice(0, 10)})`;
   // Drop any existing "Copied from" field, which could be forged.
-  const ownText = replaceBodyFields(type, body, ({ key }) => (key === COPIED_FROM_FIELD ? '' : undefined));
+  const ownText = replaceFields(body, readBodyFields(type, body), ({ key }) =>
+    key === COPIED_FROM_FIELD ? '' : undefined,
+  );
   const copiedParts = hasHeadingEntries(type)
     ? { fields: { [COPIED_FROM_FIELD]: provenance }, body: ownText, isWholeText: true }
     : { fields: {}, body: `${renderField(COPIED_FROM_FIELD, provenance)}\n\n${body}` };
-  const draft = cleanDraft({ type, title, ...localIdentity, ...copiedParts });
+  const draft = nestDraft(cleanDraft({ type, title, ...localIdentity, ...copiedParts }));
   checkDraftStructure(draft, (field) => field);
   return draft;
 }

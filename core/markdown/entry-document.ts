@@ -3,17 +3,24 @@
  * move only when it is added to a `.context` file, because the same text may become an ADR. No I/O.
  */
 
-import type { HeadingBlock } from '../base/blocks';
 import { HubError } from '../base/errors';
 import { type EntryType, normalizeContent } from '../entry/entry';
 import { getTypeInfo } from '../entry/entry-types';
 import { capitalize, readLabelKey, renderField } from '../text/labels';
-import { overrideBodyFields, removeEmptyFields } from './body-fields';
+import { overrideBodyFields, readBodyFields, removeEmptyFields } from './body-fields';
 import { renderIdComment } from './comments';
-import { type DocumentParts, joinParagraphs, splitDocument, splitEntry, unwrapFrontMatter } from './document-parts';
+import {
+  type DocumentParts,
+  type EntryParts,
+  joinParagraphs,
+  splitDocument,
+  splitEntry,
+  unwrapFrontMatter,
+} from './document-parts';
 import { cleanText, splitContent } from './draft';
-import { removeHeadingDate } from './entry-headings';
+import { hasBracketedDate, removeHeadingDate } from './entry-headings';
 import { toLf } from './fields';
+import { splitFrontMatter } from './front-matter';
 import type { Draft } from './model';
 import { nestBody } from './nest-body';
 import { hasHeadingEntries } from './parse';
@@ -28,20 +35,36 @@ export interface ParsedDocument extends Omit<NewText, 'type'> {
 }
 
 /** Starts the instructions in a template. */
-export const HELP_COMMENT_START = '<!-- ctx:help';
+const HELP_COMMENT_START = '<!-- ctx:help';
 const HELP_COMMENT = new RegExp(`^${HELP_COMMENT_START}[^<>]*-->(?:\\r?\\n){0,2}`, 'm');
 
 const renderDocument = (title: string, body: string): string => `# ${title}\n\n${body === '' ? '' : `${body}\n`}`;
+
+/** @param promptedFields the fields that get an empty label if they have no value */
+function renderBody(entry: NewText, promptedFields: readonly string[]): string {
+  const { type, fields, body = '' } = overrideBodyFields(entry);
+  const bodyKeys = readBodyFields(type, body).map(({ key }) => key);
+  const names = [...new Set([...getTypeInfo(type).fields, ...Object.keys(fields)])].filter(
+    (name) => (fields[name] ?? '').trim() !== '' || (promptedFields.includes(name) && !bodyKeys.includes(name)),
+  );
+  return joinParagraphs(body.trimEnd(), ...names.map((name) => renderField(name, fields[name] ?? '')));
+}
 
 /**
  * Renders the title, the body and the fields that have values.
  * @throws HubError `invalid` if a field would replace several in the body
  */
-export function renderNewDocument(entry: NewText): string {
-  const { type, title, fields, body = '' } = overrideBodyFields(entry);
-  const names = [...new Set([...getTypeInfo(type).fields, ...Object.keys(fields)])];
-  const paragraphs = names.map((name) => (fields[name]?.trim() ? renderField(name, fields[name]) : ''));
-  return renderDocument(escapeTitle(title), joinParagraphs(body.trimEnd(), ...paragraphs));
+export const renderNewDocument = (entry: NewText): string =>
+  renderDocument(escapeTitle(entry.title), renderBody(entry, []));
+
+/** Renders the document with instructions and with a label for each missing field. Parsing removes both again. */
+export function renderTemplate(entry: NewText, instructions: string): string {
+  const body = renderBody(entry, getTypeInfo(entry.type).requiredFields);
+  const text = renderDocument(
+    escapeTitle(entry.title),
+    joinParagraphs(`${HELP_COMMENT_START} ${instructions} -->`, body),
+  );
+  return body === '' ? `${text}\n` : text;
 }
 
 function readNewText(markdown: string): Pick<DocumentParts, 'title' | 'body'> {
@@ -64,12 +87,14 @@ export function parseNewDocument(type: EntryType, text: string): ParsedDocument 
   const templateLabels = isTemplate ? getTypeInfo(type).requiredFields.map(capitalize) : [];
   const { title, body } = readNewText(cleanText(markdown));
   const sourceText = isTemplate ? removeEmptyFields(type, markdown, templateLabels) : markdown;
+  // An ADR knows more names for a title in front matter.
+  const mayBeRecord = title !== '' || splitFrontMatter(toLf(markdown)) !== undefined;
   return {
     title,
     fields: {},
     body: removeEmptyFields(type, body, templateLabels),
     isWholeText: true,
-    source: title === '' ? undefined : { text: sourceText, hasTitle: true },
+    source: mayBeRecord ? { text: sourceText, hasTitle: true } : undefined,
   };
 }
 
@@ -90,10 +115,21 @@ export function toEntryDocument(type: EntryType, entryText: string): string {
   return renderDocument(title, body);
 }
 
-/** Whether the document has the heading that an entry has in its file, date included, as a script may write it. */
-function hasFileHeading({ heading, title }: DocumentParts, entryHeading: HeadingBlock, entryTitle: string): boolean {
+/** Whether the document starts with a date, as an entry does in its file. A script may write it that way. */
+function hasDatedHeading({ heading, title }: DocumentParts, entry: EntryParts): boolean {
   if (heading === undefined || heading.isSetext || removeHeadingDate(title) === title) return false;
-  return heading.level > 1 || (entryHeading.level === 1 && removeHeadingDate(entryTitle) === entryTitle);
+  if (heading.level > 1) return true;
+  // Otherwise, the date is the start of the title.
+  const isLikeEntry = hasBracketedDate(title) || `# ${title}`.startsWith(entry.prefix);
+  return entry.heading.level === 1 && isLikeEntry && removeHeadingDate(entry.title) === entry.title;
+}
+
+/** Tells a title from the first section of a document whose title was deleted. */
+function hasTitle(document: DocumentParts, entry: EntryParts): boolean {
+  const level = document.heading?.level ?? 1;
+  const isAsInFile =
+    document.id !== undefined || hasDatedHeading(document, entry) || entry.prefix.trim() === '#'.repeat(level);
+  return document.title !== '' && (level === 1 || isAsInFile);
 }
 
 /**
@@ -107,19 +143,15 @@ export function fromEntryDocument(type: EntryType, entryText: string, documentTe
   if (!hasHeadingEntries(type)) return text;
   const entry = splitEntry(toLf(entryText));
   const document = splitDocument(text);
-  const isFileHeading = document !== undefined && hasFileHeading(document, entry.heading, entry.title);
-  const level = document?.heading?.level ?? 1;
-  const isUndated = /^#+\s+$/.test(entry.prefix);
-  // Don't take the first section for a title that was deleted.
-  const isSection =
-    level > 1 && !isFileHeading && document?.id === undefined && !(isUndated && level === entry.heading.level);
-  if (document === undefined || document.title === '' || isSection)
+  if (document === undefined || !hasTitle(document, entry))
     throw new HubError('invalid', `A ${type} needs a title. Start the text with "# " and the title.`);
   if (document.id !== undefined && entry.id !== undefined && document.id !== entry.id)
     throw new HubError('invalid', `The ID can't change. Remove ${renderIdComment(document.id)}.`);
-  const prefix = isFileHeading ? `${'#'.repeat(level)} ` : entry.prefix;
-  const newId = entry.id === undefined && document.id !== undefined ? renderIdComment(document.id) : '';
-  const head = joinParagraphs(prefix + document.title + entry.suffix, newId);
-  const body = nestBody(document.body, isFileHeading ? level : entry.heading.level);
+  const datedLevel = hasDatedHeading(document, entry) ? document.heading?.level : undefined;
+  const prefix = datedLevel === undefined ? entry.prefix : `${'#'.repeat(datedLevel)} `;
+  // `replaceEntry` knows the ID of an entry that has no comment, and checks this one.
+  const addedId = entry.id === undefined && document.id !== undefined ? renderIdComment(document.id) : '';
+  const head = joinParagraphs(prefix + document.title + entry.suffix, addedId);
+  const body = nestBody(document.body, datedLevel ?? entry.heading.level);
   return body === '' ? head : head + entry.gap + body;
 }

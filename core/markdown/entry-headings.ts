@@ -25,6 +25,8 @@ export function parseHeadingDate(title: string): string | undefined {
   return bracketedDate ?? bareDate;
 }
 
+export const hasBracketedDate = (title: string): boolean => DATE_PREFIX.exec(title)?.[1] !== undefined;
+
 export const removeHeadingDate = (title: string): string => title.replace(DATE_PREFIX, '');
 
 export interface EntryHeading {

@@ -2,9 +2,9 @@
 
 import { findLineSpans, type HeadingBlock } from '../base/blocks';
 import { HubError } from '../base/errors';
-import { findIdLine, renderIdComment } from './comments';
+import { findHeadingId, renderIdComment } from './comments';
 import { findContentEnd, isSeparator } from './entry-bounds';
-import { parseHeadingDate } from './entry-headings';
+import { hasBracketedDate } from './entry-headings';
 import { applySplices } from './insert';
 import { findLinkDefinitions } from './link-definitions';
 import type { Draft, Splice } from './model';
@@ -32,26 +32,35 @@ function setLevel(text: string, heading: HeadingBlock, level: number): Splice {
   return { span: { start, end }, text: `${marker} ${escapeTitle(getHeadingText(text, heading).trimEnd())}` };
 }
 
-/** Headings in quotes and lists can't end an entry, and neither can underlined ones, which only move with the others. */
-function moveHeadingsDown(text: string, entryLevel: number): string {
-  const outline = buildOutline(text);
-  // A dated `##` heading starts an entry even below a `#` heading.
-  const hasDate = outline.headings.some((heading) => parseHeadingDate(getHeadingText(text, heading)) !== undefined);
-  const topLevel = Math.max(entryLevel, hasDate ? ENTRY_LEVEL : 1) + 1;
-  if (outline.headings.every(({ level }) => level >= topLevel)) return text;
-  assertSingleEntry(text, outline);
-  const headings = listHeadings(text, outline);
-  const distance = topLevel - headings.reduce((lowest, { level }) => Math.min(lowest, level), MAX_LEVEL);
-  const splices = headings.map((heading) => setLevel(text, heading, heading.level + distance));
-  return applySplices(text, splices);
+/** A heading with an ID is an entry that was pasted in, and not a section. */
+function assertNoEntry(text: string, headings: readonly HeadingBlock[], { blocks }: Outline): void {
+  const advice = 'Give each entry a text of its own, or remove that comment to make it a section of this one.';
+  for (const heading of headings) {
+    const id = findHeadingId(text, heading, blocks)?.id;
+    if (id !== undefined)
+      throw new HubError('invalid', `The text contains another entry, with ${renderIdComment(id)}. ${advice}`);
+  }
 }
 
-/** A heading with an ID is an entry that was pasted in, and not a section. */
-function assertSingleEntry(text: string, { opaqueBlocks }: Outline): void {
-  const id = findIdLine(text, opaqueBlocks)?.id;
-  if (id === undefined) return;
-  const advice = 'Give each entry a text of its own, or remove that comment to make it a section of this one.';
-  throw new HubError('invalid', `The text contains another entry, with ${renderIdComment(id)}. ${advice}`);
+/**
+ * Moves all headings by the same distance, if one of them would end the entry. Those in quotes and lists can't, and
+ * stay. Neither can underlined ones, but they move with the others to keep their rank.
+ * @param entryLevel the level of the heading above the text
+ * @throws HubError `invalid` if the text contains another entry
+ */
+export function moveHeadingsDown(text: string, entryLevel: number): string {
+  const outline = buildOutline(text);
+  // A dated `##` heading starts an entry even below a `#` heading.
+  const endsEntry = (heading: HeadingBlock, level: number): boolean =>
+    level <= entryLevel || (level === ENTRY_LEVEL && hasBracketedDate(getHeadingText(text, heading)));
+  const endingHeadings = outline.headings.filter((heading) => endsEntry(heading, heading.level));
+  if (endingHeadings.length === 0) return text;
+  assertNoEntry(text, endingHeadings, outline);
+  const headings = listHeadings(text, outline);
+  let distance = 1;
+  while (headings.some((heading) => endsEntry(heading, heading.level + distance))) distance++;
+  const splices = headings.map((heading) => setLevel(text, heading, heading.level + distance));
+  return applySplices(text, splices);
 }
 
 /** Below the last visible text, a `---` would cut off the comments and link definitions that follow it. */

@@ -1,7 +1,7 @@
 /** Replaces an entry's Markdown with an edited copy, and preserves all other text. No I/O. */
 
 import { HubError } from '../base/errors';
-import { checkContent } from '../entry/entry';
+import { checkContent, type EntryType } from '../entry/entry';
 import { type ParsedText, parseText } from './add-drafts';
 import { renderIdComment } from './comments';
 import { diagnose } from './diagnose';
@@ -52,6 +52,11 @@ export function removeOldTitleCopy(text: string, oldEntry: ContextEntry, newEntr
   return applySplice(text, { span: { start, end: titleStart + title.length }, text: '' });
 }
 
+const describeLostStart = (type: EntryType, markdown: string): string =>
+  hasHeadingEntries(type) && markdown.startsWith('#')
+    ? `A ${type} whose heading has no date needs a field, such as **Context**, above its first section. Add one, or start with ${FORMAT_HINTS[type]}.`
+    : `The first line no longer starts a ${type}. Use ${FORMAT_HINTS[type]}.`;
+
 /**
  * @param id the entry's stored or derived ID, which it keeps even if its title changes
  * @param editedText has LF line endings
@@ -69,8 +74,7 @@ export function replaceEntry(source: ParsedText, entry: ContextEntry, id: string
     const idComment = `${hasHeadingEntries(type) ? '\n\n' : ' '}${renderIdComment(id)}`;
     ({ newSource, newEntry } = spliceEntry(source, entry, markdown.replace(/$/m, idComment)));
   }
-  if (newEntry === undefined)
-    throw new HubError('invalid', `The first line no longer starts a ${type}. Use ${FORMAT_HINTS[type]}.`);
+  if (newEntry === undefined) throw new HubError('invalid', describeLostStart(type, markdown));
   if ((newEntry.id ?? id) !== id) throw new HubError('invalid', `The ID can't change. Keep ${renderIdComment(id)}.`);
   const problem = findNewProblem(source, newSource);
   if (problem !== undefined) throw new HubError('invalid', problem);

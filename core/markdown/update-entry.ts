@@ -4,9 +4,11 @@ import { HubError } from '../base/errors';
 import type { Span } from '../text/fields';
 import { type ParsedText, parseText } from './add-drafts';
 import { findHiddenTextProblems } from './diagnose';
-import { applySplice, applySplices, detectLineEnding, setTaskState } from './insert';
+import { applySplice, applySplices, closeEntry, detectLineEnding, setTaskState } from './insert';
 import { getBodyIndent, type MetadataFields, setMetadataFields } from './metadata-fields';
 import type { ContextEntry, TaskState } from './model';
+import { moveHeadingsDown } from './nest-body';
+import { hasHeadingEntries } from './parse';
 import { removeOldTitleCopy } from './replace-entry';
 
 export interface Correction {
@@ -58,16 +60,25 @@ function reparse({ source, entry }: EntryInText, text: string): EntryInText {
   return { source: newSource, entry: newEntry };
 }
 
+/** Keeps a heading or a rule in the corrected text from ending the entry. */
+function keepTogether({ source: { text }, entry: { type, span } }: EntryInText, markdown: string): string {
+  const [heading, marker] = /^(#+).*/.exec(markdown) ?? [];
+  if (!hasHeadingEntries(type) || heading === undefined || marker === undefined) return markdown;
+  const nested = heading + moveHeadingsDown(markdown.slice(heading.length), marker.length);
+  const closed = closeEntry(type, nested, text.slice(0, span.start), text.slice(span.end));
+  return nested + closed.slice(nested.length).replaceAll('\n', detectLineEnding(text));
+}
+
 function correctText(original: EntryInText, { oldText, newText }: Correction): EntryInText {
   const { source, entry } = original;
   const span = findUniqueSpan(oldText, source.text, entry);
   const indent = getBodyIndent(entry.type, source.text, entry);
   const lines = newText.trim().split(/\r?\n/);
   const indentedLines = lines.map((line, index) => (index === 0 || line === '' ? line : indent + line));
-  const corrected = reparse(
-    original,
-    applySplice(source.text, { span, text: indentedLines.join(detectLineEnding(source.text)) }),
-  );
+  const textAbove = source.text.slice(entry.span.start, span.start);
+  const textBelow = source.text.slice(span.end, entry.span.end);
+  const markdown = keepTogether(original, textAbove + indentedLines.join(detectLineEnding(source.text)) + textBelow);
+  const corrected = reparse(original, applySplice(source.text, { span: entry.span, text: markdown }));
   const keepsBoundaries =
     corrected.source.document.entries.length === source.document.entries.length &&
     countHiddenTextProblems(corrected.source) === countHiddenTextProblems(source);

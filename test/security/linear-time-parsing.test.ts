@@ -15,11 +15,14 @@ import { toGuideView } from '../../core/guides/guide';
 import { parseSource } from '../../core/import/convert-sources';
 import { parseImportFile } from '../../core/import/parse-file';
 import { describeGuideText, resolvePathTargets } from '../../core/machine/cache-db/path-targets';
+import { overrideBodyFields } from '../../core/markdown/body-fields';
 import { diagnose } from '../../core/markdown/diagnose';
 import { checkDraft, cleanDraft, parseContent } from '../../core/markdown/draft';
+import { fromEntryDocument, parseNewDocument, toEntryDocument } from '../../core/markdown/entry-document';
 import { isPlaceholder } from '../../core/markdown/fields';
 import { insertEntry } from '../../core/markdown/insert';
 import type { Draft } from '../../core/markdown/model';
+import { nestDraft } from '../../core/markdown/nest-body';
 import { parseContext } from '../../core/markdown/parse';
 import { findSecret } from '../../core/protocol/secret-scanner';
 import { parseStrictJson } from '../../core/protocol/strict-json';
@@ -112,6 +115,14 @@ const FUNCTIONS: Readonly<Record<string, (text: string) => unknown>> = {
   'adding a decision': (text) => insertEntry(text, draft('decision')),
   'adding a convention': (text) => insertEntry(text, draft('convention')),
   'copying an entry': (text) => checkDraft(cleanDraft(draft('decision', parseContent('decision', text)))),
+  'reading a new document': (text) => {
+    const parsed = parseNewDocument('decision', `---\na: ${text.slice(0, text.length / 4)}\n---\n${text}`);
+    nestDraft(overrideBodyFields(draft('decision', { ...parsed, fields: { status: '' } })));
+  },
+  "editing an entry's document": (text) => {
+    const entryText = `## [2026-01-01] ${text}`;
+    fromEntryDocument('decision', entryText, `${toEntryDocument('decision', entryText)}\n## a`);
+  },
   'importing a decision record': (text) => parseImportFile('doc/adr/0001-x.md', `# 1. X\n\n${text}`),
   'importing what was decided': (text) => parseImportFile('doc/adr/0001-x.md', `# 1. X\n\n## Decision\n\n${text}`),
   'reading a replacement': (text) =>

@@ -40,6 +40,8 @@ export const WORST_TEXTS: Readonly<Record<string, SizedText>> = {
   headings: run('# x\n'),
   'white space before no reason': run(' ', 'Chosen option: a'),
   'stars in a row of a table': run('*', '| a'),
+  'empty fields between sections': run('**Context**:\n\n## a\n\nb\n---\n\n', '# a\n\n'),
+  'rules between comments at the end': run('\n---\n<!-- a -->', '# a\n\nb\n', ''),
   underlines: run('\n---', 'x'),
   'tags of one task': run('#t ', '- [ ] '),
   'joiners that join nothing': run('\u200d'),

@@ -79,9 +79,12 @@ describe('an agent', () => {
 
   it('shares the correction of a shared entry, unless that would create a second entry', async () => {
     const id = await idOf('Store timestamps in UTC');
-    for (const new_text of ['Yes\n\n## [2026-01-02] Another', 'Yes\n\n<!-- no end']) {
+    for (const [new_text, problem] of [
+      ['Yes\n\n## [2026-01-02] Another\n\n<!-- ctx:id=another -->', /contains another entry/],
+      ['Yes\n\n<!-- no end', /would end the entry early or merge it/],
+    ] as const) {
       const two = { id, old_text: 'UTC has no clock changes', new_text };
-      assert.match(await agent.refusal('update_team_entry', two), /would end the entry early or merge it/);
+      assert.match(await agent.refusal('update_team_entry', two), problem);
     }
     const change = { old_text: 'UTC has no clock changes', new_text: 'UTC never changes its clock', holds: true };
     assert.match(await update('Store timestamps in UTC', change), /Readers will receive the change\./);

@@ -153,6 +153,34 @@ describe('written text (needs a POSIX shell)', () => {
     });
   }
 
+  it('keeps the sections of a document in the entry, however it is written', async () => {
+    const ways: Readonly<Record<string, Write | undefined>> = {
+      ...WAYS_FOR_ANY_TYPE,
+      'ctx edit': WAYS['ctx edit'],
+      'a field': (title, body) => output(author, 'add', 'decision', title, '--context', body, '--share'),
+      JSON: (title, body) =>
+        output(author, 'add', 'decision', '--json-file', writeTempFile(JSON.stringify({ title, body })), '--share'),
+      'a title and a file': (title, body) =>
+        output(author, 'add', 'decision', title, '--file', writeTempFile(body), '--share'),
+    };
+    const code = '```sh\n## drain first\n```';
+    for (const [way, write] of Object.entries(ways)) {
+      await write?.(`Sections through ${way}`, `It matters.\n\n## Rollout\n\n${code}`, 'decision');
+      const { content = '' } = await readShared(`Sections through ${way}`);
+      assert.ok(content.includes(`It matters.\n\n### Rollout\n\n${code}`), `${way}: ${content}`);
+    }
+  });
+
+  it('takes an entry as it is in its file from a script that serves as the editor', async () => {
+    await output(author, 'add', 'decision', 'Scripted', '-m', 'For now.', '--id', 'scripted');
+    const entry = '## [2025-04-01] Rewritten\n\n<!-- ctx:id=scripted -->\n\nFor good.';
+    const edit = async (): Promise<string> =>
+      succeeded(await runWithEditor(`cp '${writeTempFile(entry)}' "$1"`, 'edit', 'scripted')).stdout;
+    assert.match(await edit(), /Saved decision/);
+    assert.equal(author.read('DECISIONS.md'), FILE.replace(NEIGHBOR, `${entry}\n\n---\n\n${NEIGHBOR}`));
+    assert.match(await edit(), /Nothing was changed/);
+  });
+
   it('refuses text that would not arrive whole, names the cause, and keeps the draft', async () => {
     for (const [text, cause] of [
       ['## [2025-01-01] Other\n\n<!-- ctx:id=other -->', /another entry/],
