@@ -43,6 +43,8 @@ for (const [release, checkCount] of [
   ['cfabd05', 40],
   // Erased lines, withdrawn drafts, mirrors with guides and their holds, and a browser's session.
   ['19596d6', 32],
+  // Mirrors that nodes share, a takeover, holds and releases, and sign-outs.
+  ['4a09717', 26],
 ] as const)
   describe(`data of release ${release}`, () => {
     let releasePorts: (() => void) | undefined;

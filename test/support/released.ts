@@ -32,6 +32,7 @@ const RELEASES = [
   'ca7918b',
   'cfabd05',
   '19596d6',
+  '4a09717',
 ] as const;
 /** The releases to run beside this version. The oldest needs a process for each command, so only the campaign runs it. */
 export const MIXED_RELEASES = RELEASES.slice(scaled(1, 0));
