@@ -34,8 +34,8 @@ const RELEASES = [
   '19596d6',
   '4a09717',
 ] as const;
-/** The releases to run beside this version. Each one takes time, so only the campaign runs those before the last five. */
-export const MIXED_RELEASES = RELEASES.slice(scaled(-5, 0));
+/** The releases to run beside this version. The oldest needs a process for each command, so only the campaign runs it. */
+export const MIXED_RELEASES = RELEASES.slice(scaled(1, 0));
 export const RELEASES_BEFORE_RULES = ['21d5981', 'a40b16b'] as const;
 export type Release = (typeof RELEASES)[number];
 
