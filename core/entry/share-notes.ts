@@ -4,7 +4,7 @@ import { renderLabel } from '../text/labels';
 import { getPersonName } from './entry';
 import type { EntryType } from './entry-types';
 import type { HeldState } from './held-files';
-import type { NewerVersion, ShareState } from './share-state';
+import type { NewerVersion, RevertedText, ShareState } from './share-state';
 import { formatBranch } from './stage-notes';
 import { renderFencedEntry, toSafeName, toSingleLine } from './untrusted-text';
 
@@ -60,6 +60,17 @@ const NOTES_BY_STATE: Readonly<Partial<Record<ShareState, ShareNote>>> = {
   retracted: { label: 'retracted', text: "Retracted, so other projects can't read it." },
 };
 
+const REVERT_LABELS: Readonly<Record<RevertedText, string>> = {
+  earlier: 'reverted in Git',
+  retracted: 'retracted text is back',
+};
+
+/** Says in a few words why the file lacks a newer version. */
+export function getBehindLabel({ revertedTo, merged }: Pick<NewerVersion, 'revertedTo' | 'merged'> = {}): string {
+  if (revertedTo !== undefined) return REVERT_LABELS[revertedTo];
+  return merged === true ? 'pull to update' : 'not in your files yet';
+}
+
 const describeChangedSource = (file: string): ShareNote => ({
   label: 'source changed',
   text: `This copy is behind ${toSingleLine(file)}. Read that file, or run "ctx import --changed".`,
@@ -82,6 +93,10 @@ export function getShareNote(entry: ShareFields & { readonly type?: EntryType })
     text: text + ending,
     summary: text,
   });
+  if (state === 'behind' && version.revertedTo === 'retracted')
+    return note(REVERT_LABELS.retracted, '. Retracted text is back in this file. Restore the newer version.');
+  if (state === 'behind' && version.revertedTo === 'earlier')
+    return note(REVERT_LABELS.earlier, ', which was reverted in Git. Other projects still see it.');
   if (state === 'unmerged') return note('change never merged', ', but that was never merged.');
   if (state === 'diverged') return note('edited on both sides', '. This checkout has another edit.');
   return note(

@@ -18,6 +18,9 @@ export type ShareState =
   | 'unmerged'
   | 'retracted';
 
+/** The text that a revert has brought back. No pull or merge will then bring the newer version. */
+export type RevertedText = 'earlier' | 'retracted';
+
 /** The newest shared version of an entry whose file has other text. For `--json`, see `toNewerVersionJson`. */
 export interface NewerVersion {
   readonly id: string;
@@ -25,6 +28,8 @@ export interface NewerVersion {
   readonly sequence?: number | undefined;
   /** Whether the default branch had this version at the last fetch. Absent if Git can't tell. */
   readonly merged?: boolean | undefined;
+  /** Set if this branch or the default branch has gone back from this version to the file's text. */
+  readonly revertedTo?: RevertedText | undefined;
   // The remaining fields are absent if this machine hasn't received the version.
   readonly client?: string | undefined;
   readonly received_at?: string | undefined;
@@ -44,6 +49,8 @@ export interface Evidence {
   readonly isBasedOnNewest: boolean;
   /** Where Git has the newest version. Absent if Git can't tell, or the version isn't from this repository's files. */
   readonly location?: 'default branch' | 'elsewhere' | 'nowhere' | undefined;
+  /** See {@link NewerVersion}. */
+  readonly revertedTo?: RevertedText | undefined;
 }
 
 export interface StateFacts extends Evidence {

@@ -102,7 +102,8 @@ function listReasons<E extends ReviewedEntry>(
 function listShareReasons(entry: ReviewedEntry): readonly (readonly [number, string])[] {
   if (entry.share_state === 'edited' && entry.mirrored !== true)
     return [[1, 'Edited since it was shared. Run "ctx share --changed" to share the new version.']];
-  const needsDecision = entry.share_state === 'unmerged' || entry.share_state === 'diverged';
+  const isReverted = entry.newer_version?.revertedTo !== undefined;
+  const needsDecision = isReverted || entry.share_state === 'unmerged' || entry.share_state === 'diverged';
   return needsDecision ? [[0, getShareNote(entry)?.text ?? '']] : [];
 }
 

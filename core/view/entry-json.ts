@@ -46,9 +46,9 @@ const toTextJson = ({ title, content, declaredStage }: VersionText): ReleasedTex
 /** Serializes `newer_version`. */
 export function toNewerVersionJson(version: NewerVersion | undefined): object | undefined {
   if (version === undefined) return undefined;
-  const { id, sequence, client, received_at, merged, draft, declaredStage, title, content } = version;
+  const { id, sequence, client, received_at, merged, revertedTo, draft, declaredStage, title, content } = version;
   const standing = declaredStage && toStanding(declaredStage);
-  return { id, sequence, client, received_at, merged, draft, standing, title, content };
+  return { id, sequence, client, received_at, merged, reverted_to: revertedTo, draft, standing, title, content };
 }
 
 /**

@@ -1,7 +1,7 @@
 /** The share state of local entries, which the extension sends to the language server after each change. */
 
 import type { EntryType } from '../../core/entry/entry';
-import { formatVersionName, getShareNote } from '../../core/entry/share-notes';
+import { formatVersionName, getBehindLabel, getShareNote } from '../../core/entry/share-notes';
 import { getUnsavedState, type NewerVersion, type ShareState } from '../../core/entry/share-state';
 import { formatDraftNote } from '../../core/entry/stage-notes';
 
@@ -71,7 +71,7 @@ export function lensTitle(share: SavedShare | undefined, sha256: string): string
     rejected: 'Share again · rejected',
     shared: `Shared as ${formatEntryName(share)}${share?.newest?.draft === undefined ? '' : ' · draft'}`,
     edited: `Share again · changed since ${formatEntryName(share)}`,
-    behind: `${newerTitle} · ${share?.newerVersion?.merged === true ? 'pull to update' : 'not in your files yet'}`,
+    behind: `${newerTitle} · ${getBehindLabel(newerVersion)}`,
     diverged: `Conflicts with ${name}`,
     deleted: 'Deleted',
     unmerged: `Never merged: ${newerVersion === undefined ? formatEntryName(share) : name}`,
@@ -105,8 +105,9 @@ export function buildLensCommands(
   if (share?.newerVersion === undefined || state === 'edited') return [{ ...shareCommand, title, tooltip }];
   const { id, title: versionTitle = '' } = share.newerVersion;
   const entry = { type: share.type, origin: project, id, number: share.number, title: versionTitle };
+  const canOverwrite = state !== 'behind' || share.newerVersion.revertedTo === 'earlier';
   return [
     { title, tooltip, command: 'ctxHub.feed.openEntry', arguments: [{ source: root, entry }] },
-    ...(state === 'behind' ? [] : [{ ...shareCommand, title: 'Overwrite with My Version' }]),
+    ...(canOverwrite ? [{ ...shareCommand, title: 'Overwrite with My Version' }] : []),
   ];
 }

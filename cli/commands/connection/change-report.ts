@@ -10,6 +10,7 @@ import { removeStaleWarning } from '../../../core/client/share-states/version-ba
 import type { PublishedEntry } from '../../../core/entry/entry';
 import { getEntryKind } from '../../../core/entry/entry-kind';
 import { getShareNote } from '../../../core/entry/share-notes';
+import type { RevertedText } from '../../../core/entry/share-state';
 import { getFirstNumber, isOwnRetraction } from '../../../core/entry/shared-versions';
 import { formatBranchSuffix, formatDraftState } from '../../../core/entry/stage-notes';
 import { findFinishedState, getDeclaredStage } from '../../../core/entry/status';
@@ -92,6 +93,12 @@ function withNewerVersion(item: ProjectItem): ListedEntry {
   return { ...item, details: [`${note.summary}.${readHint}`] };
 }
 
+function withRestoreAdvice(item: ProjectItem): ListedEntry {
+  const { details = [] } = withNewerVersion(item);
+  const advice = 'Put that version back in the file, and commit it. If the old text has a secret, rotate the secret.';
+  return { ...item, details: [...details, advice] };
+}
+
 function withAnswers(item: ProjectItem): ListedEntry {
   const { details = [] } = withNewerVersion(item);
   const sequence = item.versions.at(-1)?.sequence;
@@ -122,7 +129,10 @@ export function formatChangeLines(
   const otherCorrected = corrected.filter(({ versions }) => !isOwnRetraction(versions));
   const deleted = select('deleted').filter(({ hasUnsharedEdit }) => !hasUnsharedEdit);
   const unconfirmed = select('behind').filter(lacksOnlyWarning);
-  const behind = select('behind').filter((item) => !lacksOnlyWarning(item));
+  const selectBehind = (revertedTo: RevertedText | undefined): ProjectItem[] =>
+    select('behind').filter((item) => !lacksOnlyWarning(item) && item.newerVersion?.revertedTo === revertedTo);
+  const behind = selectBehind(undefined);
+  const reverted = selectBehind('earlier');
   const merged = behind.filter(({ newerVersion }) => newerVersion?.merged === true);
   const unmergedYet = behind.filter(({ newerVersion }) => newerVersion?.merged !== true);
   const neverShared = select('local').filter(({ isLocalGuideline }) => isLocalGuideline !== true);
@@ -131,6 +141,10 @@ export function formatChangeLines(
   return [
     ...conflicts.flatMap((conflict) => ['', sanitizeLine(conflict)]),
     ...overshared.flatMap((entry) => ['', sanitizeLine(describeOversharedEntry(entry))]),
+    ...formatSection(
+      'Retracted text is back in your files, and in Git once committed. Readers keep the corrected version.',
+      selectBehind('retracted').map(withRestoreAdvice),
+    ),
     ...formatSection(formatHeading('Changed since they were shared:', 'ctx share --changed'), edits.map(toEditRow)),
     ...formatSection(
       'Replaced here, but still current for readers. To share both, share the replacement:',
@@ -155,6 +169,10 @@ export function formatChangeLines(
     ...formatSection(
       `Retracted on another machine. If your text is safe to share: ctx share --id ${formatId(otherCorrected)} --replace`,
       otherCorrected,
+    ),
+    ...formatSection(
+      `Reverted in Git, but readers still have the newer version. To share your text: ctx share --id ${formatId(reverted)} --replace`,
+      reverted.map(withNewerVersion),
     ),
     ...formatSection(formatHeading('Marked as not confirmed for readers:', 'ctx review'), unconfirmed),
     ...formatSection(

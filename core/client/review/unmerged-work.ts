@@ -19,6 +19,7 @@ type Finding = ReviewFinding<EntryView>;
 function describeDisagreement(entry: EntryView, newest: StoredEntry | undefined): Finding[] {
   const { id, number = id, share_state: state, newer_version: newerVersion } = entry;
   if (state !== 'behind' || newerVersion?.merged === true || newest === undefined) return [];
+  if (newerVersion?.revertedTo !== undefined) return [];
   if (newest.meta?.draft !== undefined || getProvenance(newest).source !== 'no file') return [];
   const followCommand =
     newerVersion?.declaredStage === 'obsolete' ? shellCommand`ctx delete ${number}` : shellCommand`ctx edit ${number}`;

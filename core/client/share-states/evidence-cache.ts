@@ -18,7 +18,7 @@ interface CacheRecord {
 }
 
 /** Earlier versions of ctx share the file. Raise this when the same inputs give another result. */
-const EVIDENCE_VERSION = 3;
+const EVIDENCE_VERSION = 4;
 
 export class EvidenceCache {
   private readonly file: SignedFile;

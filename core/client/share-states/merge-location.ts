@@ -100,6 +100,29 @@ export class MergeLocator {
     return isElsewhere ? 'elsewhere' : this.locateUnseen(item);
   }
 
+  /** Whether this branch or the default branch has gone back from the newest version to the file's text. */
+  async isReverted(item: ItemFacts & { readonly content: string }): Promise<boolean> {
+    const { isNewest } = this.createMatchers(item);
+    const isFileText = this.createFileMatcher(item);
+    const branch = await this.findBranch();
+    const incomingTexts = branch && (await this.history.listTexts(item, [branch.ref, '^HEAD']));
+    if (branch !== undefined && incomingTexts?.some(isNewest) === true) {
+      const tip = await this.history.readTipText(item, branch.ref);
+      return typeof tip === 'object' && isFileText(tip.text);
+    }
+    const texts = (await this.history.listTexts(item, [])) ?? [];
+    const newestIndex = texts.findIndex(isNewest);
+    return newestIndex !== -1 && newestIndex < texts.findLastIndex(isFileText);
+  }
+
+  /** Whether this branch had the file's text before it had any version that readers can see. */
+  async precedesReadableVersions(item: ItemFacts & { readonly content: string }): Promise<boolean> {
+    const { isNewest, isOlder } = this.createMatchers(item);
+    const texts = (await this.history.listTexts(item, [])) ?? [];
+    const firstIndex = texts.findLastIndex((text) => isNewest(text) || isOlder(text));
+    return firstIndex !== -1 && firstIndex < texts.findLastIndex(this.createFileMatcher(item));
+  }
+
   /**
    * Whether the file has the default branch's text, and that is what a review has made of the newest version. After a
    * squash or rebase, no merged commit has that version's text.
@@ -110,8 +133,7 @@ export class MergeLocator {
     const { isNewest, isOlder } = this.createMatchers(item);
     const branch = await this.findBranch();
     if (branch === undefined || newest === undefined || item.versions.some(({ redacted }) => redacted)) return false;
-    const isFileText = (text: string): boolean =>
-      history.removeFormatting(text) === history.removeFormatting(item.content);
+    const isFileText = this.createFileMatcher(item);
     const tip = await history.readTipText(item, branch.ref);
     if (typeof tip !== 'object' || !isFileText(tip.text) || !(await this.isFromBranch(item, true))) return false;
     const merged = await history.listCommits(item, [branch.ref]);
@@ -182,6 +204,11 @@ export class MergeLocator {
   });
 
   private readonly listOtherWorktrees = lazy(() => listOtherWorktrees(this.root));
+
+  private createFileMatcher({ content }: { readonly content: string }): (text: string) => boolean {
+    const plainText = this.history.removeFormatting(content);
+    return (text) => this.history.removeFormatting(text) === plainText;
+  }
 
   private createMatchers({ versions }: ItemFacts) {
     const normalize = (text: string): string => this.history.removeFormatting(removeStaleWarning(text));

@@ -71,6 +71,7 @@ export const isLeftToMirror = ({ isMirrored, state }: Pick<ProjectItem, 'isMirro
 /** Whether the user has to act on an item's state. A draft needs nothing, and `ctx review` lists colleagues' unmerged work. */
 export function isOwnBusiness({ state, draft, newerVersion, isColleagues }: ProjectItem): boolean {
   if (state === 'unmerged') return draft === undefined && isColleagues !== true;
+  if (newerVersion?.revertedTo !== undefined) return true;
   return state !== 'behind' || newerVersion?.draft === undefined || newerVersion.merged === true;
 }
 

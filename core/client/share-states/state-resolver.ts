@@ -7,6 +7,7 @@ import { onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import { getPersonName, getTitle, type PublishedEntry, type StoredEntry } from '../../entry/entry';
 import { type Evidence, getShareState, MERGE_WAIT_MS, type NewerVersion } from '../../entry/share-state';
+import { isPlaceholder } from '../../entry/shared-versions';
 import { getDeclaredStage } from '../../entry/status';
 import { isOnDefaultBranch } from '../../git/default-branch';
 import { sha256Hex } from '../../machine/files/sha256';
@@ -127,11 +128,10 @@ export class StateResolver {
     );
     if (evidence.match === 'withheld') return this.toItemState(item, IDENTICAL, 0, true);
     // Retracted text is never sent again, so it isn't an edit, even if there is nothing left to pull.
-    if (isRetractedText && evidence.isBasedOnNewest) {
-      if (evidence.location === 'default branch') return this.toItemState(item, IDENTICAL, 0, true);
-      evidence = { ...evidence, isBasedOnNewest: false };
-    }
-    if (!isRetractedText && (await this.replacesDraft({ ...item, content }, evidence, inputs)))
+    if (isRetractedText && (evidence.isBasedOnNewest || evidence.revertedTo !== undefined))
+      evidence = { ...evidence, isBasedOnNewest: false, revertedTo: 'retracted' };
+    const mayBeSent = !isRetractedText && evidence.revertedTo !== 'retracted';
+    if (mayBeSent && (await this.replacesDraft({ ...item, content }, evidence, inputs)))
       evidence = { match: 'none', isBasedOnNewest: true };
     if (evidence.location === undefined || evidence.location === 'default branch' || !mayBeOverdue)
       return this.toItemState(item, evidence, 0);
@@ -180,6 +180,8 @@ export class StateResolver {
     if (versions.slice(-1).some(isMatch)) return IDENTICAL;
     const isOlderVersion = versions.some(isMatch);
     if (!isOlderVersion && (await this.hasUnseenBase(item))) return { match: 'withheld', isBasedOnNewest: false };
+    if (!isOlderVersion && (await this.isUnseenFirstVersion({ ...item, content })))
+      return { match: 'older', isBasedOnNewest: false, revertedTo: 'retracted' };
     const mayBeReviewed = !isOlderVersion && this.texts.getDraft(versions.at(-1)) === undefined;
     const isBasedOnNewest =
       (await this.comparer.isBasedOnNewest(item, isOlderVersion)) ||
@@ -191,7 +193,18 @@ export class StateResolver {
     const [newestText = ''] = versions.slice(-1).map((version) => this.texts.getContent(version));
     const mayBeMerged = (isOlderVersion || !isBasedOnNewest) && removeStaleWarning(newestText) !== content;
     const location = mayBeMerged ? await this.locator.locateEdit(item) : undefined;
-    return { match: isOlderVersion ? 'older' : 'none', isBasedOnNewest, location };
+    const mayBeReverted = isOlderVersion && mayBeMerged && !isBasedOnNewest && location !== 'elsewhere';
+    const isReverted = mayBeReverted && (await this.locator.isReverted({ ...item, content }));
+    const match = isOlderVersion ? 'older' : 'none';
+    return { match, isBasedOnNewest, location, ...(isReverted && { revertedTo: 'earlier' }) };
+  }
+
+  /** Of a first version that was retracted before this folder received it, only Git has the text. */
+  private async isUnseenFirstVersion(item: ItemFacts & { readonly content: string }): Promise<boolean> {
+    const [first] = item.versions;
+    if (first === undefined) return false;
+    const isUnseen = isPlaceholder(first) || this.comparer.unseenIds.has(first.supersedes ?? '');
+    return isUnseen && this.locator.precedesReadableVersions(item);
   }
 
   /**
@@ -263,6 +276,9 @@ export class StateResolver {
     const hasNewerVersion = state === 'behind' || state === 'diverged' || (state === 'unmerged' && isInFile);
     const newerVersion = hasNewerVersion ? this.findNewerVersion(item, evidence) : undefined;
     const { client, meta } = (evidence === IDENTICAL ? undefined : newest && this.texts.get(newest)) ?? {};
+    // A reverted draft never counted, so readers have lost nothing.
+    const isRevertedDraft = evidence.revertedTo === 'earlier' && meta?.draft !== undefined;
+    const revertedTo = state === 'behind' && !isRevertedDraft ? evidence.revertedTo : undefined;
     return {
       ...item,
       ...(client !== undefined && {
@@ -272,13 +288,14 @@ export class StateResolver {
       ...(this.isMirrored && { isMirrored: true as const }),
       state,
       hasUnsharedEdit: evidence.match !== 'newest' && evidence.isBasedOnNewest && state !== 'behind',
-      newerVersion:
-        newerVersion &&
-        toNewerVersion(
+      newerVersion: newerVersion && {
+        ...toNewerVersion(
           newerVersion,
           this.texts.get(newerVersion),
           newerVersion === newest || this.isMirrored ? evidence.location : undefined,
         ),
+        ...(revertedTo !== undefined && { revertedTo }),
+      },
       rejection: state === 'rejected' ? rejection?.error.message : undefined,
     };
   }

@@ -8,11 +8,11 @@ import { sendOutbox } from '../../../../core/client/outbox/send-outbox';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { ensureHubFolder } from '../../../../core/client/state/hub-folder';
 import { filesWith } from '../../../support/files-with';
-import { commit, edit, git } from '../../../support/git';
+import { clone, commit, edit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { ctx, hasGit, removeTempDirs, tempDir } from '../../../support/processes';
-import { type CliProject, logOf, projectAt } from '../../../support/projects';
-import { createTwoClones, output } from '../../../support/two-clones';
+import { type CliProject, connect, logOf, projectAt } from '../../../support/projects';
+import { createTwoClones, json, type ListedEntry, output } from '../../../support/two-clones';
 
 describe('an entry that was retracted on another machine (needs Git)', () => {
   let hub: HubProcess;
@@ -195,6 +195,60 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
       assert.doesNotMatch(readTexts(), /1234/);
     });
   }
+
+  it('is reported as back in the file after a revert, in every clone', async () => {
+    const { ada, bob, remote, id } = await setUp();
+    await output(ada, 'retract', id);
+    edit(ada, 'DECISIONS.md', 'thirty seconds', 'a while');
+    await output(ada, 'share', '--id', id);
+    commit(ada);
+    git(ada, 'push', '-q');
+    const assertBack = async (project: CliProject): Promise<void> => {
+      await output(project, 'sync');
+      const status = await output(project, 'status');
+      assert.match(status, /: connected\n[^]*Retracted text is back in your files, and in Git[^]*Payment timeout/);
+      assert.doesNotMatch(status, /once it is merged|git pull|ctx share --changed/);
+      assert.match(await output(project, 'show', id), /Retracted text is back in this file/);
+      const [entry] = (await json<{ states: ListedEntry[] }>(project, 'status')).states;
+      assert.deepEqual([entry?.share_state, entry?.newer_version?.reverted_to], ['behind', 'retracted']);
+    };
+    git(ada, 'revert', '--no-edit', 'HEAD');
+    await assertBack(ada);
+    git(ada, 'push', '-q');
+    await assertBack(ada);
+    assert.match(await output(ada, 'agent'), /Retracted text is back in this file/);
+    git(bob, 'fetch', '-q');
+    await assertBack(bob);
+    git(bob, 'pull', '-q');
+    await assertBack(bob);
+    // This clone has never received the retracted version.
+    const cy = clone(remote);
+    await connect(cy, hub, ['--client', `cy@shop${count}`]);
+    await assertBack(cy);
+    await output(cy, 'share', '--changed');
+    assert.doesNotMatch(readTexts(), /thirty/);
+
+    git(ada, 'revert', '--no-edit', 'HEAD');
+    assert.match(await output(ada, 'status'), /: up to date$/m);
+  });
+
+  it('promises no pull either if the default branch has reverted to text that was never retracted', async () => {
+    const { ada, bob, id } = await setUp();
+    edit(ada, 'DECISIONS.md', 'thirty seconds', 'a while');
+    await output(ada, 'share', '--changed');
+    commit(ada);
+    git(ada, 'push', '-q');
+    git(bob, 'fetch', '-q');
+    assert.match(await output(bob, 'status'), /Run "git pull"/);
+    git(ada, 'revert', '--no-edit', 'HEAD');
+    git(ada, 'push', '-q');
+    git(bob, 'fetch', '-q');
+    const status = await output(bob, 'status');
+    assert.match(status, new RegExp(`^Reverted in Git, .* ctx share --id ${id} --replace$`, 'm'));
+    assert.doesNotMatch(status, /once it is merged|git pull|Retracted/);
+    await output(bob, 'share', '--id', id, '--replace');
+    assert.match(await output(bob, 'status'), /: up to date$/m);
+  });
 
   it('also rejects the versions that were queued after an edit of text that arrived only through Git', async () => {
     const { ada } = await pullRetractedEdit();
