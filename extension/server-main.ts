@@ -30,6 +30,7 @@ import { classifyContextFile, getScanType, type ContextFileKind } from './langua
 import {
   getCompletions,
   getDiagnostics,
+  getJoinActions,
   getQuickFixes,
   getFoldingRanges,
   getCodeLenses,
@@ -182,6 +183,7 @@ connection.onCodeAction(async (params) => {
   const today = formatLocalDay(new Date());
   return [
     ...ruleActions,
+    ...getJoinActions(editable.text, editable.document, range),
     ...getQuickFixes(editable.text, editable.document, range, editor.hasEditSnippets),
     ...(editor.isExtension ? getShareActions(editable.text, editable.document, range) : []),
     ...getReviewActions(editable.text, editable.document, range, today),

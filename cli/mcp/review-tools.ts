@@ -10,7 +10,7 @@ import { reviewProject } from '../../core/client/review/review';
 import { utf8Length } from '../../core/entry/entry';
 import { compareNewestFirst } from '../../core/entry/entry-time';
 import { getShareNote } from '../../core/entry/share-notes';
-import { formatBranch, formatDraftName, WITHDRAWAL_NOTE } from '../../core/entry/stage-notes';
+import { formatBranch, formatDraftName, NO_DRAFTS_NOTICE, WITHDRAWAL_NOTE } from '../../core/entry/stage-notes';
 import { isRetiredWithoutSuccessor, getDeclaredStage } from '../../core/entry/status';
 import { escapeLine, wrapInFence, renderFencedEntry, toSingleLine } from '../../core/entry/untrusted-text';
 import { findSecret } from '../../core/protocol/secret-scanner';
@@ -204,8 +204,9 @@ export function describeUnsent({ outcome, held, version }: StepResult): string {
 
 export function describeDraft({ version, warning }: StepResult): string {
   const branch = version?.meta?.draft;
-  if (warning !== undefined) return ` ${warning}`;
-  return branch === undefined ? '' : ` It is a draft until ${branch === '' ? 'it' : formatBranch(branch)} is merged.`;
+  const warningNote = warning === undefined ? '' : ` ${warning}`;
+  if (branch === undefined || warning === NO_DRAFTS_NOTICE) return warningNote;
+  return ` It is a draft until ${branch === '' ? 'it' : formatBranch(branch)} is merged.${warningNote}`;
 }
 
 const describeSharing = (step: StepResult): string =>

@@ -7,8 +7,9 @@ import { hasExplanation, omitGroupLabels } from './completeness';
 import { parseContent } from './draft';
 import { findEntryHeadings } from './entry-headings';
 import { isPlaceholder } from './fields';
+import { findEntryTails, formatJoinAdvice } from './loose-sections';
 import type { ContextDocument, ContextEntry, Problem } from './model';
-import { type Outline, buildOutline } from './outline';
+import { type Outline, buildOutline, isInside } from './outline';
 import { hasHeadingEntries } from './parse';
 import { findUnparsedText, createProblem, FORMAT_HINTS } from './unparsed-text';
 
@@ -85,6 +86,28 @@ const findUnclosedBlockProblems = (blocks: readonly OpaqueBlock[]): Problem[] =>
         : createProblem('unclosed-comment', 'This comment is never closed, so everything below it is hidden.', block),
     );
 
+/**
+ * Like {@link findUnparsedText}, but reports a section that follows an entry as that, and not as a faulty entry.
+ * @param headingProblems included, unless they are in such a section
+ */
+function findUnreadText(
+  document: ContextDocument,
+  text: string,
+  outline: Outline,
+  headingProblems: readonly Problem[] = [],
+): Problem[] {
+  const tails = [...findEntryTails(document, text, outline).values()];
+  const spans = tails.flatMap(({ sections }) => sections.map(({ heading, end }) => ({ start: heading.start, end })));
+  const sectionProblems = tails.flatMap(({ level, sections }) => {
+    const message = `This section isn't part of the ${document.type} above it, because its heading ends that entry. ${formatJoinAdvice(level, 1)}`;
+    return sections.map(({ heading }) => createProblem('loose-section', message, heading));
+  });
+  const otherProblems = [...headingProblems, ...findUnparsedText(document, text, outline)].filter(
+    ({ span }) => !isInside(span.start, spans),
+  );
+  return [...sectionProblems, ...otherProblems];
+}
+
 const sortByPosition = (problems: readonly Problem[]): Problem[] =>
   problems.toSorted((a, b) => a.span.start - b.span.start);
 
@@ -100,17 +123,16 @@ export function diagnose(document: ContextDocument, text: string, outline = buil
     ...entries.flatMap(findEntryProblems),
     ...entries.flatMap(findLabelProblems),
     ...findDuplicateProblems(entries),
-    ...findDateProblems(document, text, outline),
     ...findUnclosedBlockProblems(outline.opaqueBlocks),
-    ...findUnparsedText(document, text, outline),
+    ...findUnreadText(document, text, outline, findDateProblems(document, text, outline)),
   ]);
 }
 
 /**
- * Returns the problems that hide text from readers: {@link findUnparsedText} results and unclosed blocks outside list
+ * Returns the problems that hide text from readers: {@link findUnreadText} results and unclosed blocks outside list
  * items.
  */
 export function findHiddenTextProblems(document: ContextDocument, text: string, outline: Outline): Problem[] {
   const unclosedBlockProblems = findUnclosedBlockProblems(outline.opaqueBlocks.filter(({ depth }) => depth === 0));
-  return sortByPosition([...unclosedBlockProblems, ...findUnparsedText(document, text, outline)]);
+  return sortByPosition([...unclosedBlockProblems, ...findUnreadText(document, text, outline)]);
 }

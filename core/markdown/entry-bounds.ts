@@ -107,7 +107,7 @@ const ENTRY_FIELDS =
 const ENTRY_TEXT = new RegExp(String.raw`^(?:#{3,6}[ \t]|${buildLabelPattern(ENTRY_FIELDS)})`, 'im');
 
 /** Returns the offset of a block's `---` line, unless it has none, or the line underlines a title. */
-function findSeparator(text: string, block: MarkdownBlock): number | undefined {
+export function findSeparator(text: string, block: MarkdownBlock): number | undefined {
   const isBelowSentence =
     block.kind === 'heading' &&
     block.isSetext &&

@@ -63,6 +63,7 @@ export type ProblemCode =
   | 'unclosed-comment'
   | 'unclosed-fence'
   | 'conflict'
+  | 'loose-section'
   | 'not-read';
 
 export interface Problem {

@@ -121,7 +121,11 @@ function findIdComment(
 }
 
 /** Returns the ID that is stored in a decision or learning. */
-export function findHeadingEntryId(text: string, { heading, end }: EntryHeading, outline: Outline): string | undefined {
+export function findHeadingEntryId(
+  text: string,
+  { heading, end }: Pick<EntryHeading, 'heading' | 'end'>,
+  outline: Outline,
+): string | undefined {
   return findIdComment(text, heading, filterWithinSpan(outline.opaqueBlocks, { start: heading.end, end }))?.id;
 }
 

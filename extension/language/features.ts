@@ -25,8 +25,11 @@ import { getDeclaredStage } from '../../core/entry/status';
 import { buildConfirmedFields, buildRetiredFields } from '../../core/lifecycle/verdicts';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { FOOTER_NOTICE } from '../../core/markdown/entry-bounds';
+import { joinSections } from '../../core/markdown/join-sections';
+import { type EntryTail, findEntryTails, type LooseSection } from '../../core/markdown/loose-sections';
 import { type MetadataFields, setMetadataFields } from '../../core/markdown/metadata-fields';
 import type { ContextDocument, ContextEntry, Problem, ProblemCode } from '../../core/markdown/model';
+import { buildOutline } from '../../core/markdown/outline';
 import { getSharedContent } from '../../core/markdown/parse';
 import { renderDraft } from '../../core/markdown/render';
 import { findSecrets } from '../../core/protocol/secret-scanner';
@@ -35,7 +38,7 @@ import { capitalize } from '../../core/text/labels';
 import { getField } from '../../core/text/parse';
 import { QUESTIONS_PROMPT } from '../common/field-prompts';
 import { DIAGNOSTIC_SOURCE } from './rules/editor-protocol';
-import { buildLensCommands, type ProjectShares } from './share-states';
+import { buildLensCommands, getCurrentState, type ProjectShares } from './share-states';
 import {
   createEmptyDraft,
   renderEmptyField,
@@ -173,6 +176,27 @@ export function getQuickFixes(
   });
 }
 
+function findTails(textDocument: TextDocument, document: ContextDocument): ReadonlyMap<ContextEntry, EntryTail> {
+  const text = textDocument.getText();
+  return findEntryTails(document, text, buildOutline(text));
+}
+
+/** Returns the quick fix for the heading of a section that follows an entry. It joins the adjacent sections too. */
+export function getJoinActions(textDocument: TextDocument, document: ContextDocument, range: Range): CodeAction[] {
+  const [start, end] = [textDocument.offsetAt(range.start), textDocument.offsetAt(range.end)];
+  const isSelected = ({ heading }: LooseSection): boolean => heading.start <= end && start <= heading.end;
+  const tails = [...findTails(textDocument, document).values()].filter(({ sections }) => sections.some(isSelected));
+  return tails.map((tail) => {
+    const { span, text: newText } = joinSections(textDocument.getText(), tail);
+    const subject = tail.sections.length === 1 ? 'Section' : `${tail.sections.length} Sections`;
+    const title = `Join ${subject} to the ${getTypeInfo(document.type).name} Above`;
+    return {
+      ...createQuickFix(textDocument, title, [{ range: toRange(textDocument, span), newText }]),
+      isPreferred: true,
+    };
+  });
+}
+
 const findEntryAt = ({ entries }: ContextDocument, offset: number): ContextEntry | undefined =>
   entries.find(({ span }) => span.start <= offset && offset <= span.end);
 
@@ -259,11 +283,16 @@ export function getCodeLenses(
   document: ContextDocument,
   shares: ProjectShares,
 ): CodeLens[] {
+  const tails = findTails(textDocument, document);
   return document.entries.flatMap((entry) => {
     const share = shares.states[getLocalId(entry, shares.project)];
     const shareCommand = { command: SHARE_COMMAND, arguments: [{ uri: textDocument.uri, offset: entry.span.start }] };
     const range = toRange(textDocument, { start: entry.span.start, end: entry.span.start });
-    const commands = buildLensCommands(shares, share, sha256Hex(getSharedContent(entry)), shareCommand);
+    const sha256 = sha256Hex(getSharedContent(entry));
+    const hasSections = (tails.get(entry)?.sections.length ?? 0) > 0;
+    if (hasSections && getCurrentState(share, sha256) === 'shared')
+      return { range, command: { ...shareCommand, title: 'Share again · a section is left out' } };
+    const commands = buildLensCommands(shares, share, sha256, shareCommand);
     return commands.map((command) => ({ range, command }));
   });
 }

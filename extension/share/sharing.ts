@@ -7,6 +7,8 @@ import * as vscode from 'vscode';
 import { getErrorMessage, type HubError, onHubError } from '../../core/base/errors';
 import { pluralize } from '../../core/base/units';
 import type { ChangeResult, Plan, Question, ShareOutcome, Step } from '../../core/client/operations/change';
+import type { Checkout } from '../../core/client/operations/checkout';
+import { describeLeftOutSections, type LeftOutSections } from '../../core/client/share-states/left-out-text';
 import { getPersonName } from '../../core/entry/entry';
 import { isRuleEntryId } from '../../core/entry/rule-id';
 import { formatDraftNote } from '../../core/entry/stage-notes';
@@ -86,6 +88,27 @@ async function confirmOverwrite(project: Project, { id, type, title, base }: Ste
   return choice === overwrite;
 }
 
+/** Any other answer than joining leaves the entry unshared. */
+async function confirmJoin({ title }: Step, sections: LeftOutSections): Promise<boolean> {
+  const { titles, file, line } = sections;
+  const [pronoun, headings] = titles.length === 1 ? ['it', 'Its heading ends'] : ['them', 'Their headings end'];
+  const detail = `${headings} the entry, so readers wouldn't get ${pronoun}. Joining moves the headings down, and shares the whole entry. To leave ${pronoun} out, add a "---" line above ${pronoun}.`;
+  const [join, show] = ['Join and Share', 'Show in File'];
+  const message = toMessageText(describeLeftOutSections(title, sections), 400);
+  const choice = await vscode.window.showWarningMessage(message, { modal: true, detail }, join, show);
+  const selection = new vscode.Range(line - 1, 0, line - 1, 0);
+  if (choice === show) await vscode.window.showTextDocument(vscode.Uri.file(file), { selection });
+  return choice === join;
+}
+
+/** @returns the plan without the entries that the user chose not to join, which need no second message */
+async function offerToJoin(project: Project, checkout: Checkout, plan: Plan): Promise<Plan> {
+  if (plan.steps.every(({ leftOutSections }) => leftOutSections === undefined)) return plan;
+  await saveEntryFiles(project);
+  const joinedPlan = await checkout.joinSections(plan, confirmJoin);
+  return { ...joinedPlan, steps: joinedPlan.steps.filter(({ leftOutSections }) => leftOutSections === undefined) };
+}
+
 /** Puts one of a plan's questions to the user. */
 export function confirmStep(project: Project, question: Question, step: Step, isOneOfMany = false): Promise<boolean> {
   const name = `"${toPlainTitle(step.title)}"`;
@@ -144,7 +167,7 @@ export class Sharing {
    * Applies a plan to share, in one request, and reports the result in one message.
    * @returns the outcome of the first step, or `undefined` if the project isn't connected or the user canceled
    */
-  async share(project: Project, plan: Plan): Promise<ShareOutcome | undefined> {
+  async share(project: Project, firstPlan: Plan): Promise<ShareOutcome | undefined> {
     const { connection, name } = project;
     if (connection === undefined) {
       const cause = { onDidChange: this.projects.onDidChange, lasts: () => project.connection === undefined };
@@ -152,12 +175,15 @@ export class Sharing {
       void showPassingNotice('Saved, but not connected to a hub.', cause, connect);
       return undefined;
     }
-    if (plan.steps.length === 0 || !(await this.confirmHub(project, connection))) return undefined;
+    if (firstPlan.steps.length === 0 || !(await this.confirmHub(project, connection))) return undefined;
+    const checkout = await openEditorCheckout(project.paths);
+    const plan = await offerToJoin(project, checkout, firstPlan);
+    if (plan.steps.length === 0) return undefined;
     const isBulk = plan.steps.length > 1;
     const ask = (question: Question, step: Step): Promise<boolean> => confirmStep(project, question, step, isBulk);
     // Sharing a replacement marks its predecessor, whose file may have unsaved changes.
     if (plan.steps.some(({ edit }) => edit !== undefined)) await saveEntryFiles(project);
-    const checkout = await openEditorCheckout(project.paths);
+    checkout.reload();
     const result = await vscode.window.withProgress(
       { location: vscode.ProgressLocation.Window, title: 'Sharing' },
       () => checkout.apply(plan, { ask, timeoutMs: isBulk ? BULK_TIMEOUT_MS : undefined }),

@@ -16,7 +16,13 @@ export interface ListedEntry {
   readonly sequence?: number;
   readonly shared_as?: readonly number[];
   readonly share_state?: string;
-  readonly newer_version?: { sequence: number; client: string; standing: string; content: string; reverted_to?: string };
+  readonly newer_version?: {
+    sequence: number;
+    client: string;
+    standing: string;
+    content: string;
+    reverted_to?: string;
+  };
 }
 
 export async function output(project: CliProject, ...args: string[]): Promise<string> {

@@ -3,6 +3,7 @@
 import { groupBy } from '../../../core/base/group-by';
 import { shellCommand } from '../../../core/base/shell-quote';
 import type { OwnDraft } from '../../../core/client/operations/checkout';
+import { describeLeftOutSections, formatSectionAdvice } from '../../../core/client/share-states/left-out-text';
 import { describeOversharedEntry } from '../../../core/client/share-states/overshared-text';
 import { getComparedText, isOwnBusiness, type ProjectItem } from '../../../core/client/share-states/project-item';
 import { isCorrectedAfterRetraction, type ProjectStates } from '../../../core/client/share-states/project-states';
@@ -99,6 +100,17 @@ function withRestoreAdvice(item: ProjectItem): ListedEntry {
   return { ...item, details: [...details, advice] };
 }
 
+function withLeftOutSections(item: ProjectItem): ListedEntry | [] {
+  const { title, leftOutSections: sections } = item;
+  if (sections === undefined) return [];
+  return {
+    ...item,
+    details: [describeLeftOutSections(title, sections), formatSectionAdvice(sections)].map((line) =>
+      sanitizeLine(line),
+    ),
+  };
+}
+
 function withAnswers(item: ProjectItem): ListedEntry {
   const { details = [] } = withNewerVersion(item);
   const sequence = item.versions.at(-1)?.sequence;
@@ -121,7 +133,10 @@ export function formatChangeLines(
 ): string[] {
   const select = (state: ProjectItem['state']): ProjectItem[] =>
     items.filter((item) => item.state === state && isOwnBusiness(item));
-  const edits = items.filter(({ hasUnsharedEdit, state }) => hasUnsharedEdit && state !== 'unmerged');
+  const incomplete = items.filter(({ leftOutSections }) => leftOutSections !== undefined);
+  const edits = items.filter(
+    ({ hasUnsharedEdit, state }) => hasUnsharedEdit && !['unmerged', 'shared'].includes(state),
+  );
   const diverged = select('diverged');
   const corrected = items.filter(isCorrectedAfterRetraction);
   const waiting = items.filter(({ awaitedId, newerVersion }) => awaitedId !== undefined && newerVersion === undefined);
@@ -144,6 +159,10 @@ export function formatChangeLines(
     ...formatSection(
       'Retracted text is back in your files, and in Git once committed. Readers keep the corrected version.',
       selectBehind('retracted').map(withRestoreAdvice),
+    ),
+    ...formatSection(
+      `Readers don't get the sections below these entries. To join them, run in a terminal: ctx share --id ${formatId(incomplete)}`,
+      incomplete.flatMap(withLeftOutSections),
     ),
     ...formatSection(formatHeading('Changed since they were shared:', 'ctx share --changed'), edits.map(toEditRow)),
     ...formatSection(
@@ -258,6 +277,13 @@ export function changesToJson(
     taken_back: toNames(otherItems.filter(isCorrectedAfterRetraction)),
   };
 }
+
+export const leftOutSectionsToJson = ({ items }: ProjectStates): object[] =>
+  items.flatMap(({ id, type, title, leftOutSections: sections }) =>
+    sections === undefined
+      ? []
+      : { id, type, title, sections: sections.titles, file: sections.file, line: sections.line },
+  );
 
 /** Lists every entry and rule that isn't simply shared. */
 export const statesToJson = ({ items, blockedItems }: ProjectStates): object[] =>

@@ -28,6 +28,7 @@ import { parseRecordReferences } from '../../../core/view/record-reference';
 import { parseKind, parseType } from '../../common/entry-options';
 import { offerToClearFlags } from '../../common/flag-offer';
 import { trySync } from '../../common/hub-operations';
+import { offerToJoin } from '../../common/join-offer';
 import { sendFromWorktrees } from '../../common/open-checkout';
 import {
   addCommand,
@@ -179,6 +180,12 @@ function explainLeftOut(items: readonly ProjectItem[], io: ProgramIo): void {
   if (lines.length > 0) io.stderr(`${lines.join('\n')}\n`);
 }
 
+function previewHeldEntries({ steps }: Plan, io: ProgramIo): void {
+  for (const { refusal, leftOutSections } of steps)
+    if (refusal !== undefined && leftOutSections !== undefined)
+      io.stderr(`Would hold back an entry: ${sanitizeLine(toError(refusal).message)}\n`);
+}
+
 /**
  * Runs `--changed`, `--type` or `--rules`. Syncs first, because another machine may have shared a newer version. If the
  * hub is unreachable, the edits are queued.
@@ -197,13 +204,16 @@ async function shareEdits(context: ShareContext, kinds: readonly EntryKind[] | u
 async function sendEdits(context: ShareContext, kinds: readonly EntryKind[] | undefined): Promise<number> {
   const { checkout, flags, io } = context;
   if (kinds?.every((kind) => kind === 'rule') !== true) await addWarnings(context);
-  const plan = await checkout.plan({ kind: 'share edits', kinds });
-  const { items: sentItems, leftOutItems, states } = plan;
+  const editsPlan = await checkout.plan({ kind: 'share edits', kinds });
+  const { leftOutItems, states } = editsPlan;
+  const plan = flags.dryRun === true ? editsPlan : await offerToJoin(checkout, editsPlan, flags, io);
+  const heldIds = new Set(plan.steps.flatMap(({ id, leftOutSections }) => (leftOutSections === undefined ? [] : id)));
+  const sentItems = editsPlan.items.filter(({ id }) => !heldIds.has(id));
   if (kinds !== undefined) await warnAboutUncommittedRules(sentItems, context);
   const entryList = `${formatEntryList(sentItems.map(toEditRow)).join('\n')}\n`;
   const reportedItems = states.items.filter(({ versions }) => kinds === undefined || versions.length > 0);
   const jsonFields = { changes: changesToJson(reportedItems, sentItems) };
-  const shouldSend = flags.dryRun !== true && sentItems.length > 0;
+  const shouldSend = flags.dryRun !== true && editsPlan.items.length > 0;
   if (!shouldSend) {
     const emptyMessage = `No ${kinds?.map((kind) => `${kind}s`).join(' or ') ?? 'changes'} to share\n`;
     const text = sentItems.length === 0 ? emptyMessage : `Would share:\n${entryList}`;
@@ -215,11 +225,12 @@ async function sendEdits(context: ShareContext, kinds: readonly EntryKind[] | un
       : !plan.steps.some((step) => step.id === id);
   printSkipped({ conflicts: states.conflicts, items: states.items.filter(isSkippedChange) }, io);
   explainLeftOut(leftOutItems, io);
+  if (flags.dryRun === true) previewHeldEntries(plan, io);
   describeHiddenEntries(states).forEach(createNoticePrinter(io));
   if (!shouldSend && flags.dryRun !== true && (await viewOutbox(context.folder).count()) > 0)
     await trySync(checkout.paths.root, io);
   if (!shouldSend) return 0;
-  if (flags.json !== true) io.stdout(entryList);
+  if (flags.json !== true && sentItems.length > 0) io.stdout(entryList);
   return sendAndPrintOutcomes(plan, context, jsonFields);
 }
 
@@ -240,6 +251,7 @@ async function shareMergedBranch(context: ShareContext): Promise<number> {
   // Fail the job on conflicts, because people rarely read the log of a passing job.
   const exitCode = plan.skipped.conflicts.length > 0 ? ERROR_CODE_INFO.bad_data.exit : 0;
   if (flags.dryRun !== true) return (await sendAndPrintTotals(plan, context, { skippedCount })) || exitCode;
+  previewHeldEntries(plan, io);
   const entries = plan.steps.flatMap(({ version }) => version ?? []);
   const jsonEntries = entries.map((entry) => ({
     id: entry.id,
@@ -313,7 +325,8 @@ async function shareById(reference: string, context: ShareContext): Promise<numb
       'usage',
       `"${sanitizeLine(reference)}" is not a valid entry ID. Use up to 128 characters from A-Z a-z 0-9 . _ : -`,
     );
-  const plan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true, shouldReplace });
+  const firstPlan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true, shouldReplace });
+  const plan = await offerToJoin(checkout, firstPlan, flags, io);
   const { title = '', question, refusal } = plan.steps[0] ?? {};
   const prompt = `"${sanitizeTitle(title)}" was retracted, maybe because of a secret. Is your text safe to share?`;
   const isAgreed = question === 'reshare' && (await createPrompter(flags, io)?.confirm(prompt)) === true;

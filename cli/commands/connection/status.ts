@@ -50,6 +50,7 @@ import {
   formatHeading,
   formatSection,
   formatStaleImports,
+  leftOutSectionsToJson,
   statesToJson,
 } from './change-report';
 import { warnAboutNestedProjects } from './nested-projects';
@@ -61,7 +62,7 @@ const SYNC_TIMEOUT_MS = 1_000;
 
 const omitLeftToMirror = (states: ProjectStates): ProjectStates => ({
   ...states,
-  items: states.items.filter((item) => !isLeftToMirror(item)),
+  items: states.items.filter((item) => !isLeftToMirror(item) || item.leftOutSections !== undefined),
 });
 
 /**
@@ -162,6 +163,7 @@ function statusToJson({
     outbox: pendingEntries.length,
     changes: changesToJson(states.items),
     states: statesToJson(states),
+    left_out_sections: leftOutSectionsToJson(states),
     drafts: drafts.map(({ id, type, title, number, branch, isReworded, expired, withdrawn, abandoned }) => ({
       id,
       type,
@@ -266,6 +268,7 @@ function formatSummary({
       unsettledItems,
       drafts.filter(({ isReworded, abandoned }) => isReworded || abandoned !== undefined),
       states.conflicts,
+      states.items.filter(({ hasUnsharedEdit, leftOutSections }) => hasUnsharedEdit && leftOutSections !== undefined),
       staleImports,
       news.flags,
       news.dropped,

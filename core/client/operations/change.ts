@@ -11,6 +11,7 @@ import type { FieldLabel } from '../../markdown/draft';
 import type { MetadataFields } from '../../markdown/metadata-fields';
 import type { Draft, TaskState } from '../../markdown/model';
 import type { Correction, PartEdit } from '../../markdown/update-entry';
+import type { LeftOutSections } from '../share-states/left-out-text';
 import type { ItemLocation, ProjectItem } from '../share-states/project-item';
 import type { ShareOutcome, ShareResult } from './queue-and-send';
 
@@ -212,12 +213,14 @@ export interface Step extends Pick<ProjectItem, 'id' | 'type' | 'title'> {
   readonly question?: Question | undefined;
   /** Why nothing is sent. With a question, this applies unless the user agrees. */
   readonly refusal?: Refusal | undefined;
+  /** Set if the refusal is about these sections. `Checkout.joinSections` offers to join them. */
+  readonly leftOutSections?: LeftOutSections | undefined;
   /** Tells the user why readers don't get the change yet, although nothing has failed. */
   readonly held?: string | undefined;
   readonly version?: PublishedEntry | undefined;
   /** Set if the version counts even if a branch is checked out. */
   readonly countsNow?: boolean;
-  /** Set if ctx may be wrong about what is merged. `onNotice` gets the same text when it is sent. */
+  /** Set if readers may not get what the user expects. `onNotice` gets the same text when it is sent. */
   readonly warning?: string | undefined;
   /** The newest version when the step was planned. The step fails if that was retracted or replaced here since. */
   readonly base?: { readonly id: string; readonly isRetracted: boolean } | undefined;
@@ -231,6 +234,8 @@ export interface Plan {
   readonly steps: readonly Step[];
   /** Whether the hub may already have the versions, or newer ones. They keep the `meta` that they have. */
   readonly isResend?: boolean;
+  /** How to share an entry once its sections are joined. */
+  readonly shareOptions?: Pick<ChangeArguments['share'], 'isDeliberate' | 'shouldReplace' | 'originalText'>;
 }
 
 export interface StepResult extends Step {

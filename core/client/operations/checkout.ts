@@ -20,9 +20,20 @@ import type { EntryView } from '../../view/entry-view';
 import type { Catalog } from '../catalog/catalog';
 import type { LocalEntry } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
+import type { LeftOutSections } from '../share-states/left-out-text';
 import type { ProjectItem } from '../share-states/project-item';
 import { readProjectName } from '../state/connection-file';
-import type { Change, ChangeKind, ChangeResult, MergedDraft, Plan, Policy, ShareOutcome, StepResult } from './change';
+import type {
+  Change,
+  ChangeKind,
+  ChangeResult,
+  MergedDraft,
+  Plan,
+  Policy,
+  ShareOutcome,
+  Step,
+  StepResult,
+} from './change';
 import type { RuleChange, RuleChangeResult } from './change-rules';
 import { assertUnambiguous, editFiles } from './edit-files';
 import type { Identity } from './identify';
@@ -209,6 +220,25 @@ export class Checkout {
     const plan = (await (PLANNERS[change.kind] as Planner<K>)(loaded, change, this.policy)) as PlanOf<K>;
     const hasVersions = plan.steps.some(({ version }) => version !== undefined);
     return hasVersions ? (await import('./mark-drafts')).markDrafts(loaded, plan) : plan;
+  }
+
+  /**
+   * Offers to join the sections that hold entries back, and writes those that the user agrees to.
+   * @returns the plan, in which those entries are shared whole
+   * @throws HubError `locked` if one has changed since the plan was made
+   */
+  async joinSections(plan: Plan, ask: (step: Step, sections: LeftOutSections) => Promise<boolean>): Promise<Plan> {
+    const ids: string[] = [];
+    for (const step of plan.steps) {
+      const { id, leftOutSections } = step;
+      if (leftOutSections === undefined || !(await ask(step, leftOutSections))) continue;
+      await (await import('./join-sections')).writeJoinedEntry(this.loaded, step, leftOutSections);
+      ids.push(id);
+    }
+    if (ids.length === 0) return plan;
+    this.reload();
+    const { steps } = await this.plan({ ...plan.shareOptions, kind: 'share', ids });
+    return { ...plan, steps: [...new Map([...plan.steps, ...steps].map((step) => [step.id, step])).values()] };
   }
 
   /**

@@ -14,6 +14,7 @@ import { getTextForms } from '../project/legacy-text';
 import { type LocalEntry, readLocalEntries } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 import { readEntryStates } from '../share-states/entry-states';
+import { findLeftOutText } from '../share-states/left-out-text';
 import type { ItemFacts, ProjectItem } from '../share-states/project-item';
 import { addRuleStates, type ProjectStates, readProjectEntryStates } from '../share-states/project-states';
 import { SharedTexts } from '../share-states/shared-texts';
@@ -193,7 +194,7 @@ export class LoadedProject {
     const index = await this.readVersions();
     // Most new entries need no comparison. One without an ID comment may be a shared one with a new title.
     if (localEntry !== undefined && (index.size === 0 || (!index.has(id) && localEntry.entry.id !== undefined)))
-      return toNewItem(localEntry);
+      return { ...toNewItem(localEntry), ...findLeftOutText(localEntry, this.project, index) };
     const item = (await this.indexEntryStates()).get(id);
     if (item !== undefined) return item;
     const versions = index.get(id) ?? [];

@@ -28,7 +28,7 @@ import { isCommittedAfter } from '../share-states/version-base';
 import type { Change, ImportEvidence, Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 import { planPromotions } from './plan-promotion';
-import { toSendingStep, toVersionStep } from './share-rules';
+import { requireWholeEntry, toSendingStep, toVersionStep } from './share-rules';
 
 export interface MergePlan extends Plan {
   /** What won't be shared and needs a person's attention. */
@@ -127,7 +127,8 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
     )
       continue;
     const version = await planVersion(item);
-    if (version !== undefined) steps.push({ ...toSendingStep(item, version), awaitedId: item.awaitedId });
+    if (version !== undefined)
+      steps.push(requireWholeEntry(item, { ...toSendingStep(item, version), awaitedId: item.awaitedId }));
     else if (needsAttention(item)) skippedItems.push(item);
     else if (item.versions.length === 0) leftOutItems.push(item);
   }

@@ -16,7 +16,14 @@ import type { ProjectItem } from '../share-states/project-item';
 import { isNewAndCurrent, type ProjectStates } from '../share-states/project-states';
 import type { Change, Plan, Policy, Step } from './change';
 import type { LoadedProject } from './loaded-project';
-import { type ItemWithText, planOwnChange, planWholeText, toSendingStep, toVersionStep } from './share-rules';
+import {
+  type ItemWithText,
+  planOwnChange,
+  planWholeText,
+  requireWholeEntry,
+  toSendingStep,
+  toVersionStep,
+} from './share-rules';
 import { listReplacedIds, listRetirements, type Replacement } from './superseded-entries';
 
 /** A rule without a file sends its deletion. */
@@ -28,6 +35,7 @@ async function addText(item: ProjectItem): Promise<ItemWithText> {
 /** @throws HubError `bad_data` if there is nothing to send */
 async function planById(loaded: LoadedProject, id: string, change: Change<'share'>): Promise<Step> {
   const item = await loaded.findItem(id);
+  if (item?.ownerId !== undefined) return planById(loaded, item.ownerId, change);
   // The outbox would create `.context`, and so change where the next decision goes.
   if (!fs.existsSync(loaded.paths.contextDir))
     throw new HubError('config', "This repository isn't connected to a hub.", {
@@ -35,7 +43,8 @@ async function planById(loaded: LoadedProject, id: string, change: Change<'share
     });
   if (item?.record !== undefined && item.versions.length === 0 && isBlankRecord(item.record.document))
     throw new HubError('invalid', `"${toSingleLine(item.title)}" has only empty sections. Write a sentence first.`);
-  if (item?.content !== undefined) return planWholeText(loaded, await addText(item), change);
+  if (item?.content !== undefined)
+    return requireWholeEntry(item, await planWholeText(loaded, await addText(item), change));
   if (isRuleEntryId(id)) {
     // While a rule file is invalid, a missing rule may just be unreadable.
     const [problem] = (await loaded.readRuleStates()).conflicts;
@@ -131,11 +140,15 @@ export async function planShare(loaded: LoadedProject, change: Change<'share'>, 
     if (change.optionalIds?.has(id) === true && (await loaded.findItem(id))?.state === 'behind') continue;
     steps.push(await planById(loaded, id, change));
   }
-  return { steps: await addRetirements(loaded, steps, policy) };
+  const { isDeliberate = false, shouldReplace = false, originalText } = change;
+  return {
+    steps: await addRetirements(loaded, steps, policy),
+    shareOptions: { isDeliberate, shouldReplace, originalText },
+  };
 }
 
 export interface EditsPlan extends Plan {
-  /** The items that the steps send. */
+  /** The items that the steps send, or hold back because of their sections. */
   readonly items: readonly ProjectItem[];
   /** The items of the requested kinds that were never shared, and are obsolete or only of local use. */
   readonly leftOutItems: readonly ProjectItem[];
@@ -158,8 +171,10 @@ export async function planEditShare(
   const retirements = candidates.filter(({ awaitedId = '', newerVersion }) => newIds.has(awaitedId) && !newerVersion);
   const items = [...edits, ...additions, ...retirements];
   const steps: Step[] = [];
-  for (const item of items)
-    steps.push({ ...toSendingStep(item, buildVersion(await addText(item), new Date())), awaitedId: item.awaitedId });
+  for (const item of items) {
+    const step = toSendingStep(item, buildVersion(await addText(item), new Date()));
+    steps.push(requireWholeEntry(item, { ...step, awaitedId: item.awaitedId }));
+  }
   const sentIds = new Set(items.map(({ id }) => id));
   const leftOutItems = candidates.filter(
     ({ id, state }) => kinds !== undefined && state === 'local' && !sentIds.has(id),

@@ -3,6 +3,7 @@
  * - After a retraction, sharing the entry again is a deliberate act.
  * - A change sends only itself, and not an edit that the user hasn't shared.
  * - An edit replaces a version only if it is based on it, or if that version is a draft.
+ * - An entry is sent whole, so it waits for the user to join or separate the sections that follow it.
  */
 
 import { shellCommand } from '../../base/shell-quote';
@@ -24,6 +25,7 @@ import { formatOverwriteAdvice } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
 import { recognizeUnseenVersion } from '../outbox/unseen-versions';
 import { listForms, type TextForms } from '../project/legacy-text';
+import { describeLeftOutSections, describeSplitOffEntry, formatSectionAdvice } from '../share-states/left-out-text';
 import type { ProjectItem } from '../share-states/project-item';
 import { SharedTexts } from '../share-states/shared-texts';
 import type { ChangeArguments, Refusal, Step } from './change';
@@ -39,6 +41,17 @@ export const toStep = ({ id, type, title, location }: ProjectItem): Step => ({ i
 export function toSendingStep(item: ProjectItem, version: PublishedEntry): Step {
   const newest = item.versions.at(-1);
   return { ...toStep(item), version, base: newest && { id: newest.id, isRetracted: newest.redacted === true } };
+}
+
+/** Keeps a step that sends an item's whole text from losing or splitting some of it without a word. */
+export function requireWholeEntry(item: ProjectItem, step: Step): Step {
+  const { title, leftOutSections, splitOffTitle } = item;
+  if (step.version === undefined) return step;
+  if (leftOutSections === undefined)
+    return splitOffTitle === undefined ? step : { ...step, warning: describeSplitOffEntry(title, splitOffTitle) };
+  const problem = describeLeftOutSections(title, leftOutSections);
+  const advice = `${formatSectionAdvice(leftOutSections)} Then share the entry again.`;
+  return { ...toStep(item), leftOutSections, refusal: { code: 'bad_data', problem, advice } };
 }
 
 export function toVersionStep(version: PublishedEntry): Step {
@@ -154,12 +167,17 @@ export async function planOwnChange(
   loaded: LoadedProject,
   { item, after, fields, sendsEdits = false }: OwnChange,
 ): Promise<Step> {
-  const { id, type, blocker, state, versions } = item;
+  const { id, type, blocker, state, versions, leftOutSections } = item;
   const step = toStep(item);
   if (versions.length === 0) return step;
   if (state === 'retracted') return { ...step, held: `${quote(item)} was retracted, so this change wasn't shared.` };
   if (blocker !== undefined) return { ...step, refusal: { code: 'bad_data', problem: blocker } };
-  const sendingStep = toSendingStep(item, buildVersion({ ...item, legacyContent: undefined, ...after }, new Date()));
+  const sendingStep = {
+    ...toSendingStep(item, buildVersion({ ...item, legacyContent: undefined, ...after }, new Date())),
+    ...(leftOutSections && {
+      warning: `${describeLeftOutSections(item.title, leftOutSections)} ${formatSectionAdvice(leftOutSections)}`,
+    }),
+  };
   // The change has undone one that readers never got.
   if (sendingStep.version?.id === versions.at(-1)?.id) return step;
   const knownVersions = recognizeUnseenVersion(item, after.content, await loaded.readUnseenIds());

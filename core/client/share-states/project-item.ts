@@ -4,6 +4,7 @@ import type { DecisionRecord } from '../../records/record';
 import type { DeclaredStage } from '../../text/status';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { getTextAsShared } from '../project/legacy-text';
+import type { LeftOutText } from './left-out-text';
 
 /** What the files and the ledger say about an entry or rule, before they are compared. */
 export interface ItemFacts {
@@ -29,11 +30,12 @@ export interface ItemLocation {
 }
 
 /** An entry or rule of this project, and how it relates to what the team has shared. */
-export interface ProjectItem extends ItemFacts {
+export interface ProjectItem extends ItemFacts, LeftOutText {
   readonly state: ShareState;
   /**
    * Whether `ctx share --changed` sends it, which overwrites nobody else's version. That is true if it is `edited`, and
-   * also for a rejected edit, a deleted rule, and text that undoes this folder's own unmerged change.
+   * also for a rejected edit, a deleted rule, text that undoes this folder's own unmerged change, and a shared entry
+   * with `leftOutSections`.
    */
   readonly hasUnsharedEdit: boolean;
   /** Set if the item is `behind` or `diverged`, or is in a file and `unmerged`. */

@@ -15,6 +15,7 @@ import { type LocalEntry, readLocalEntries } from '../project/local-entries';
 import { hasRuleFiles } from '../rules/has-rule-files';
 import type { HubFolder } from '../state/hub-folder';
 import { type ComparedEntry, readEntryStates, type StateQuery } from './entry-states';
+import { findLeftOutText, type LeftOutText } from './left-out-text';
 import { findMovedEntries } from './moved-entries';
 import { findOversharedEntries, type OversharedEntry } from './overshared-text';
 import { getComparedText, type ProjectItem } from './project-item';
@@ -22,14 +23,14 @@ import { listVersionIds } from './version-base';
 
 export interface ProjectStates {
   readonly items: readonly ProjectItem[];
-  /** The entries that `conflicts` are about. */
+  /** The entries that `conflicts` are about, and those that are only sections of another entry. */
   readonly blockedItems: readonly ProjectItem[];
   /** One message for each merge conflict, duplicate ID, moved entry or invalid rule that blocks sharing. */
   readonly conflicts: readonly string[];
   readonly overshared?: readonly OversharedEntry[] | undefined;
 }
 
-type EntryFacts = ComparedEntry & Pick<ProjectItem, 'location' | 'blocker' | 'declaredStage'>;
+type EntryFacts = ComparedEntry & Pick<ProjectItem, 'location' | 'blocker' | 'declaredStage'> & LeftOutText;
 
 /** Whether the project has rule files or has ever shared a rule or an adoption entry. */
 export async function usesRules(folder: HubFolder): Promise<boolean> {
@@ -90,11 +91,13 @@ function addFileFacts(
   const itemsById = new Map([...newRecords, ...states].map((item) => [item.id, item]));
   return states.map((item, index) => {
     if (item.record !== undefined) return item.awaitedId === undefined ? item : { ...item, hasUnsharedEdit: false };
-    const { location, blocker, declaredStage } = entries[index] ?? {};
-    if (item.versions.length === 0) return { ...item, location, blocker, declaredStage };
-    const isUnsent = !['shared', 'pending', 'retracted'].includes(item.state);
+    const { location, blocker, declaredStage, leftOutSections, splitOffTitle, ownerId } = entries[index] ?? {};
+    const fileItem = { ...item, location, blocker, leftOutSections, splitOffTitle, ownerId };
+    if (item.versions.length === 0) return { ...fileItem, declaredStage };
+    if (item.state === 'shared') return { ...fileItem, hasUnsharedEdit: leftOutSections !== undefined };
+    const isUnsent = !['pending', 'retracted'].includes(item.state);
     const awaitedId = isUnsent ? findAwaitedId(item, itemsById) : undefined;
-    return { ...item, location, blocker, ...(awaitedId && { awaitedId, hasUnsharedEdit: false }) };
+    return { ...fileItem, ...(awaitedId && { awaitedId, hasUnsharedEdit: false }) };
   });
 }
 
@@ -114,8 +117,8 @@ export async function compareEntries(
     .map((item) => ({ ...item, ids: listVersionIds(item, item.versions) }));
   const moveMessages = await findMovedEntries(folder.project, project, missingEntries);
   const blockedIds = new Set([...blockedEntries, ...moveMessages.keys()].map(({ id }) => id));
-  const isBlocked = ({ id, type, content }: ProjectItem): boolean =>
-    blockedIds.has(id) || (content === undefined && blockedTypes.has(type));
+  const isBlocked = ({ id, type, content, ownerId }: ProjectItem): boolean =>
+    ownerId !== undefined || blockedIds.has(id) || (content === undefined && blockedTypes.has(type));
   const importHistory = await readImportHistory(folder.project);
   const isLocalGuideline = ({ id, type, versions: chain }: ProjectItem): boolean =>
     chain.length === 0 && type === 'convention' && importHistory.has(id);
@@ -138,13 +141,14 @@ export async function readProjectEntryStates(
   known?: { readonly localEntries: readonly LocalEntry[]; readonly versions: VersionIndex },
 ): Promise<ProjectStates> {
   const localEntries = known?.localEntries ?? (await readLocalEntries(folder.project, project));
-  const entries = localEntries.map(({ entry, id, location, blocker }) => ({
+  const versions = known?.versions ?? (await readVersions(folder));
+  const entries = localEntries.map(({ entry, id, source, location, blocker }) => ({
     ...entry,
     id,
     location,
     blocker: blocker?.message,
+    ...findLeftOutText({ entry, source }, project, versions),
   }));
-  const versions = known?.versions ?? (await readVersions(folder));
   const states = await compareEntries({ folder, project, versions }, entries);
   return { ...states, overshared: findOversharedEntries(localEntries, versions) };
 }

@@ -7,6 +7,7 @@ import { readContextFile } from '../project/context-file';
 import { findClashingIds } from '../project/duplicate-ids';
 import { getLocalId } from '../project/local-entries';
 import type { HubFolder } from '../state/hub-folder';
+import { findLeftOutText, type LeftOutText } from './left-out-text';
 import { findOversharedEntries, mayBeOvershared, type OversharedEntry } from './overshared-text';
 import { addRuleStates, compareEntries, type ProjectStates } from './project-states';
 
@@ -40,6 +41,26 @@ async function readOvershared(
   return overshared;
 }
 
+/** @returns by ID, the entries that sections follow, and the sections that are parsed as entries */
+async function readLeftOutText(
+  { files }: LocalIndex,
+  project: string,
+  versions: VersionIndex,
+): Promise<ReadonlyMap<string, LeftOutText>> {
+  const leftOutById = new Map<string, LeftOutText>();
+  // The index has a warning for each file with such a section.
+  for (const { file, type } of files.filter(({ warning }) => warning !== undefined)) {
+    const source = await readContextFile(file, type);
+    if (source === undefined) continue;
+    for (const entry of source.document.entries) {
+      const leftOut = findLeftOutText({ entry, source }, project, versions);
+      if ((leftOut.leftOutSections ?? leftOut.ownerId) !== undefined)
+        leftOutById.set(getLocalId(entry, project), leftOut);
+    }
+  }
+  return leftOutById;
+}
+
 /**
  * Like `readProjectStates`, but leaves out the entries whose text the hub already has, and the locations of the others.
  * @throws HubError if a file can't be read, or isn't UTF-8
@@ -52,11 +73,14 @@ export async function readUnsettledStates(folder: HubFolder, project: string): P
   // The index's versions lack the text that was sent, which shows whether an entry was overshared.
   const versions = await readVersions(folder);
   const blockers = findBlockers(index);
-  const needsState = (entry: IndexedEntry): boolean => blockers.has(entry) || !isSettled(entry, versions.get(entry.id));
+  const leftOutById = await readLeftOutText(index, project, versions);
+  const needsState = (entry: IndexedEntry): boolean =>
+    blockers.has(entry) || leftOutById.has(entry.id) || !isSettled(entry, versions.get(entry.id));
   const settledIds = index.entries.filter((entry) => !needsState(entry)).map(({ id }) => id);
   const entries = index.entries.filter(needsState).map((entry) => ({
     ...toFileEntry(entry),
     blocker: blockers.get(entry),
+    ...leftOutById.get(entry.id),
     // The index classifies a task without its checkbox.
     declaredStage: entry.state === undefined ? entry.declaredStage : undefined,
   }));

@@ -1,7 +1,7 @@
 /** Reads the entries in a commit's `.context`, as a clone reads them from its files. */
 
 import path from 'node:path';
-import { createLineCounter } from '../../../core/base/blocks';
+import { createLineCounter, getLineNumberAt } from '../../../core/base/blocks';
 import { HubError } from '../../../core/base/errors';
 import { groupBy } from '../../../core/base/group-by';
 import { describeDuplicateId } from '../../../core/client/project/duplicate-ids';
@@ -15,6 +15,7 @@ import { parseText } from '../../../core/markdown/add-drafts';
 import { findHiddenTextProblems } from '../../../core/markdown/diagnose';
 import { isDerivedId } from '../../../core/markdown/model';
 import { getSharedContent } from '../../../core/markdown/parse';
+import { findUnparsedText } from '../../../core/markdown/unparsed-text';
 import { isInThemeFolder } from '../../../core/records/formats/source-locations';
 import { isInFolder } from '../../../core/records/paths';
 import { MAX_TIP_BYTES } from '../limits';
@@ -23,6 +24,9 @@ import { type TipItem } from './tip';
 import { LINK_MESSAGE, type TipFiles, tryRead } from './tip-files';
 
 const ENTRIES_DIR = `${CONTEXT_DIR}/entries`;
+
+/** For each file. */
+const MAX_REPORTED_SECTIONS = 10;
 
 const MISPLACED_MESSAGE = "It isn't read. An entry file must end in .md, and be in its type's folder.";
 
@@ -51,15 +55,23 @@ function decode(bytes: Buffer): string {
   }
 }
 
-/** @param report gets each problem that may hide an entry */
-function parseEntryFile(type: EntryType, bytes: Buffer, report: (message: string) => void) {
+/**
+ * @param report gets each problem that may hide an entry
+ * @param note gets the other problems
+ */
+function parseEntryFile(type: EntryType, bytes: Buffer, report: (message: string) => void, note: typeof report) {
   const { text, outline, document } = parseText(type, decode(bytes));
   const getLine = createLineCounter(text);
   const [conflict] = document.conflicts;
   if (conflict !== undefined)
     throw new HubError('bad_data', `Line ${getLine(conflict.start)}: Unresolved merge conflict.`);
-  const [problem] = findHiddenTextProblems(document, text, outline);
-  if (problem !== undefined) report(`Line ${getLine(problem.span.start)}: ${problem.message}`);
+  const problems = findHiddenTextProblems(document, text, outline);
+  const problem = problems.find(({ code }) => code !== 'loose-section');
+  // Nobody can be asked about a section, so its entry is published without it. Most could be an entry that lost its date.
+  const sections = problems.filter(({ code }) => code === 'loose-section').slice(0, MAX_REPORTED_SECTIONS);
+  const reportSection = sections.length > 0 && findUnparsedText(document, text, outline).length > 0 ? report : note;
+  for (const { span, message } of sections) reportSection(`Line ${getLine(span.start)}: ${message}`);
+  if (problem !== undefined) report(`Line ${getLineNumberAt(text, problem.span.start)}: ${problem.message}`);
   // The entry that has an unclosed fence or comment would be published with all the entries below it.
   const end = problem?.code.startsWith('unclosed') === true ? problem.span.start : Infinity;
   return document.entries.filter(({ span }) => span.end <= end);
@@ -100,7 +112,8 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
     for (const [file, read] of await files.read([getMainFile(type), ...entryFiles], MAX_TIP_BYTES)) {
       unreadFiles.delete(file);
       const report = (message: string): void => reportDoubt(type, { file, message });
-      for (const entry of tryRead(() => parseEntryFile(type, read(), report), report) ?? []) {
+      const note = (message: string): void => void problems.push({ file, message });
+      for (const entry of tryRead(() => parseEntryFile(type, read(), report, note), report) ?? []) {
         const id = getLocalId(entry, project);
         const isGuideline = type === 'convention' && history.has(id);
         if (!isEntryId(id)) report('An entry has an invalid ID. Remove its ID comment.');

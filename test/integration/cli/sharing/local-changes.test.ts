@@ -111,6 +111,69 @@ describe('local changes to shared entries (needs Git)', () => {
     assert.match(succeeded(await shop.ctx(['task', 'reopen', String(sequence)])).stdout, /^Reopened: Rotate/);
   });
 
+  describe('with a section that was typed below an entry', () => {
+    const add = async (title: string, ...args: string[]): Promise<unknown> =>
+      succeeded(await shop.ctx(['add', 'decision', title, '-m', `${title} is best.`, '--id', title, ...args]));
+    const ENDING = 'is best.\n\n**Status**: Accepted';
+    const listShared = (): string[] =>
+      logOf(hub).flatMap(({ origin, content }) => (origin === `shop-${number}` ? content : []));
+
+    it('holds back only that entry in every form of sharing, until the advice is followed', async () => {
+      await add('Kafka');
+      await add('Redis');
+      // The section gets the entry's status, so the parser reads it as a second decision.
+      edit(shop, 'DECISIONS.md', 'Kafka is best.', 'Kafka is best.\n\n## Rollout\n\nStaging first.');
+      commit(shop);
+      const reason = /The section "Rollout" isn't part of "Kafka"\.\s+\S+DECISIONS\.md:\d+: .* heading with "###"/;
+      assert.match(await status(shop), reason);
+      assert.match(await status(shop), /^2 entries were never shared/m);
+      const [sectionId = ''] = /h1-\w+/.exec(succeeded(await shop.ctx(['list', '--local'])).stdout) ?? [];
+      for (const args of [['--type', 'decision'], ['--merged']]) {
+        const { stdout, stderr } = succeeded(await shop.ctx(['share', ...args, '--dry-run']));
+        assert.match(stderr, reason);
+        assert.doesNotMatch(stdout, /Kafka/);
+      }
+      for (const args of [['--type', 'decision'], ['--id', 'Kafka'], ['--id', sectionId], ['--merged']]) {
+        const { code, stderr } = await shop.ctx(['share', ...args]);
+        assert.equal(code, 65, stderr);
+        assert.match(stderr, reason);
+        assert.deepEqual(
+          listShared().map((content) => content.split('\n')[0]),
+          ['Redis'],
+        );
+      }
+      edit(shop, 'DECISIONS.md', '## Rollout', '### Rollout');
+      succeeded(await shop.ctx(['share', '--type', 'decision']));
+      assert.match(listShared().at(-1) ?? '', /^Kafka.*### Rollout\n\nStaging first\.\n\n\*\*Status/s);
+    });
+
+    it('reports it for a shared entry, whose own text is unchanged', async () => {
+      await add('Kafka', '--share');
+      assert.match(await status(shop), /: up to date$/m);
+      edit(shop, 'DECISIONS.md', ENDING, `${ENDING}\n\n## Notes\n\nStaging first.`);
+      commit(shop);
+      assert.match(await status(shop), /: connected\n[^]*ctx share --id Kafka\n.*\n.*The section "Notes"/);
+      const { stdout } = succeeded(await shop.ctx(['status', '--json']));
+      assert.match(stdout, /"left_out_sections":\[\{"id":"Kafka",.*"sections":\["Notes"\]/);
+      assert.match(succeeded(await shop.ctx(['share'])).stdout, /1 edit is not shared/);
+      for (const form of ['--changed', '--merged']) assert.equal((await shop.ctx(['share', form])).code, 65);
+      // A verdict sends only itself, so it goes through.
+      assert.match(succeeded(await shop.ctx(['review', 'confirm', 'Kafka'])).stderr, /The section "Notes"/);
+      edit(shop, 'DECISIONS.md', '## Notes', '---\n\n## Notes');
+      assert.match(await status(shop), /: up to date$/m);
+    });
+
+    it("keeps it an entry of its own if it has an entry's fields, and says so, or if it was shared", async () => {
+      await add('Kafka');
+      edit(shop, 'DECISIONS.md', ENDING, `${ENDING}\n\n## Rollout\n\n**Context**: Staging first.`);
+      const { stderr } = succeeded(await shop.ctx(['share', '--type', 'decision']));
+      assert.match(stderr, /"Rollout" has an entry's fields, so it is an entry of its own/);
+      assert.equal(listShared().length, 2);
+      edit(shop, 'DECISIONS.md', '**Context**: Staging', 'Staging');
+      assert.equal(succeeded(await shop.ctx(['share', '--id', 'Kafka'])).stderr, '');
+    });
+  });
+
   it('treats a revert to an older version as a change, but not an older version on another branch', async () => {
     succeeded(await shop.ctx(['add', 'task', 'Retry three times', '--share']));
     commit(shop);

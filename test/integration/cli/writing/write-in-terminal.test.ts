@@ -120,6 +120,26 @@ describe('writing in a terminal (needs a pseudoterminal)', () => {
     assert.match(getNewest(), /^From the editor\n.*Add a heartbeat$/s);
   });
 
+  it('offers to join the sections that follow an entry, and then shares all of it', async () => {
+    const type = (sentence: string, sections: string): void =>
+      fs.writeFileSync(
+        project.file('DECISIONS.md'),
+        project.read('DECISIONS.md').replace(sentence, `$&\n\n${sections}`),
+      );
+    succeeded(await project.ctx(['add', 'decision', 'Queue emails', '-m', 'Checkout waited.', '--id', 'queue']));
+    type('Checkout waited.', '## Rollout\n\nStaging first.');
+    const question = /The section "Rollout" isn't part of "Queue emails"\.\s+.*Join it/s;
+    assert.equal((await answer(start(['share', '--id', 'queue']), [question, 'n\r'])).code, 65);
+    assert.match(project.read('DECISIONS.md'), /^## Rollout/m);
+    succeeded(await answer(start(['share', '--id', 'queue']), [question, 'y\r']));
+    assert.match(getNewest(), /^Queue emails\n.*waited\.\n\n### Rollout\n\nStaging first\.\n\n\*\*Status/s);
+
+    type('Staging first.', '# Risks\n\nDelays.\n\n## Limits\n\nTen a second.');
+    succeeded(await answer(start(['share', '--changed']), [/"Risks" and "Limits" aren't.*Join them/s, 'y\r']));
+    assert.match(getNewest(), /first\.\n\n### Risks\n\nDelays\.\n\n#### Limits\n\nTen a second\.\n\n\*\*Status/);
+    assert.match(succeeded(await project.ctx(['status'])).stdout, /: up to date$/m);
+  });
+
   it('offers to share an edit, and asks before deleting and retiring', async () => {
     succeeded(await project.ctx(['add', 'convention', 'Prices are in cents', '--id', 'cents', '--share']));
     const editing = start(['edit', 'cents'], replacingEditor('in cents', 'in minor units'));

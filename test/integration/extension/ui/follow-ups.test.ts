@@ -82,6 +82,30 @@ story('follow-ups in a worktree', function () {
     await until('the file has it back', () => !tree.read('DECISIONS.md').includes('Superseded'));
   });
 
+  it('offers to join a section that was typed below an entry, when sharing and as a quick fix', async () => {
+    edit(tree, 'DECISIONS.md', 'It has types.', 'It has types.\n\n## Rollout\n\nStaging first.');
+    await window.openFile('DECISIONS.md');
+    const heading = (text: string) => window.page.locator('.view-line', { hasText: text });
+    await heading('Rollout').waitFor();
+    await window.page
+      .locator('.codelens-decoration a', { hasText: /^Share$/ })
+      .first()
+      .click();
+    await window.page.getByText('The section "Rollout" isn\'t part of "Use deno".').waitFor();
+    await window.saveScreenshot('join-question');
+    await window.clickDialog('Join and Share');
+    await until('readers get it', () => logOf(hub).some(({ content }) => /### Rollout\s+Staging first/.test(content)));
+
+    edit(tree, 'DECISIONS.md', 'Staging first.', 'Staging first.\n\n## Risks\n\nFew packages.');
+    await window.page.locator('.codelens-decoration a', { hasText: 'a section is left out' }).waitFor();
+    await heading('Risks').getByText('Risks').click();
+    await window.page.keyboard.press('Control+Period');
+    await window.page.getByText('Join Section to the Decision Above').waitFor();
+    await window.saveScreenshot('join-quick-fix');
+    await window.page.keyboard.press('Enter');
+    await window.page.locator('.view-line', { hasText: /^###\sRisks/ }).waitFor();
+  });
+
   it("shows the answer to the user's own flag", async () => {
     await run(tree, 'flag', 'billing/ruby', 'wrong', 'It is 19');
     await run(billing, 'flag', 'ruby', 'none');

@@ -53,7 +53,7 @@ describe('diagnose', () => {
     const beside = (text: string): string[] =>
       problems('learning', `${LEARNING}\n${text}\n\n${LEARNING.replace('Good', 'Better')}`);
     assert.deepEqual(beside('## 5 April 2024: Use Redis\n\nIt is fast.'), ['not-read: ## 5 April 2024: Use Redis']);
-    assert.deepEqual(beside('## Use Redis\n\n- It is fast.'), ['not-read: ## Use Redis']);
+    assert.deepEqual(beside('## Use Redis\n\n- It is fast.'), ['loose-section: ## Use Redis']);
     assert.deepEqual(
       beside(
         '## 2026\n\nAll of that year.\n\n### [2026-01-02] Third\n\n**Context**: a\n\n**Lesson**: b\n\n**Application**: c',

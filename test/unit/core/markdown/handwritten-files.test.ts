@@ -42,9 +42,10 @@ describe('a .context file written by hand', () => {
           let count = 0;
           const text = `# Title\n\n## Section\n\n${blocks.join('\n\n')}\n`.replaceAll('§', () => `word${count++}q`);
           const document = parseContext(type, text);
-          const named = diagnose(document, text).map(({ span }) => {
+          const named = diagnose(document, text).map(({ span, code }) => {
             // A problem reported on a heading applies to that heading's whole section.
-            const end = text.startsWith('#', span.start) ? text.slice(span.end).search(/\n#/) : 0;
+            const nextHeading = code === 'loose-section' ? /\n#{1,2} / : /\n#/;
+            const end = text.startsWith('#', span.start) ? text.slice(span.end).search(nextHeading) : 0;
             return text.slice(span.start, end === -1 ? undefined : span.end + end);
           });
           const kept = JSON.stringify([document.entries, named]);

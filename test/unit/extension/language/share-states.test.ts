@@ -47,6 +47,16 @@ describe('the lenses above a local entry', () => {
     assert.deepEqual(lenses(saved('unmerged', newer())), ["Never merged: ada's edit → open", overwrite]);
   });
 
+  it('promise no pull after a revert, and never offer to send retracted text', () => {
+    assert.deepEqual(lenses(saved('behind', newer({ merged: true, revertedTo: 'retracted' }))), [
+      "Newer version: ada's edit · retracted text is back → open",
+    ]);
+    assert.deepEqual(lenses(saved('behind', newer({ merged: true, revertedTo: 'earlier' }))), [
+      "Newer version: ada's edit · reverted in Git → open",
+      'Overwrite with My Version → share',
+    ]);
+  });
+
   it('follow text that is not saved yet', () => {
     assert.deepEqual(lenses(saved('shared'), 'typed'), ['Share again · changed since #12 → share']);
     assert.equal(lenses(saved('behind', newer()), 'typed')[0], "Conflicts with ada's edit → open");

@@ -48,6 +48,19 @@ describe("a mirror's pass", () => {
       assert.deepEqual(mirror.listShown(), first);
     });
 
+    it('publishes an entry without the sections that follow it, and reports each of them', async () => {
+      const rest = formatDecision('Use REST', 'rest', 'It is simple.\n\n## Notes\n\nSee the wiki.');
+      const utc = formatDecision('Use UTC', 'utc', 'It is simple.\n\n# References\n\nISO 8601');
+      const mirror = new Mirror({ [DECISIONS]: `${rest}---\n\n${utc}---\n\n${formatDecision('Use Go', 'go')}` });
+      await mirror.pass();
+      const { problems } = await mirror.pass({ [DECISIONS]: `${rest}---\n\n${utc}` });
+      assert.deepEqual(Object.values(mirror.listShown()).sort(), ['Use REST', 'Use UTC']);
+      assert.deepEqual(
+        problems.map(({ message }) => /^Line (\d+): This section isn't part of the decision/.exec(message)?.[1]),
+        ['7', '19'],
+      );
+    });
+
     it("restates a person's version and a merged draft under a new ID, and leaves other drafts alone", async () => {
       const mirror = new Mirror({ [DECISIONS]: formatDecision('Use REST', 'rest') + formatDecision('Use UTC', 'utc') });
       mirror.store({ id: 'rest', type: 'decision', content: 'Use REST\n\nEveryone knows it.' });

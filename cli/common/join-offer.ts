@@ -1,0 +1,18 @@
+/** Offers to join the sections that hold an entry back from being shared. */
+
+import type { ProgramIo } from '../../core/base/program-io';
+import type { Plan } from '../../core/client/operations/change';
+import type { Checkout } from '../../core/client/operations/checkout';
+import { describeLeftOutSections } from '../../core/client/share-states/left-out-text';
+import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
+import { sanitizeLine } from './output';
+
+/** @returns the plan to apply. An entry that the user doesn't join is rejected, with advice. */
+export function offerToJoin(checkout: Checkout, plan: Plan, flags: InputFlags, io: ProgramIo): Promise<Plan> {
+  const prompter = createPrompter(flags, io);
+  if (prompter === undefined) return Promise.resolve(plan);
+  return checkout.joinSections(plan, ({ title }, sections) => {
+    io.stderr(`${sanitizeLine(describeLeftOutSections(title, sections))}\n`);
+    return prompter.confirm(`Join ${sections.titles.length === 1 ? 'it' : 'them'} to the entry, and share the whole?`);
+  });
+}

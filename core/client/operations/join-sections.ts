@@ -1,0 +1,46 @@
+/** Joins the sections that hold an entry back, if the user agrees. */
+
+import { HubError } from '../../base/errors';
+import { applySplice } from '../../markdown/insert';
+import { joinSections } from '../../markdown/join-sections';
+import { filterWithinSpan } from '../../markdown/outline';
+import { updateLocalEntry } from '../project/local-entries';
+import { findUnsharedTail, type LeftOutSections } from '../share-states/left-out-text';
+import type { Step } from './change';
+import { createChangedError } from './edit-files';
+import type { LoadedProject } from './loaded-project';
+
+/** @throws HubError `locked` if the text has changed since the step was planned, or `invalid` if it can't be joined */
+export async function writeJoinedEntry(
+  loaded: LoadedProject,
+  { id, type, location }: Step,
+  { file, line, text }: LeftOutSections,
+): Promise<void> {
+  const { paths, project, options } = loaded;
+  const versions = await loaded.readVersions();
+  await updateLocalEntry(paths, type, { project, ...(options.signal && { signal: options.signal }) }, (entries) => {
+    const match = entries.find((entry) => entry.id === id && entry.source.file === file);
+    const tail = match && findUnsharedTail(match, project, versions);
+    if (match === undefined || tail === undefined) throw createChangedError(file);
+    const fileText = match.source.text;
+    const splice = joinSections(fileText, tail);
+    const [entryText, sectionText] = [match.entry.span, splice.span].map(({ start, end }) =>
+      fileText.slice(start, end),
+    );
+    if (entryText !== location?.text || sectionText !== text) throw createChangedError(file);
+    // Such a block runs to the end of the file, so the entries below it would be shared too.
+    if (
+      filterWithinSpan(match.source.outline.opaqueBlocks, splice.span).some(
+        ({ isClosed, depth }) => !isClosed && depth === 0,
+      )
+    )
+      throw new HubError(
+        'invalid',
+        `The section at ${file}:${line} has a code fence or comment that is never closed.`,
+        {
+          advice: 'Close it, and share the entry again.',
+        },
+      );
+    return { ...match, newText: applySplice(fileText, splice) };
+  });
+}

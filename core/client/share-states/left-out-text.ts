@@ -1,0 +1,128 @@
+/** Decides which text below an entry in its file was meant as part of it, so that sharing it alone would lose that. */
+
+import { createLineCounter } from '../../base/blocks';
+import { toSingleLine } from '../../entry/untrusted-text';
+import { type EntryTail, findEntryTails, formatJoinAdvice } from '../../markdown/loose-sections';
+import type { ContextEntry } from '../../markdown/model';
+import type { VersionIndex } from '../outbox/entry-versions';
+import type { ContextFile } from '../project/context-file';
+import { getLocalId, type LocalEntry } from '../project/local-entries';
+
+/** The sections that follow an entry, and that the parser doesn't read as part of it. Plain data. */
+export interface LeftOutSections {
+  readonly titles: readonly string[];
+  /** An absolute path. */
+  readonly file: string;
+  /** The line of the first heading. */
+  readonly line: number;
+  /** The level of the entry's heading. */
+  readonly level: number;
+  /** The sections as they are in the file. */
+  readonly text: string;
+}
+
+export interface LeftOutText {
+  readonly leftOutSections?: LeftOutSections | undefined;
+  /** The title of a new entry that follows it like a section, but has an entry's fields. */
+  readonly splitOffTitle?: string | undefined;
+  /** Set if the entry is only one of another entry's `leftOutSections`. It is never shared by itself. */
+  readonly ownerId?: string | undefined;
+}
+
+type EntryInFile = Pick<LocalEntry, 'entry' | 'source'>;
+
+const MAX_NAMED_SECTIONS = 3;
+
+interface LocatedTail extends EntryTail {
+  /** The line of the first section's heading. */
+  readonly line: number;
+}
+
+interface FileTails {
+  readonly tails: ReadonlyMap<ContextEntry, LocatedTail>;
+  /** Maps each section that is parsed as an entry to the entry above it. */
+  readonly owners: ReadonlyMap<ContextEntry, ContextEntry>;
+}
+
+/** Every entry of a file asks for its tail, and finding them takes a pass over the file. */
+const tailsByFile = new WeakMap<ContextFile, FileTails>();
+
+function getFileTails(source: ContextFile): FileTails {
+  const known = tailsByFile.get(source);
+  if (known !== undefined) return known;
+  const getLine = createLineCounter(source.text);
+  const tails = new Map<ContextEntry, LocatedTail>();
+  const owners = new Map<ContextEntry, ContextEntry>();
+  for (const [owner, tail] of findEntryTails(source.document, source.text, source.outline)) {
+    tails.set(owner, { ...tail, line: getLine(tail.sections[0]?.heading.start ?? owner.span.end) });
+    for (const entry of tail.sections.flatMap(({ entries }) => entries)) owners.set(entry, owner);
+  }
+  tailsByFile.set(source, { tails, owners });
+  return { tails, owners };
+}
+
+/** Like `findEntryTails`, but a section that was shared as an entry stays one. */
+export function findUnsharedTail(
+  { entry, source }: EntryInFile,
+  project: string,
+  versions: VersionIndex,
+): LocatedTail | undefined {
+  const tail = getFileTails(source).tails.get(entry);
+  if (tail === undefined) return undefined;
+  const { sections, undatedEntry } = tail;
+  const isShared = (other: Parameters<typeof getLocalId>[0]): boolean => versions.has(getLocalId(other, project));
+  const sharedIndex = sections.findIndex(({ title, entries }) =>
+    [...entries, { type: entry.type, title, id: undefined, date: undefined }].some(isShared),
+  );
+  if (sharedIndex !== -1) return { ...tail, sections: sections.slice(0, sharedIndex), undatedEntry: undefined };
+  const isMeantAsEntry = undatedEntry !== undefined && (undatedEntry.id !== undefined || isShared(undatedEntry));
+  return isMeantAsEntry ? { ...tail, undatedEntry: undefined } : tail;
+}
+
+function findOwnerId({ entry, source }: EntryInFile, project: string, versions: VersionIndex): string | undefined {
+  const owner = getFileTails(source).owners.get(entry);
+  const tail = owner && findUnsharedTail({ entry: owner, source }, project, versions);
+  return owner && tail?.sections.some(({ entries }) => entries.includes(entry))
+    ? getLocalId(owner, project)
+    : undefined;
+}
+
+export function findLeftOutText(localEntry: EntryInFile, project: string, versions: VersionIndex): LeftOutText {
+  const ownerId = findOwnerId(localEntry, project, versions);
+  if (ownerId !== undefined) return { ownerId };
+  const { level = 0, line = 0, sections = [], undatedEntry } = findUnsharedTail(localEntry, project, versions) ?? {};
+  const { file, text } = localEntry.source;
+  const start = sections[0]?.heading.start;
+  const titles = sections.map(({ title }) => title);
+  return {
+    ...(undatedEntry !== undefined && { splitOffTitle: undatedEntry.title }),
+    ...(start !== undefined && {
+      leftOutSections: {
+        titles,
+        file,
+        line,
+        level,
+        text: text.slice(start, sections.at(-1)?.end),
+      },
+    }),
+  };
+}
+
+/** Returns a sentence such as `The section "Rollout" isn't part of "Queue emails".` */
+export function describeLeftOutSections(entryTitle: string, { titles }: LeftOutSections): string {
+  const names = titles.slice(0, MAX_NAMED_SECTIONS).map((title) => `"${toSingleLine(title)}"`);
+  if (titles.length > names.length) names.push(`${titles.length - names.length} more`);
+  const subject =
+    names.length === 1
+      ? `The section ${names.join('')} isn't`
+      : `The sections ${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''} aren't`;
+  return `${subject} part of "${toSingleLine(entryTitle)}".`;
+}
+
+/** Says where the sections are, and how to fix them by hand. */
+export const formatSectionAdvice = ({ titles, file, line, level }: LeftOutSections): string =>
+  `${file}:${line}: ${formatJoinAdvice(level, titles.length)}`;
+
+export const describeSplitOffEntry = (entryTitle: string, splitOffTitle: string): string =>
+  `"${toSingleLine(splitOffTitle)}" has an entry's fields, so it is an entry of its own, and not a section of ` +
+  `"${toSingleLine(entryTitle)}". To make it a section, move its heading down a level, and share again.`;
