@@ -161,7 +161,8 @@ async function markUnmerged<P extends Plan>(loaded: LoadedProject, plan: P): Pro
           (await readBranch()).branch !== undefined &&
           (texts.getDraft(newest) !== undefined || (await wasMerged(loaded, step, versions)))) ||
         (await replacesDraftedType(loaded, content, counted && texts.getContent(counted))));
-    const { branch, warning } = needsMerge ? await readBranch() : {};
+    const { branch, warning: branchWarning } = needsMerge ? await readBranch() : {};
+    const warning = [step.warning, branchWarning].filter((text) => text !== undefined).join(' ') || undefined;
     if (branch === undefined) return { ...step, warning };
     // Deleting an entry that has never counted takes nothing from its readers.
     const isHarmless = isRemoval(content) && counted === undefined;

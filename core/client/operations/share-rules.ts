@@ -208,7 +208,8 @@ export async function planOwnChange(
   }
   if (!differsApartFrom(fields)) return sendingStep;
   const held = `${quote(item)} has edits that aren't shared, so this change wasn't shared either. To share all of it: ${shellCommand`ctx share --id ${id}`}`;
-  return sendsEdits ? { ...sendingStep, question: 'unshared edits', held } : { ...step, held };
+  const maySendEdits = sendsEdits && leftOutSections === undefined;
+  return maySendEdits ? { ...sendingStep, question: 'unshared edits', held } : { ...step, held };
 }
 
 /** Plans a retirement that waits for its replacement. */

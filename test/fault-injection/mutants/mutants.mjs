@@ -976,6 +976,18 @@ export const mutants = [
     edits: [['selectReferencedEntry', ' and ${READABLE_CONDITION}`', '`']],
   },
   {
+    name: 'shares an entry without the section that was typed below it',
+    tests: ['test/integration/cli/sharing/local-changes.test.ts'],
+    grep: 'holds back only that entry',
+    edits: [['requireWholeEntry', 'step.version === undefined', 'true']],
+  },
+  {
+    name: 'a new clone shares a retracted first version again after a revert',
+    tests: ['test/integration/cli/sharing/retracted-elsewhere.test.ts'],
+    grep: 'back in the file after a revert',
+    edits: [['StateResolver.isUnseenFirstVersion', 'isUnseen && ', 'false && ']],
+  },
+  {
     name: 'does not list the entries that copied a retracted title',
     tests: ['test/integration/cli/writing/entry-references.test.ts'],
     grep: 'released version',

@@ -96,7 +96,7 @@ story('follow-ups in a worktree', function () {
     await window.clickDialog('Join and Share');
     await until('readers get it', () => logOf(hub).some(({ content }) => /### Rollout\s+Staging first/.test(content)));
 
-    edit(tree, 'DECISIONS.md', 'Staging first.', 'Staging first.\n\n## Risks\n\nFew packages.');
+    edit(tree, 'DECISIONS.md', '(node) "Use node"', '(node) "Use node"\n\n## Risks\n\nFew packages.');
     await window.page.locator('.codelens-decoration a', { hasText: 'a section is left out' }).waitFor();
     await heading('Risks').getByText('Risks').click();
     await window.page.keyboard.press('Control+Period');
