@@ -124,7 +124,7 @@ const CLIENT_INTERFACE: Readonly<Record<string, string>> = {
     project-changes read-adoption replay-history review-checklist rule-files rule-projects try-rules working-tree`,
   setup: `
     browser-sign-in choose-project join move-hub moved-project reader-project registration web-ui-link`,
-  'share-states': 'overshared-text project-item project-states rule-states unsettled-states version-base',
+  'share-states': 'left-out-text overshared-text project-item project-states rule-states unsettled-states version-base',
   state: `
     connected-projects connection-file departed-hub hub-folder joined-hubs query-consent signed-file worktree-link`,
   transport: 'address-failover connect hub-session sign-in-renewal sign-in-request',
@@ -250,7 +250,10 @@ describe('layers', () => {
     const listUsers = (pattern: RegExp): string[] =>
       listSourceFiles().filter((file) => !inside(file, 'hub') && pattern.test(read(file)));
     assert.deepEqual(listUsers(/\b(?:deriveRevisionId|toRuleVersionId)\(/), ['core/client/outbox/build-version.ts']);
-    assert.deepEqual(listUsers(/\b(?:updateLocalEntry|await addEntry)\(.*,/), ['core/client/operations/edit-files.ts']);
+    assert.deepEqual(listUsers(/\b(?:updateLocalEntry|await addEntry)\(.*,/), [
+      'core/client/operations/edit-files.ts',
+      'core/client/operations/join-sections.ts',
+    ]);
     assert.deepEqual(
       listUsers(/\.(?:publish|mark)\(/).filter((file) => !inside(file, 'core')),
       [],

@@ -92,16 +92,18 @@ story('follow-ups in a worktree', function () {
       .first()
       .click();
     await window.page.getByText('The section "Rollout" isn\'t part of "Use deno".').waitFor();
-    await window.saveScreenshot('join-question');
+    await window.screenshot('join-question');
     await window.clickDialog('Join and Share');
     await until('readers get it', () => logOf(hub).some(({ content }) => /### Rollout\s+Staging first/.test(content)));
 
     edit(tree, 'DECISIONS.md', '(node) "Use node"', '(node) "Use node"\n\n## Risks\n\nFew packages.');
     await window.page.locator('.codelens-decoration a', { hasText: 'a section is left out' }).waitFor();
+    // A diagnostic that arrives later would cancel the request for quick fixes.
+    await window.page.locator('.squiggly-warning').waitFor();
     await heading('Risks').getByText('Risks').click();
     await window.page.keyboard.press('Control+Period');
     await window.page.getByText('Join Section to the Decision Above').waitFor();
-    await window.saveScreenshot('join-quick-fix');
+    await window.screenshot('join-quick-fix');
     await window.page.keyboard.press('Enter');
     await window.page.locator('.view-line', { hasText: /^###\sRisks/ }).waitFor();
   });
