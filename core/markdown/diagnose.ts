@@ -7,10 +7,11 @@ import { hasExplanation, omitGroupLabels } from './completeness';
 import { parseContent } from './draft';
 import { findEntryHeadings } from './entry-headings';
 import { isPlaceholder } from './fields';
-import { findEntryTails, formatJoinAdvice } from './loose-sections';
+import { findEntryTails } from './loose-sections';
 import type { ContextDocument, ContextEntry, Problem } from './model';
 import { type Outline, buildOutline, isInside } from './outline';
 import { hasHeadingEntries } from './parse';
+import { formatJoinAdvice } from './section-notes';
 import { findUnparsedText, createProblem, FORMAT_HINTS } from './unparsed-text';
 
 function findEntryProblems({ type, title, titleSpan, fields, content }: ContextEntry): Problem[] {

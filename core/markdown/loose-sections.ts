@@ -167,11 +167,3 @@ export function findEntryTails(
   }
   return tails;
 }
-
-/** Says how to fix one section or several by hand. */
-export function formatJoinAdvice(level: number, count: number): string {
-  const marker = '#'.repeat(level + 1);
-  return count === 1
-    ? `To include it, start its heading with "${marker}". To leave it out, add a "---" line above it.`
-    : `To include them, start their headings with "${marker}". To leave them out, add a "---" line above the first.`;
-}

@@ -8,11 +8,11 @@ import { getErrorMessage, type HubError, onHubError } from '../../core/base/erro
 import { pluralize } from '../../core/base/units';
 import type { ChangeResult, Plan, Question, ShareOutcome, Step } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
-import { describeLeftOutSections, type LeftOutSections } from '../../core/client/share-states/left-out-text';
 import { getPersonName } from '../../core/entry/entry';
 import { isRuleEntryId } from '../../core/entry/rule-id';
 import { formatDraftNote } from '../../core/entry/stage-notes';
 import { toPlainTitle, toSafeName } from '../../core/entry/untrusted-text';
+import { describeLeftOutSections, type LeftOutSections } from '../../core/markdown/section-notes';
 import { describeSecrets, findSecrets } from '../../core/protocol/secret-scanner';
 import { identifyHub } from '../../core/protocol/token';
 import { type NoticeCause, showPassingNotice } from '../common/passing-notice';

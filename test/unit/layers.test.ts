@@ -124,7 +124,7 @@ const CLIENT_INTERFACE: Readonly<Record<string, string>> = {
     project-changes read-adoption replay-history review-checklist rule-files rule-projects try-rules working-tree`,
   setup: `
     browser-sign-in choose-project join move-hub moved-project reader-project registration web-ui-link`,
-  'share-states': 'left-out-text overshared-text project-item project-states rule-states unsettled-states version-base',
+  'share-states': 'overshared-text project-item project-states rule-states unsettled-states version-base',
   state: `
     connected-projects connection-file departed-hub hub-folder joined-hubs query-consent signed-file worktree-link`,
   transport: 'address-failover connect hub-session sign-in-renewal sign-in-request',

@@ -3,7 +3,6 @@
 import { groupBy } from '../../../core/base/group-by';
 import { shellCommand } from '../../../core/base/shell-quote';
 import type { OwnDraft } from '../../../core/client/operations/checkout';
-import { describeLeftOutSections, formatSectionAdvice } from '../../../core/client/share-states/left-out-text';
 import { describeOversharedEntry } from '../../../core/client/share-states/overshared-text';
 import { getComparedText, isOwnBusiness, type ProjectItem } from '../../../core/client/share-states/project-item';
 import { isCorrectedAfterRetraction, type ProjectStates } from '../../../core/client/share-states/project-states';
@@ -16,6 +15,7 @@ import { getFirstNumber, isOwnRetraction } from '../../../core/entry/shared-vers
 import { formatBranchSuffix, formatDraftState } from '../../../core/entry/stage-notes';
 import { findFinishedState, getDeclaredStage } from '../../../core/entry/status';
 import { formatStaleSource, type StaleSource } from '../../../core/import/stale-source';
+import { describeLeftOutSections, formatSectionAdvice } from '../../../core/markdown/section-notes';
 import { getStaleNote } from '../../../core/text/parse';
 import { toNewerVersionJson } from '../../../core/view/entry-json';
 import { pluralize, sanitizeLine } from '../../common/output';

@@ -10,8 +10,8 @@ import type { AddedEntry } from '../../markdown/add-drafts';
 import type { FieldLabel } from '../../markdown/draft';
 import type { MetadataFields } from '../../markdown/metadata-fields';
 import type { Draft, TaskState } from '../../markdown/model';
+import type { LeftOutSections } from '../../markdown/section-notes';
 import type { Correction, PartEdit } from '../../markdown/update-entry';
-import type { LeftOutSections } from '../share-states/left-out-text';
 import type { ItemLocation, ProjectItem } from '../share-states/project-item';
 import type { ShareOutcome, ShareResult } from './queue-and-send';
 

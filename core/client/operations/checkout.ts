@@ -16,11 +16,11 @@ import type { EntryName, EntryType, FlagChange } from '../../entry/entry';
 import { getDeclaredStage } from '../../entry/status';
 import { findRepositoryRoot } from '../../git/repository';
 import type { EntryReference } from '../../lifecycle/references';
+import type { LeftOutSections } from '../../markdown/section-notes';
 import type { EntryView } from '../../view/entry-view';
 import type { Catalog } from '../catalog/catalog';
 import type { LocalEntry } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
-import type { LeftOutSections } from '../share-states/left-out-text';
 import type { ProjectItem } from '../share-states/project-item';
 import { readProjectName } from '../state/connection-file';
 import type {

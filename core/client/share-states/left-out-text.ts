@@ -1,25 +1,12 @@
 /** Decides which text below an entry in its file was meant as part of it, so that sharing it alone would lose that. */
 
 import { createLineCounter } from '../../base/blocks';
-import { toSingleLine } from '../../entry/untrusted-text';
-import { type EntryTail, findEntryTails, formatJoinAdvice } from '../../markdown/loose-sections';
+import { type EntryTail, findEntryTails } from '../../markdown/loose-sections';
 import type { ContextEntry } from '../../markdown/model';
+import type { LeftOutSections } from '../../markdown/section-notes';
 import type { VersionIndex } from '../outbox/entry-versions';
 import type { ContextFile } from '../project/context-file';
 import { getLocalId, type LocalEntry } from '../project/local-entries';
-
-/** The sections that follow an entry, and that the parser doesn't read as part of it. Plain data. */
-export interface LeftOutSections {
-  readonly titles: readonly string[];
-  /** An absolute path. */
-  readonly file: string;
-  /** The line of the first heading. */
-  readonly line: number;
-  /** The level of the entry's heading. */
-  readonly level: number;
-  /** The sections as they are in the file. */
-  readonly text: string;
-}
 
 export interface LeftOutText {
   readonly leftOutSections?: LeftOutSections | undefined;
@@ -30,8 +17,6 @@ export interface LeftOutText {
 }
 
 type EntryInFile = Pick<LocalEntry, 'entry' | 'source'>;
-
-const MAX_NAMED_SECTIONS = 3;
 
 interface LocatedTail extends EntryTail {
   /** The line of the first section's heading. */
@@ -107,22 +92,3 @@ export function findLeftOutText(localEntry: EntryInFile, project: string, versio
     }),
   };
 }
-
-/** Returns a sentence such as `The section "Rollout" isn't part of "Queue emails".` */
-export function describeLeftOutSections(entryTitle: string, { titles }: LeftOutSections): string {
-  const names = titles.slice(0, MAX_NAMED_SECTIONS).map((title) => `"${toSingleLine(title)}"`);
-  if (titles.length > names.length) names.push(`${titles.length - names.length} more`);
-  const subject =
-    names.length === 1
-      ? `The section ${names.join('')} isn't`
-      : `The sections ${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''} aren't`;
-  return `${subject} part of "${toSingleLine(entryTitle)}".`;
-}
-
-/** Says where the sections are, and how to fix them by hand. */
-export const formatSectionAdvice = ({ titles, file, line, level }: LeftOutSections): string =>
-  `${file}:${line}: ${formatJoinAdvice(level, titles.length)}`;
-
-export const describeSplitOffEntry = (entryTitle: string, splitOffTitle: string): string =>
-  `"${toSingleLine(splitOffTitle)}" has an entry's fields, so it is an entry of its own, and not a section of ` +
-  `"${toSingleLine(entryTitle)}". To make it a section, move its heading down a level, and share again.`;

@@ -1,0 +1,45 @@
+/** The wording about sections that follow an entry, for the CLI, agents and the editor. No I/O. */
+
+import { toSingleLine } from '../entry/untrusted-text';
+
+/** The sections that follow an entry, and that the parser doesn't read as part of it. Plain data. */
+export interface LeftOutSections {
+  readonly titles: readonly string[];
+  /** An absolute path. */
+  readonly file: string;
+  /** The line of the first heading. */
+  readonly line: number;
+  /** The level of the entry's heading. */
+  readonly level: number;
+  /** The sections as they are in the file. */
+  readonly text: string;
+}
+
+const MAX_NAMED_SECTIONS = 3;
+
+/** Says how to fix one section or several by hand. */
+export function formatJoinAdvice(level: number, count: number): string {
+  const marker = '#'.repeat(level + 1);
+  return count === 1
+    ? `To include it, start its heading with "${marker}". To leave it out, add a "---" line above it.`
+    : `To include them, start their headings with "${marker}". To leave them out, add a "---" line above the first.`;
+}
+
+/** Returns a sentence such as `The section "Rollout" isn't part of "Queue emails".` */
+export function describeLeftOutSections(entryTitle: string, { titles }: LeftOutSections): string {
+  const names = titles.slice(0, MAX_NAMED_SECTIONS).map((title) => `"${toSingleLine(title)}"`);
+  if (titles.length > names.length) names.push(`${titles.length - names.length} more`);
+  const subject =
+    names.length === 1
+      ? `The section ${names.join('')} isn't`
+      : `The sections ${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''} aren't`;
+  return `${subject} part of "${toSingleLine(entryTitle)}".`;
+}
+
+/** Says where the sections are, and how to fix them by hand. */
+export const formatSectionAdvice = ({ titles, file, line, level }: LeftOutSections): string =>
+  `${file}:${line}: ${formatJoinAdvice(level, titles.length)}`;
+
+export const describeSplitOffEntry = (entryTitle: string, splitOffTitle: string): string =>
+  `"${toSingleLine(splitOffTitle)}" has an entry's fields, so it is an entry of its own, and not a section of ` +
+  `"${toSingleLine(entryTitle)}". To make it a section, move its heading down a level, and share again.`;
