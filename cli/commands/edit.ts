@@ -18,6 +18,7 @@ import { fromEntryDocument, toEntryDocument } from '../../core/markdown/entry-do
 import { toLf } from '../../core/markdown/fields';
 import { editFile, editText } from '../common/draft-file';
 import { offerToClearFlags } from '../common/flag-offer';
+import { offerToJoin } from '../common/join-offer';
 import {
   addCommand,
   createNoticePrinter,
@@ -69,11 +70,13 @@ async function unqueuePreviousText(checkout: Checkout, id: string, io: ProgramIo
 async function shareEdit(
   checkout: Checkout,
   { id, content }: ProjectItem,
+  flags: EditFlags,
   io: ProgramIo,
 ): Promise<readonly ShareOutcome[]> {
   await requireConnection(checkout.paths, io.env);
   await checkout.receive(REQUEST_TIMEOUT_MS);
-  const result = await checkout.change({ kind: 'share', ids: [id], originalText: content });
+  const plan = await checkout.plan({ kind: 'share', ids: [id], originalText: content });
+  const result = await checkout.apply(await offerToJoin(checkout, plan, flags, io));
   reportSuperseded(result, io);
   reportHeld(result, io);
   return result.outcomes;
@@ -109,7 +112,7 @@ async function editRecord(
   const savedItem = changed && !isMirrored ? await checkout.findItem(id) : undefined;
   const shouldShare =
     changed && (flags.share ?? (savedItem && (await askToShare(savedItem, io, createPrompter(flags, io)))));
-  const outcomes = shouldShare === true ? await shareEdit(checkout, item, io) : [];
+  const outcomes = shouldShare === true ? await shareEdit(checkout, item, flags, io) : [];
   exit.code = reportShares(outcomes, io, flags.json);
   if (changed && shouldShare !== true) await printShareHint(checkout, [id], io);
   const fields = {
@@ -170,7 +173,7 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
   if (flags.json !== true) io.stdout(`${lines.join('\n')}\n`);
   const shouldShare = isChanged ? (flags.share ?? (await askToShare(savedItem, io, prompter))) : undefined;
   const refuse = (error: HubError): readonly ShareOutcome[] => [{ kind: 'refused', id, error }];
-  const outcomes = shouldShare === true ? await shareEdit(checkout, item, io).catch(onHubError(refuse)) : [];
+  const outcomes = shouldShare === true ? await shareEdit(checkout, item, flags, io).catch(onHubError(refuse)) : [];
   const [outcome] = outcomes;
   context.exit.code = reportShares(outcomes, io, flags.json);
   // A conflict means that the queued text is another branch's, and not the text that was just edited.

@@ -4,6 +4,7 @@ import * as vscode from 'vscode';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { getWarnings, listLabels } from '../../core/entry/entry-warnings';
+import { getBehindLabel } from '../../core/entry/share-notes';
 import { getStateLabel, hasDraftChange } from '../../core/entry/stage';
 import { getStageNotes } from '../../core/entry/stage-notes';
 import { escapeLine, toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
@@ -113,7 +114,9 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isIn
     ...listLabels(entry, getStageNotes(entry), getStateLabel(entry)),
     ...warnings.map(({ label, text }) => (needsAnswer ? text : label)),
     // The other share states have a row under "Needs you".
-    ...(share?.state === 'behind' && !hasDraftChange(entry) ? ['not in your files yet'] : []),
+    ...(share?.state === 'behind' && !hasDraftChange(entry)
+      ? [getBehindLabel({ revertedTo: share.newerVersion?.revertedTo })]
+      : []),
   ];
   const caveat = isInFeed ? findCaveat(entry) : undefined;
   const reason = isInFeed ? findRetirementReason(entry) : undefined;

@@ -94,6 +94,8 @@ function explainText(entry: ReadEntry): string | undefined {
   if (shared.entry.record !== undefined || shared.entry.stage === 'draft') return undefined;
   if (owner !== undefined && local === undefined)
     return "This entry isn't in your files. It arrives through Git, so pull it before you accept or change it.";
+  if (share?.newerVersion?.revertedTo !== undefined)
+    return 'This page shows the shared text. Select Compare to see yours.';
   if (share?.state !== 'behind' || share.newerVersion?.draft !== undefined) return undefined;
   return `The new text arrives through Git. Pull${share.newerVersion?.merged === true ? ' to get it' : ' once it is merged'}.`;
 }

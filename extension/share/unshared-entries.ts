@@ -47,7 +47,14 @@ export function matchPickedEntries(
 function toUnsharedEntry(item: ProjectItem): UnsharedEntry {
   const kind = getEntryKind(item);
   const { type, state, content = '' } = item;
-  return { ...item, kind, isUnfinished: state === 'local' && kind !== 'rule' && isUnfinished({ type, content }) };
+  // Its own text is unchanged, but a section was typed below it.
+  const shownState = state === 'shared' ? 'edited' : state;
+  return {
+    ...item,
+    state: shownState,
+    kind,
+    isUnfinished: state === 'local' && kind !== 'rule' && isUnfinished({ type, content }),
+  };
 }
 
 /** Lists edited entries first. Leaves out obsolete entries and finished tasks that were never shared. Runs Git. */

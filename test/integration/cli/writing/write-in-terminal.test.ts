@@ -138,6 +138,11 @@ describe('writing in a terminal (needs a pseudoterminal)', () => {
     succeeded(await answer(start(['share', '--changed']), [/"Risks" and "Limits" aren't.*Join them/s, 'y\r']));
     assert.match(getNewest(), /first\.\n\n### Risks\n\nDelays\.\n\n#### Limits\n\nTen a second\.\n\n\*\*Status/);
     assert.match(succeeded(await project.ctx(['status'])).stdout, /: up to date$/m);
+
+    type('Ten a second.', '## Costs\n\nNone.');
+    const editing = start(['edit', 'queue', '--share'], replacingEditor('Delays', 'Waits'));
+    succeeded(await answer(editing, [/"Costs" isn't.*Join it/s, 'y\r']));
+    assert.match(getNewest(), /Waits.*### Costs/s);
   });
 
   it('offers to share an edit, and asks before deleting and retiring', async () => {
