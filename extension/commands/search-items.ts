@@ -1,7 +1,6 @@
 /** The rows and the title of the search quick pick. */
 
 import * as vscode from 'vscode';
-import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { formatWarning, getWarnings, listLabels } from '../../core/entry/entry-warnings';
 import { describeCorrections } from '../../core/entry/search-corrections';
@@ -15,18 +14,38 @@ import type { Hit } from '../../core/search/search';
 import { findMissingWords } from '../../core/search/weak-match';
 import { type EntryView, getShortName } from '../../core/view/entry-view';
 import { toQuickPickText, withoutIcons } from '../common/safe-text';
-import { entryUri, showEntry } from '../feed/entry-uri';
-import { guideUri, showGuide } from '../feed/guide-uri';
+import { ENTRY_PAGE_EDITOR, entryUri, RULE_PAGE_EDITOR } from '../feed/entry-uri';
+import { GUIDE_PAGE_EDITOR, guideUri } from '../feed/guide-uri';
 import type { Project } from '../project/project';
 import { getHitKey, type ProjectHit } from './window-search';
 
+export interface ResultPage {
+  readonly uri: vscode.Uri;
+  /** The custom editor that shows it. */
+  readonly editor: string;
+  /** The line of a guide's passage. */
+  readonly line?: number;
+}
+
+/** A result has a page, and any other row has an action. */
 export interface HitItem extends vscode.QuickPickItem {
   /** Identifies the result across searches. */
   readonly key?: string;
   readonly hit?: MixedHit<EntryView>;
-  /** The URI to open: a page. Absent for an action. */
-  readonly uri?: vscode.Uri;
-  readonly show: (preserveFocus: boolean) => Promise<void>;
+  readonly page?: ResultPage;
+  readonly action?: () => Promise<void>;
+}
+
+/** What a row says about a result of any kind. */
+interface Result {
+  readonly page: ResultPage;
+  readonly icon: string;
+  readonly title: string;
+  /** What it is, such as `Decision` or `ADR-5`, and then its state or path. */
+  readonly labels: readonly string[];
+  readonly projectName: string;
+  readonly date: string | undefined;
+  readonly excerpts: readonly string[];
 }
 
 export function describeResults(items: readonly HitItem[]): string | undefined {
@@ -43,61 +62,68 @@ export function describeResults(items: readonly HitItem[]): string | undefined {
 const getExcerpt = (hit: Hit<EntryView>, position: number): string =>
   summarizeHit(hit, position).replace(/^Decision(?: Outcome)? › |^Chosen option: /i, '');
 
-function toEntryItem(project: Project, hit: Hit<EntryView>, position: number): HitItem {
+function describeEntry(project: Project, hit: Hit<EntryView>, position: number): Result {
   const { entry, via } = hit;
-  const { kind, origin = project.origin, date } = entry;
-  const labels = listLabels(entry, getWarnings(entry), getEditorLabel(entry));
+  const { kind, origin = project.origin } = entry;
+  const { name, icon } = getKindInfo(kind);
   // The label says enough about an archived project, so its entries keep their excerpts.
   const warnings = getWarnings({ ...entry, archived: undefined });
-  if (via === 'meaning') labels.unshift('related');
-  const excerpts = warnings.length === 0 ? [getExcerpt(hit, position)] : warnings.map(formatWarning);
-  const day = date?.slice(0, 'YYYY-MM-DD'.length) ?? '';
-  const label = entry.label && getShortName(entry, project.origin);
-  const uri = entryUri(project.id, { ...entry, origin });
   return {
-    uri,
+    page: {
+      uri: entryUri(project.id, { ...entry, origin }),
+      editor: kind === 'rule' ? RULE_PAGE_EDITOR : ENTRY_PAGE_EDITOR,
+    },
+    icon: warnings.length === 0 ? icon : 'warning',
+    title: toQuickPickText(entry.title),
+    labels: [
+      entry.label === undefined ? name : getShortName(entry, origin),
+      ...listLabels(entry, getWarnings(entry), getEditorLabel(entry)),
+      ...(via === 'meaning' ? ['related'] : []),
+    ],
+    projectName: origin,
+    date: entry.date,
+    excerpts: warnings.length === 0 ? [getExcerpt(hit, position)] : warnings.map(formatWarning),
+  };
+}
+
+function describeGuide(project: Project, hit: Hit<GuideView>, position: number): Result {
+  const { project: projectName, path, title, file, changed } = hit.entry;
+  const { brief, line } = findGuidePassage(hit, position);
+  const uri = guideUri({ source: project.id, project: projectName, path, title, isLocal: file !== undefined });
+  return {
+    page: { uri, editor: GUIDE_PAGE_EDITOR, line },
+    icon: 'file-text',
+    title: withoutIcons(toSingleLine(title)),
+    // Many guides have the same title.
+    labels: ['Guide', escapeLine(path)],
+    projectName,
+    date: changed,
+    excerpts: [brief],
+  };
+}
+
+const joinParts = (parts: readonly string[]): string => withoutIcons(parts.filter((part) => part !== '').join(' · '));
+
+export function toHitItem({ project, hit }: ProjectHit, position: number): HitItem {
+  const result = isGuideHit(hit) ? describeGuide(project, hit, position) : describeEntry(project, hit, position);
+  const day = result.date?.slice(0, 'YYYY-MM-DD'.length) ?? '';
+  return {
+    key: getHitKey({ project, hit }),
     hit,
-    show: (preserveFocus) => showEntry(uri, preserveFocus),
-    label: toQuickPickText(formatLabeledTitle({ ...entry, label })),
-    description: labels.join(' · '),
-    detail: withoutIcons(
-      [...(label === undefined ? [origin, day] : []), ...excerpts].filter((text) => text !== '').join(' · '),
-    ),
-    iconPath: new vscode.ThemeIcon(warnings.length === 0 ? getKindInfo(kind).icon : 'warning'),
+    page: result.page,
+    iconPath: new vscode.ThemeIcon(result.icon),
+    label: result.title,
+    description: joinParts(result.labels),
+    detail: joinParts([escapeLine(result.projectName), day, ...result.excerpts]),
     // Without `alwaysShow`, VS Code hides items that don't contain the typed text.
     alwaysShow: true,
   };
 }
 
-/** A longer title would push the word "guide" out of its row. */
-const MAX_GUIDE_TITLE_LENGTH = 60;
-
-function toGuideItem(project: Project, hit: Hit<GuideView>, position: number): HitItem {
-  const { entry: guide } = hit;
-  const { brief, line } = findGuidePassage(hit, position);
-  const { path, title, file } = guide;
-  const selected = { source: project.id, project: guide.project, path, title, isLocal: file !== undefined, line };
-  return {
-    uri: guideUri(selected),
-    hit,
-    show: (preserveFocus) => showGuide(selected, preserveFocus),
-    label: withoutIcons(toSingleLine(guide.title, MAX_GUIDE_TITLE_LENGTH)),
-    description: withoutIcons(escapeLine(`guide · ${guide.project} · ${guide.path}:${line}`)),
-    detail: withoutIcons([guide.changed ?? [], brief].flat().join(' · ')),
-    iconPath: new vscode.ThemeIcon('file-text'),
-    alwaysShow: true,
-  };
-}
-
-export const toHitItem = ({ project, hit }: ProjectHit, position: number): HitItem => ({
-  key: getHitKey({ project, hit }),
-  ...(isGuideHit(hit) ? toGuideItem(project, hit, position) : toEntryItem(project, hit, position)),
-});
-
-export const toActionItem = (label: string, detail: string, icon: string, show: () => Promise<void>): HitItem => ({
+export const toActionItem = (label: string, detail: string, icon: string, action: () => Promise<void>): HitItem => ({
   label,
   detail,
   iconPath: new vscode.ThemeIcon(icon),
   alwaysShow: true,
-  show,
+  action,
 });

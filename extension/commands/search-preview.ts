@@ -2,43 +2,78 @@
 
 import * as vscode from 'vscode';
 import { findTab } from '../feed/entry-uri';
-import type { HitItem } from './search-items';
+import { setPlace } from '../feed/page-places';
+import type { ResultPage } from './search-items';
 
 /** Debounces the preview, so that typing or holding down an arrow key doesn't open every result. */
 const PREVIEW_DELAY_MS = 300;
 
-/** Previews the highlighted result, and returns to the previous editor if the user cancels. */
+const shows = (tab: vscode.Tab | undefined, uri: vscode.Uri | undefined): boolean =>
+  tab?.input instanceof vscode.TabInputCustom && tab.input.uri.toString() === uri?.toString();
+
+/**
+ * Previews the highlighted result, and leaves the tabs as they were if the user cancels. It opens a tab of its own and
+ * closes it again, because VS Code's preview tab may hold what the user is reading.
+ */
 export class Preview {
   private timer: NodeJS.Timeout | undefined;
-  private openedUri: vscode.Uri | undefined;
-  private pendingPreview: Promise<void> | undefined;
-  private readonly editor = vscode.window.activeTextEditor;
-  private readonly selection = this.editor?.selection;
+  private pendingPreview = Promise.resolve();
+  /** The tab that was active before the first preview, and its group. */
+  private start: { readonly column: vscode.ViewColumn; readonly tab: vscode.Tab | undefined } | undefined;
+  /** The page that was previewed last. It is temporary unless the user already had it open. */
+  private shown: { readonly uri: vscode.Uri; readonly isTemporary: boolean } | undefined;
 
-  schedule({ uri, show }: HitItem): void {
+  schedule(page: ResultPage | undefined): void {
     clearTimeout(this.timer);
-    if (uri === undefined) return;
+    if (page === undefined) return;
     this.timer = setTimeout(() => {
-      // If the result was already open before the preview, leave it open afterward.
-      if (findTab(uri) === undefined) this.openedUri = uri;
-      this.pendingPreview = show(true);
+      this.pendingPreview = this.pendingPreview.then(() => this.show(page));
     }, PREVIEW_DELAY_MS);
   }
 
-  async close(chosen: HitItem | undefined): Promise<void> {
+  /** @param chosen the page to open. As in Go to File, it keeps its tab. */
+  async close(chosen: ResultPage | undefined): Promise<void> {
     clearTimeout(this.timer);
     await this.pendingPreview;
-    const tab =
-      this.openedUri?.toString() === chosen?.uri?.toString() ? undefined : this.openedUri && findTab(this.openedUri);
-    if (tab?.isPreview === true) await vscode.window.tabGroups.close(tab);
-    if (chosen !== undefined) await chosen.show(false);
-    else if (this.pendingPreview !== undefined) await this.restoreEditor();
+    if (chosen === undefined) return this.restore();
+    setPlace(chosen.uri, chosen);
+    await this.open(chosen, { preview: false });
   }
 
-  /** A preview can replace the editor's tab or move its cursor. */
-  private async restoreEditor(): Promise<void> {
-    const { editor, selection } = this;
-    if (editor === undefined || selection === undefined) return;
-    await vscode.window.showTextDocument(editor.document.uri, { selection, preview: true });
+  private async show(page: ResultPage): Promise<void> {
+    const { viewColumn, activeTab } = vscode.window.tabGroups.activeTabGroup;
+    this.start ??= { column: viewColumn, tab: activeTab };
+    const tab = this.tabs.find((candidate) => shows(candidate, page.uri));
+    const isOwnTab = tab !== undefined && tab === this.temporaryTab;
+    // A page that the user has open stays where they were reading.
+    if (isOwnTab || findTab(page.uri) === undefined) setPlace(page.uri, page);
+    await this.open(page, { preview: tab?.isPreview ?? false, preserveFocus: true });
+    this.shown = { uri: page.uri, isTemporary: isOwnTab || tab === undefined };
+  }
+
+  /** Closes the last preview only afterward, so that the tab behind it doesn't flash. */
+  private async open({ uri, editor }: ResultPage, options: vscode.TextDocumentShowOptions): Promise<void> {
+    const viewColumn = this.start?.column;
+    await vscode.commands.executeCommand('vscode.openWith', uri, editor, { ...options, viewColumn });
+    const tab = this.temporaryTab;
+    if (tab !== undefined && !shows(tab, uri)) await vscode.window.tabGroups.close(tab, true);
+  }
+
+  private async restore(): Promise<void> {
+    // The search stays open if the user selects another tab, and then that one stays active.
+    const isShowing = shows(vscode.window.tabGroups.activeTabGroup.activeTab, this.shown?.uri);
+    const { temporaryTab } = this;
+    if (temporaryTab !== undefined) await vscode.window.tabGroups.close(temporaryTab);
+    const index = vscode.window.tabGroups.activeTabGroup.tabs.findIndex((tab) => tab === this.start?.tab);
+    // Only this command can activate and focus every kind of tab.
+    if (isShowing && index !== -1) await vscode.commands.executeCommand('workbench.action.openEditorAtIndex', index);
+  }
+
+  private get tabs(): readonly vscode.Tab[] {
+    return vscode.window.tabGroups.all.find(({ viewColumn }) => viewColumn === this.start?.column)?.tabs ?? [];
+  }
+
+  private get temporaryTab(): vscode.Tab | undefined {
+    return this.shown?.isTemporary === true ? this.tabs.find((tab) => shows(tab, this.shown?.uri)) : undefined;
   }
 }

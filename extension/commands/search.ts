@@ -111,7 +111,7 @@ async function pickResult(app: App, query: string): Promise<vscode.Uri | undefin
         if (!quickPick.busy) search().catch(reject);
       });
       quickPick.onDidChangeActive(([item]) => {
-        if (item !== undefined) preview.schedule(item);
+        if (item !== undefined) preview.schedule(item.page);
       });
       quickPick.onDidAccept(accept);
       quickPick.onDidHide(() => resolve(undefined));
@@ -120,9 +120,10 @@ async function pickResult(app: App, query: string): Promise<vscode.Uri | undefin
     });
     hubRequests.abort();
     // An action asks its own questions.
-    if (chosenItem?.uri === undefined) quickPick.hide();
-    await preview.close(chosenItem);
-    return chosenItem?.uri;
+    if (chosenItem?.page === undefined) quickPick.hide();
+    await preview.close(chosenItem?.page);
+    await chosenItem?.action?.();
+    return chosenItem?.page?.uri;
   } finally {
     hubRequests.abort();
     lastQuery = quickPick.value;

@@ -107,6 +107,39 @@ story('guides in the editor', function () {
     );
   }
 
+  /** Each tab's name without an extension, after `*` if it is active, and `~` if it is a preview. */
+  async function readTabs(): Promise<string> {
+    return shop.page.evaluate<string>(`[...document.querySelectorAll('.tab')].map((tab) =>
+      (tab.matches('.active') ? '*' : '') + (tab.querySelector('.italic') ? '~' : '') + tab.querySelector('.label-name').textContent
+    ).join(', ')`);
+  }
+
+  async function waitForTabs(tabs: string): Promise<void> {
+    // The assertion shows the difference.
+    await until('the tabs match', async () => (await readTabs()) === tabs).catch(() => undefined);
+    assert.equal(await readTabs(), tabs);
+  }
+
+  /** Previews each result, and then cancels. */
+  async function assertEscapeRestores(tabs: string, ...titles: readonly string[]): Promise<void> {
+    await waitForTabs(tabs);
+    for (const title of titles) {
+      await search(`"${title}"`);
+      const row = findRow('').filter({ has: shop.page.locator('.label-name', { hasText: new RegExp(`^${title}`) }) });
+      await until(`"${title}" is highlighted`, async () => {
+        if (await isIn(row.and(shop.page.locator('.focused')), 'visible', 500)) return true;
+        await findInput().press('ArrowDown');
+        return false;
+      });
+      await findTab(title).waitFor();
+      await shop.webview.locator('h1', { hasText: title }).waitFor({ timeout: 30_000 });
+      await findInput().and(shop.page.locator(':focus')).waitFor({ timeout: 10_000 });
+    }
+    await shop.page.keyboard.press('Escape');
+    await findInput().waitFor({ state: 'hidden', timeout: 10_000 });
+    await waitForTabs(tabs);
+  }
+
   const readConsent = async (): Promise<string> =>
     succeeded(await clone.ctx(['connection', 'guide-search', '--json'])).stdout;
 
@@ -130,7 +163,7 @@ story('guides in the editor', function () {
     await search('how often is a failed job retried');
     assert.match(
       await findRow('Background jobs').innerText(),
-      /guide · shop · docs\/jobs\.md:165\s+Retries: A failed job is retried five times\./,
+      /Guide · docs\/jobs\.md\s+shop · Retries: A failed job is retried five times\./,
     );
     assert.match(await shop.page.evaluate<string>('[...titles].join()'), /Indexing guides: \d+ of 203/);
     await waitUntilInView(shop.webview.locator('.passage', { hasText: 'retried five' }));
@@ -148,6 +181,23 @@ story('guides in the editor', function () {
     await shop.openFeed();
     await shop.welcome('Share a Decision').waitFor();
     assert.equal(git(clone, 'status', '--short', '--ignored').trim(), '');
+    await shop.palette('Close All Editors', 'View');
+  });
+
+  it('leaves the tabs as they were on Escape', async () => {
+    await assertEscapeRestores('', 'Deploying', 'Background jobs');
+    await search('"Deploying"');
+    await leaveSearch('Enter');
+    await shop.page.locator('.activitybar [aria-label^="Explorer"]').first().click();
+    await shop.page.locator('.explorer-item', { hasText: 'deploy.md' }).click();
+    await assertEscapeRestores('Deploying, *~deploy', 'Background jobs', 'Deploying');
+    await shop.openFile('jobs.md');
+    await shop.page.keyboard.press('Control+Home');
+    await shop.page.keyboard.press('End');
+    await assertEscapeRestores('Deploying, ~deploy, *jobs', 'Deploying', 'Background jobs');
+    await shop.page.locator('.editor-instance .monaco-editor.focused').waitFor({ timeout: 10_000 });
+    await shop.status(/Ln 1, Col 18/);
+    await shop.openFeed();
     await shop.palette('Close All Editors', 'View');
   });
 
@@ -189,7 +239,7 @@ story('guides in the editor', function () {
     await shop.status(/now includes other projects' guides/);
     assert.match(await readConsent(), /"agents": ?"unanswered"/);
     await searchHub('failed soak', 'Load tests');
-    assert.match(await findRow('Load tests').innerText(), /guide · payments · docs\/load-tests\.md:171/);
+    assert.match(await findRow('Load tests').innerText(), /Guide · docs\/load-tests\.md\s+payments · /);
     assert.equal(await findRow('Background jobs').count(), 1);
     const passage = shop.webview.locator('.passage', { hasText: /^A failed soak test/ });
     await shop.screenshot('guides-hub-search');
@@ -229,6 +279,40 @@ story('guides in the editor', function () {
     await shop.openLink(`${link}?section=step-30`);
     await waitUntilInView(shop.webview.locator('#text-step-30'));
     await shop.palette('Close All Editors', 'View');
+  });
+
+  it("returns to a guide's or an entry's page on Escape, at the same place", async () => {
+    await shop.clickRow('Refunds');
+    await shop.webview.getByText('Step 39').click();
+    await assertEscapeRestores('*~Refunds', 'Deploying', 'Refunds', 'Keep a ledger');
+    await waitUntilInView(shop.webview.getByText('Step 39'));
+    await shop.clickRow(shop.viewRow('Projects', 'Keep a ledger'));
+    await assertEscapeRestores('*~Keep a ledger', 'Deploying');
+    await shop.palette('Close All Editors', 'View');
+  });
+
+  it('gives every kind of result the same layout', async () => {
+    succeeded(await clone.ctx(['add', 'learning', 'The ledger is slow at night', '-m', 'Backups lock it.']));
+    succeeded(
+      await clone.ctx(['add', 'rule', 'ledger', 'Never edit the ledger', '--body', 'Add a correction instead.']),
+    );
+    fs.writeFileSync(path.join(clone.dir, 'docs/audits.md'), '# Audits\n\nCompare the ledger with the bank.\n');
+    await searchHub('ledger soak', 'Load tests');
+    for (const layout of [
+      /^The ledger is slow at night\s*Learning\s+shop · [\d-]{10} · .*Backups lock it\.$/,
+      /^Never edit the ledger\s*Rule\s+shop · .*Add a correction instead\.$/,
+      /^Keep a ledger\s*ADR-1\s+payments · 2025-01-05 · .*See the refunds\.$/,
+      /^Audits\s*Guide · docs\/audits\.md\s+shop · .*Compare the ledger with the bank\.$/,
+      /^Load tests\s*Guide · docs\/load-tests\.md\s+payments · [\d-]{10} · /,
+    ]) {
+      const rows = await findRow('').allInnerTexts();
+      assert.ok(
+        rows.some((row) => layout.test(row.trim())),
+        `${String(layout)} in ${JSON.stringify(rows)}`,
+      );
+    }
+    await shop.screenshotThemes('search-rows', (theme) => shop.webviewHasTheme(theme));
+    await leaveSearch('Escape');
   });
 
   it('says that the hub has a later version of a guide in the checkout, and shows that', async () => {
