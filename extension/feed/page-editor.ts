@@ -23,16 +23,32 @@ const REFRESH_MS = 300;
 /** No text can write this tag. */
 const PLACE_START = '<data id="place"';
 
-/** Every redraw loads the page again, so it stays at its place until the reader moves. A new page has no size at first. */
+/**
+ * Every redraw and every return to its tab loads the page again. So it goes back to where the reader was, or else to its
+ * place, until the reader moves. A new page has no size at first.
+ */
 const REVEAL_PLACE = `
 const { anchor, request } = document.getElementById('place').dataset;
 const editor = acquireVsCodeApi();
+const saved = editor.getState();
 const target = document.getElementById(anchor) ?? document.querySelector('.passage') ?? document.body;
 for (const details of document.querySelectorAll('details')) if (details.contains(target)) details.open = true;
-for (const type of ['wheel', 'pointerdown', 'keydown']) addEventListener(type, () => editor.setState(request), true);
+let hasMoved = false;
+const save = () => hasMoved && innerHeight > 0 && editor.setState({ request, top: scrollY });
+const move = () => {
+  hasMoved = true;
+  save();
+};
+for (const type of ['wheel', 'pointerdown', 'keydown']) addEventListener(type, move, true);
+addEventListener('scroll', save);
 new ResizeObserver(() => {
-  if (innerHeight > 0 && editor.getState() !== request) target.scrollIntoView();
+  if (innerHeight === 0 || hasMoved) return;
+  if (saved?.request === request) scrollTo(0, saved.top);
+  else if (request !== '') target.scrollIntoView();
 }).observe(document.body);`;
+
+/** VS Code restores a page's position only roughly, and a guide can be very long. So every guide keeps its own. */
+const NO_PLACE: RequestedPlace = { request: '' };
 
 function renderPlace({ heading, request }: RequestedPlace, { parts }: PageContent): string {
   const anchor = heading && toAnchorId(findSection(listSections(parts.body.text), heading)?.anchor ?? heading);
@@ -47,7 +63,7 @@ async function renderPage(page: PageContent | string, place: RequestedPlace | un
 
 function showPage(projects: WorkspaceProjects, uri: vscode.Uri, panel: vscode.WebviewPanel, dist: vscode.Uri): void {
   const show = createPageWriter(panel, (html) => {
-    // A page runs a script only for a diagram or a place, and loads a file only for a diagram.
+    // A page runs a script only for a diagram or its position, and loads a file only for a diagram.
     const code = html.includes(PLACE_START) ? REVEAL_PLACE : undefined;
     const url = panel.webview.asWebviewUri(vscode.Uri.joinPath(dist, 'diagrams.js')).toString();
     const script = hasDiagram(html) ? { url, code } : code;
@@ -69,7 +85,7 @@ function showPage(projects: WorkspaceProjects, uri: vscode.Uri, panel: vscode.We
     show(
       await loader
         .load(place)
-        .then((page) => renderPage(page, place))
+        .then((page) => renderPage(page, isGuide ? (place ?? NO_PLACE) : place))
         .catch(describeError),
     );
   });
@@ -104,11 +120,11 @@ export function providePages(projects: WorkspaceProjects, extensionUri: vscode.U
     // The search waits for its preview to open, so this must not wait for the hub.
     resolveCustomEditor: ({ uri }, panel) => showPage(projects, uri, panel, vscode.Uri.joinPath(extensionUri, 'dist')),
   };
-  const register = (editor: string, retainContextWhenHidden: boolean): vscode.Disposable =>
-    vscode.window.registerCustomEditorProvider(editor, provider, {
-      supportsMultipleEditorsPerDocument: true,
-      webviewOptions: { enableFindWidget: true, retainContextWhenHidden },
-    });
-  // VS Code restores a page's position only roughly, and a guide can be very long.
-  return vscode.Disposable.from(register(ENTRY_PAGE_EDITOR, false), register(GUIDE_PAGE_EDITOR, true));
+  // A page isn't retained while it is hidden, because VS Code would then take the focus from Search when a preview hides it.
+  const options = { supportsMultipleEditorsPerDocument: true, webviewOptions: { enableFindWidget: true } };
+  return vscode.Disposable.from(
+    ...[ENTRY_PAGE_EDITOR, GUIDE_PAGE_EDITOR].map((editor) =>
+      vscode.window.registerCustomEditorProvider(editor, provider, options),
+    ),
+  );
 }
