@@ -26,6 +26,7 @@ import { selectOpenEntry } from './feed/open-selection';
 import { providePages } from './feed/page-editor';
 import { ProjectsView } from './feed/projects-view';
 import { provideVersionDocuments } from './feed/version-documents';
+import { WhatsNew } from './feed/whats-new';
 import { HubService } from './hub/hub-service';
 import { LanguageService } from './language/client';
 import type { Project } from './project/project';
@@ -133,7 +134,21 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   const recordsView = new RecordsView(projects, view);
   const fileEntries = new FileEntries(projects);
   const pages = new OpenPages(projects, feed, log);
-  const app: App = { rules, context, log, projects, view, feed, pages, projectsView, fileEntries, hub, sharing };
+  const whatsNew = new WhatsNew({ projects, model: view.model, feed, log, extensionUri: context.extensionUri });
+  const app: App = {
+    rules,
+    context,
+    log,
+    projects,
+    view,
+    feed,
+    pages,
+    whatsNew,
+    projectsView,
+    fileEntries,
+    hub,
+    sharing,
+  };
   const agentServers = new AgentServers(projects, hub, log);
   projects.onDidChange((project) => {
     updateContextKeys(projects);
@@ -177,6 +192,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     provideRowBadges(),
     watchSetupStep(projects, hub),
     pages,
+    whatsNew,
     providePages(projects, context.extensionUri),
     provideVersionDocuments(projects),
     provideWritingView(),

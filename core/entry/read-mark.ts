@@ -14,7 +14,7 @@ export interface ReadMark {
 /** The read mark used before the first connection and while entries are loading. This mark is never stored. */
 export const EVERYTHING_READ: ReadMark = { upTo: Number.MAX_SAFE_INTEGER, beyond: [] };
 
-const MAX_READ_KEYS = 10_000;
+export const MAX_READ_KEYS = 10_000;
 
 /** Combines two marks. An entry that is read in either of them is read in the result. */
 export const mergeReadMarks = (a: ReadMark, b: Partial<ReadMark>): ReadMark => ({

@@ -8,6 +8,7 @@ import type { FeedController } from '../feed/feed-controller';
 import type { FeedView } from '../feed/feed-view';
 import type { OpenPages } from '../feed/open-pages';
 import type { ProjectsView } from '../feed/projects-view';
+import type { WhatsNew } from '../feed/whats-new';
 import type { HubService } from '../hub/hub-service';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
@@ -22,6 +23,7 @@ export interface App {
   readonly view: FeedView;
   readonly feed: FeedController;
   readonly pages: OpenPages;
+  readonly whatsNew: WhatsNew;
   readonly projectsView: ProjectsView;
   readonly fileEntries: FileEntries;
   readonly hub: HubService;

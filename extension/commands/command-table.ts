@@ -24,6 +24,7 @@ import { draftRulesWithAgent } from './draft-rules';
 import { copyGuideLink, copyLink, openGuide } from './entry-links';
 import * as feed from './feed-commands';
 import { filterFeed, setProjectHidden } from './filter-feed';
+import { finishTask } from './finish-task';
 import * as follow from './follow-rules';
 import { toggleGuideSearch } from './guide-search';
 import * as hub from './hub-commands';
@@ -117,6 +118,9 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.setUpAgents': inNamedProject(setUpAgents),
     'ctxHub.refreshFeed': () => app.feed.refresh(),
     'ctxHub.markAllRead': () => app.feed.markAllRead(),
+    'ctxHub.showWhatsNew': (group) => app.whatsNew.show(group),
+    'ctxHub.feed.markGroupRead': (group) => feed.markGroupRead(app, group),
+    'ctxHub.feed.finishTask': withEntry(finishTask),
     'ctxHub.showNewEntries': () => app.view.showDeferred(),
     'ctxHub.filterFeed': () => filterFeed(app),
     'ctxHub.showAllEntries': () => app.feed.setFilter(SHOW_ALL),

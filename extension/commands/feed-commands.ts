@@ -12,6 +12,7 @@ import { showConfirmation, showInfo, showSuccess, showWarning } from '../common/
 import { canClearFlag, listCopyTargets, type SelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { entryUri, findTab, MISSING_ENTRY_MESSAGE, parseEntryUri, showEntry } from '../feed/entry-uri';
+import type { ProjectGroupNode } from '../feed/feed-view';
 import { setPlace } from '../feed/page-places';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { RuleTarget } from '../rules/rule-rows';
@@ -64,6 +65,13 @@ export async function openLinkedEntry(
   setPlace(uri, { heading: typeof heading === 'string' && heading !== '' ? heading : undefined });
   await showEntry(uri);
   await pages.markRead(uri);
+}
+
+/** @param node is `undefined` if the group was being redrawn */
+export async function markGroupRead({ feed }: App, node: unknown): Promise<void> {
+  const { unread } = (node ?? {}) as Partial<ProjectGroupNode>;
+  if (unread === undefined) return void showInfo('Select the group in the feed, and try again.');
+  await feed.markGroupRead(unread);
 }
 
 /** Passes the entry's newest version, with the text that counts. */

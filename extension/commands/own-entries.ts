@@ -107,7 +107,12 @@ export async function retireEntry(
   else await showRestoreOffer(project, [id], false);
 }
 
-async function reportChange(sharing: Sharing, project: Project, result: ChangeResult, summary: string): Promise<void> {
+export async function reportChange(
+  sharing: Sharing,
+  project: Project,
+  result: ChangeResult,
+  summary: string,
+): Promise<void> {
   project.syncNow();
   await project.refreshShares();
   sharing.reportEarlierRejections(result);

@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 
 const SCHEME = 'ctx-hub-badge';
 /** VS Code allows two characters in a badge. */
-const MAX_BADGE_COUNT = 99;
+export const MAX_BADGE_COUNT = 99;
 
 /**
  * Returns the resource that gives a row its badge. It says everything, so a decoration never has to be refreshed.

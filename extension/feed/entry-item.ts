@@ -32,6 +32,7 @@ import { findCaveat } from './feed-event';
 import type { EntryRow } from './feed-model';
 import { formatRelativeTime, formatShortAge } from './relative-time';
 
+const UNREAD_BADGE = '●';
 const UNREAD_COLOR = 'list.highlightForeground';
 export const OBSOLETE_COLOR = 'descriptionForeground';
 export const ATTENTION_COLOR = new vscode.ThemeColor('list.warningForeground');
@@ -56,9 +57,10 @@ export function toRowLabel(markdown: string): string {
 export const createOpenCommand = (selected: SelectedEntry): vscode.Command =>
   toStableCommand('Open', 'ctxHub.feed.openEntry', toSelectedEntry(selected));
 
-export const createLoadMoreItem = (group: string): vscode.TreeItem =>
+export const createLoadMoreItem = (group: string, description = ''): vscode.TreeItem =>
   Object.assign(new vscode.TreeItem('Load more'), {
     id: `more:${group}`,
+    description,
     iconPath: new vscode.ThemeIcon('ellipsis'),
     command: toStableCommand('Load more', 'ctxHub.feed.loadMore', group),
   });
@@ -78,6 +80,8 @@ function listCapabilities(
 ): string[] {
   const owner = projects.findOwner(source, entry.origin);
   const record = owner && findRecord(owner.records, entry);
+  const stageActions =
+    owner === undefined ? [] : (record?.actions ?? listStageActions(entry, local !== undefined, share));
   const capabilities = {
     unread,
     flagged: needsAnswer === true,
@@ -90,12 +94,10 @@ function listCapabilities(
     // A project can't follow itself.
     followable: entry.kind === 'rule' && (owner === undefined || projects.listPeers(source, entry.origin).length > 0),
     rule: entry.kind === 'rule',
+    openTask: entry.kind === 'task' && stageActions.includes('retire'),
     withdrawable: owner !== undefined && canWithdraw(entry),
   };
-  return [
-    ...Object.entries(capabilities).flatMap(([name, isTrue]) => (isTrue ? name : [])),
-    ...(owner === undefined ? [] : (record?.actions ?? listStageActions(entry, local !== undefined, share))),
-  ];
+  return [...Object.entries(capabilities).flatMap(([name, isTrue]) => (isTrue ? name : [])), ...stageActions];
 }
 
 /**
@@ -143,7 +145,8 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isIn
   ].flat();
   return Object.assign(new vscode.TreeItem(caveat === undefined ? rowTitle : `${capitalize(caveat)} · ${rowTitle}`), {
     id: row.key,
-    resourceUri: !isInFeed || needsAnswer || color === undefined ? undefined : getBadgeUri('', color),
+    resourceUri:
+      !isInFeed || needsAnswer || color === undefined ? undefined : getBadgeUri(unread ? UNREAD_BADGE : '', color),
     description: [...notes, ...number, prefix + formatShortAge(...timeArguments)].join(' · '),
     iconPath: new vscode.ThemeIcon(icon, iconColor),
     contextValue: ['entry', ...listCapabilities(row, projects, local, share)].join('.'),

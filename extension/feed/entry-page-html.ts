@@ -62,8 +62,7 @@ function renderByline({ lead, byline, sections }: PageParts): string {
   return `<p class="byline muted">${status}${[marked.parseInline(byline, { async: false }), ...shortcuts].join(' · ')}</p>`;
 }
 
-export async function renderPageHtml(parts: PageParts, links: PageLinks, highlight: Highlighter): Promise<string> {
-  const { title, lead, banner, actions, body, sections } = parts;
+async function buildBody({ body }: PageParts, links: PageLinks, highlight: Highlighter) {
   const form = body.isRecord ? 'document' : 'fields';
   const page = buildPage({ ...body, form, buildReferences: (...field) => buildReferences(...field, links) }, links);
   const blocks = page.codeBlocks.slice(0, MAX_HIGHLIGHTED_BLOCKS);
@@ -71,10 +70,41 @@ export async function renderPageHtml(parts: PageParts, links: PageLinks, highlig
   const printCode = (block: CodeBlock): string =>
     highlighted[blocks.indexOf(block)] ??
     `${block.language === 'mermaid' ? DIAGRAM_START : '<pre><code>'}${escapeHtml(block.code)}</code></pre>`;
+  // No text can have this tag, so none can end its element early.
+  return { page, printCode, text: `<article class="entry-text">${printHtml(page.body, printCode)}</article>` };
+}
+
+const renderPart = (name: string, markdown: string): string =>
+  markdown && `<div class="${name}">${marked.parse(markdown, { async: false })}</div>`;
+
+/**
+ * Renders an entry for a list.
+ * @param href leads to the entry's page
+ * @param summary plain text that stands for a long text
+ */
+export async function renderListedEntryHtml(
+  { parts, links }: PageContent,
+  { href, summary }: { readonly href: string; readonly summary: string | undefined },
+  highlight: Highlighter,
+): Promise<string> {
+  const renderLink = (label: string): string => `<a href="${escapeHtml(href)}" class="open">${label}</a>`;
+  const title = marked.parseInline(parts.title, { async: false });
+  return [
+    // A link can't have another inside it.
+    `<h3 class="title">${title.includes('<a ') ? `${title} ${renderLink('Open')}` : renderLink(title)}</h3>`,
+    renderByline(parts),
+    renderPart('note', parts.banner),
+    summary === undefined
+      ? (await buildBody(parts, links, highlight)).text
+      : `<article class="entry-text"><p>${escapeHtml(summary)} ${renderLink('Read more')}</p></article>`,
+  ].join('\n');
+}
+
+export async function renderPageHtml(parts: PageParts, links: PageLinks, highlight: Highlighter): Promise<string> {
+  const { title, lead, banner, actions, sections } = parts;
+  const { page, printCode, text } = await buildBody(parts, links, highlight);
   const relatedItems = sections.map((section, index) => buildOutlineItem(`related-${index}`, section.title, 'related'));
   const outline = page.outline.length === 0 ? '' : `<ul>${printHtml([page.outline, relatedItems], printCode)}</ul>`;
-  const renderPart = (name: string, markdown: string): string =>
-    markdown && `<div class="${name}">${marked.parse(markdown, { async: false })}</div>`;
   const renderSection = ({ title: name, list }: PageParts['sections'][number], index: number): string =>
     `<section class="related muted"><h2 id="related-${index}">${name}</h2>${marked.parse(list, { async: false })}</section>`;
   return [
@@ -87,8 +117,7 @@ export async function renderPageHtml(parts: PageParts, links: PageLinks, highlig
     printHtml(page.frontMatter, printCode),
     // A narrow page shows this outline instead of the one in the margin.
     outline && `<details class="outline"><summary>Contents</summary>${outline}</details>`,
-    // No text can have this tag, so none can end its element early.
-    `<article class="entry-text">${printHtml(page.body, printCode)}</article>`,
+    text,
     ...sections.map(renderSection),
     '</main>',
     outline && `<nav class="outline" aria-label="Contents">${outline}</nav>`,

@@ -7,11 +7,14 @@ import { READ_WAIT_MS } from '../../core/client/catalog/hub-guides';
 import { loadPathTargets } from '../../core/client/catalog/local-paths';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
-import { getEntryKind } from '../../core/entry/entry-kind';
+import { getEntryKind, getPreviewText } from '../../core/entry/entry-kind';
 import { getStage } from '../../core/entry/stage';
 import { NO_PAGES, type ProjectPages } from '../../core/guides/guide';
 import { findReferences, findSuccessorReference } from '../../core/lifecycle/references';
+import type { LinkTarget } from '../../core/page/links';
+import { extractSentences } from '../../core/search/excerpts';
 import { getSourcePath } from '../../core/text/parse';
+import type { ReceivedView } from '../../core/view/entry-view';
 import { findRetirementReason } from '../../core/view/retirement-reason';
 import { toMessageText } from '../common/safe-text';
 import { describeShare } from '../language/share-states';
@@ -21,7 +24,13 @@ import { type CitingFiles, findCitingFiles } from './citing-files';
 import { listStageActions } from './entry-actions';
 import type { EntryLinks } from './entry-markdown';
 import { findOpenChange, hasUnsentText } from './entry-page';
-import type { PageContent, PageLinks, PageLoader } from './entry-page-html';
+import {
+  type Highlighter,
+  type PageContent,
+  type PageLinks,
+  type PageLoader,
+  renderListedEntryHtml,
+} from './entry-page-html';
 import { type ReadEntry, readEntry, type ReadingProject } from './entry-reader';
 import { MISSING_ENTRY_MESSAGE, parseEntryUri } from './entry-uri';
 import { buildActionHref, ACTION_TITLES, toFileHref } from './page-links';
@@ -33,6 +42,10 @@ const CITING_WAIT_MS = 300;
 /** Without the guides, a link to one would open its file or the code host. */
 const PAGES_WAIT_MS = 1_000;
 
+/** A list shows only the decision of a longer text. */
+const MAX_LISTED_LENGTH = 1_200;
+const MAX_LISTED_LINES = 24;
+
 interface SlowParts {
   readonly citing: SlowLookup<CitingFiles>;
   readonly pages: SlowLookup<ProjectPages>;
@@ -43,7 +56,9 @@ async function loadReferences(
   reader: ReadingProject,
   { origin: owner, content }: Pick<StoredEntry, 'origin' | 'content'>,
 ): Promise<EntryLinks['resolve']> {
-  const findReferenced = await reader.openCatalog().loadReferenced(findReferences(content), owner);
+  const references = findReferences(content);
+  if (references.length === 0) return () => undefined;
+  const findReferenced = await reader.openCatalog().loadReferenced(references, owner);
   return (reference) => {
     const referencedEntry = findReferenced(reference);
     return referencedEntry && { ...referencedEntry, origin: reference.origin ?? owner };
@@ -211,6 +226,34 @@ async function describePage(entry: ReadEntry, slow: SlowParts): Promise<PageCont
     },
   };
   return { parts: layOutEntry({ ...shown, forgotten: related?.forgotten }, links, extras), links };
+}
+
+const withoutImage = ({ readImage: _readImage, ...target }: LinkTarget): LinkTarget => target;
+
+/** Renders an entry for a list of many. It leaves out what is slow to find, and links to images instead of loading them. */
+export async function renderListedEntry(
+  reader: ReadingProject,
+  entry: ReceivedView,
+  highlight: Highlighter,
+): Promise<string> {
+  const { origin, kind, createdAt: timestamp } = entry;
+  const source = reader.id;
+  const shown = { ...entry, timestamp, content: getPreviewText(kind, entry.content) };
+  const getHref: PageLinks['getHref'] = (linked) => buildActionHref('open', { source, entry: linked });
+  const resolve = await loadReferences(reader, shown);
+  const parts = layOutEntry(shown, { resolve, getHref }, { omitsProject: true });
+  const { text, isRecord } = parts.body;
+  const isLong = isRecord || text.length > MAX_LISTED_LENGTH || text.split('\n').length > MAX_LISTED_LINES;
+  const pathReader = { paths: reader.paths, project: reader.origin, env: process.env };
+  const targets = isLong ? new Map() : await loadPathTargets(pathReader, shown);
+  const pathLinks = toPathLinks(targets, { source, origin, path: entry.path, owner: undefined });
+  const paths = new Map([...pathLinks].map(([path, target]) => [path, withoutImage(target)]));
+  const summary = isLong ? extractSentences(shown.content) : undefined;
+  return renderListedEntryHtml(
+    { parts, links: { resolve, getHref, paths } },
+    { href: getHref(entry), summary },
+    highlight,
+  );
 }
 
 export function createEntryLoader(projects: WorkspaceProjects, uri: vscode.Uri, redraw: () => void): PageLoader {

@@ -13,6 +13,15 @@ import { getImportKey } from '../../core/lifecycle/news';
 import type { ReceivedView } from '../../core/view/entry-view';
 import { MAX_UNREAD_COUNT } from '../project/connection-status';
 import type { FeedFilter } from './feed-filter';
+import {
+  countFillingGroups,
+  createArrivalPeriodFinder,
+  getGroupLimit,
+  groupArrivals,
+  type GroupLayout,
+  toArrival,
+} from './feed-groups';
+import type { Period } from './relative-time';
 
 /** The imported entries that one project shared on one day. The sequence number and the time are those of the last one. */
 export interface FeedImport extends Pick<ArrivedEntry, 'origin' | 'client' | 'sequence' | 'received_at'> {
@@ -21,13 +30,14 @@ export interface FeedImport extends Pick<ArrivedEntry, 'origin' | 'client' | 'se
   readonly entries: readonly ReceivedView[];
 }
 
-export interface FeedPageQuery {
+export interface FeedPageQuery extends GroupLayout {
   readonly mark: ReadMark;
   readonly reader: FeedReader;
   readonly filter: FeedFilter;
   /** The entries that the user has opened since setting the filter. They stay in a list of unread entries. */
   readonly openedKeys: ReadonlySet<string>;
-  readonly limit: number;
+  /** How many entries to look through in order to count the groups. */
+  readonly scanLimit: number;
   /** How many entries to load of each import that the user has expanded. See `getImportKey`. */
   readonly importLimits: ReadonlyMap<string, number>;
   /** Later arrivals are loaded in addition to the limit, so that they can't push out the rows that the user is reading. */
@@ -39,7 +49,10 @@ export interface FeedPage {
   readonly items: readonly (ReceivedView | FeedImport)[];
   /** The imported entries that were written last. */
   readonly backfill: readonly ReceivedView[];
-  readonly hasMore: boolean;
+  /** The entries that were counted for their groups, but not loaded. */
+  readonly unloaded: readonly ArrivedEntry[];
+  /** Set if counting stopped within this period, so that its groups may have more entries. */
+  readonly uncountedPeriod?: Period | undefined;
   /** Not limited to the page, and filtered only by the hidden projects. */
   readonly unread: readonly ArrivedEntry[];
   /** The project's own entries that have a flag to answer. */
@@ -56,7 +69,7 @@ export const EMPTY_PAGE: FeedPage = {
   hubId: '',
   items: [],
   backfill: [],
-  hasMore: false,
+  unloaded: [],
   unread: [],
   flagged: [],
   proposals: [],
@@ -83,6 +96,35 @@ async function loadRows(
   return rows.sort((a, b) => getFeedSequence(b) - getFeedSequence(a));
 }
 
+/** Whether the entries fill the page without those of the last period, which may have more. */
+function fillsPage(entries: readonly ArrivedEntry[], layout: GroupLayout, now: Date): boolean {
+  const findPeriod = createArrivalPeriodFinder(now);
+  const lastNews = entries.findLast(({ news }) => news !== undefined);
+  if (lastNews === undefined) return false;
+  const lastPeriod = findPeriod(toArrival(lastNews));
+  const end = entries.findIndex((entry) => entry.news !== undefined && findPeriod(toArrival(entry)) === lastPeriod);
+  const wholeEntries = entries.slice(0, end).filter(({ news }) => news !== undefined);
+  return countFillingGroups(groupArrivals(wholeEntries, toArrival, layout, now), layout) !== undefined;
+}
+
+/** Picks the first rows of each group that is on the page. */
+function pickRows(entries: readonly ArrivedEntry[], layout: GroupLayout, now: Date): ReadonlySet<ArrivedEntry> {
+  const groups = groupArrivals(entries, toArrival, layout, now);
+  const shownGroups = groups.slice(0, countFillingGroups(groups, layout));
+  return new Set(shownGroups.flatMap(({ name, items }) => items.slice(0, getGroupLimit(layout, name))));
+}
+
+/** Lists unread entries, newest first, whatever the feed's filter. It leaves out only the hidden projects. */
+export async function loadUnread(
+  catalog: Catalog,
+  { mark, reader, filter }: FeedPageQuery,
+  range: { readonly upToSequence: number; readonly limit: number; readonly project?: string },
+): Promise<readonly ArrivedEntry[]> {
+  const isSelected = createUnreadTest(mark, reader);
+  const query = { afterSequence: mark.upTo, stepSize: STEP_SIZE, excludedProjects: filter.hidden, isSelected };
+  return (await catalog.scanFeed({ ...query, ...range })).entries;
+}
+
 /** @throws HubError if the connection or the cache is unusable */
 export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Promise<FeedPage> {
   const summary = await catalog.readSummary();
@@ -93,35 +135,34 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
   const otherProjects = projects.length === 0 ? [] : [...counts.keys()].filter((name) => !projects.includes(name));
   const excludedProjects = [...hidden, ...otherProjects];
   const isUnread = createUnreadTest(mark, reader);
-  const loadBetween = (after: number, upToSequence: number): Promise<Feed> =>
-    catalog.feed({
-      afterSequence: Math.max(after, unreadOnly ? mark.upTo : 0),
-      upToSequence,
-      limit,
-      stepSize: STEP_SIZE,
-      kinds: kinds.length === 0 ? undefined : kinds,
-      excludedProjects,
-      isSelected: (entry) => !unreadOnly || isUnread(entry) || openedKeys.has(entryKey(entry)),
-      listsImports: !unreadOnly,
-      listsReplaced: !unreadOnly,
-    });
-  const heldAfter = Math.min(query.heldAfter ?? lastSequence, lastSequence);
-  const later = await loadBetween(heldAfter, lastSequence);
-  const shown = await loadBetween(0, heldAfter);
-  const unread = await catalog.scanFeed({
-    afterSequence: mark.upTo,
-    upToSequence: lastSequence,
-    limit: MAX_UNREAD_COUNT,
+  const selectBetween = (after: number, upToSequence: number) => ({
+    afterSequence: Math.max(after, unreadOnly ? mark.upTo : 0),
+    upToSequence,
     stepSize: STEP_SIZE,
-    excludedProjects: hidden,
-    isSelected: isUnread,
+    kinds: kinds.length === 0 ? undefined : kinds,
+    excludedProjects,
+    isSelected: (entry: ArrivedEntry) => !unreadOnly || isUnread(entry) || openedKeys.has(entryKey(entry)),
+    listsImports: !unreadOnly,
+    listsReplaced: !unreadOnly,
   });
+  const now = new Date();
+  const heldAfter = Math.min(query.heldAfter ?? lastSequence, lastSequence);
+  const later = await catalog.feed({ ...selectBetween(heldAfter, lastSequence), limit });
+  const scan = await catalog.scanFeed({
+    ...selectBetween(0, heldAfter),
+    limit: query.scanLimit,
+    isEnough: (entries) => fillsPage(entries, query, now),
+  });
+  const picked = pickRows(scan.entries, query, now);
+  const shown = { ...scan, entries: await catalog.getShared([...picked].map(({ sequence }) => sequence)) };
+  const lastCounted = scan.hasMore ? scan.entries.findLast(({ news }) => news !== undefined) : undefined;
   return {
     hubId: connection.hub_id,
     items: [...(await loadRows(catalog, later, query)), ...(await loadRows(catalog, shown, query))],
     backfill: await catalog.getBackfill(shown.imports, MAX_BACKFILL_ROWS),
-    hasMore: shown.hasMore,
-    unread: unread.entries,
+    unloaded: scan.entries.filter((entry) => !picked.has(entry)),
+    uncountedPeriod: lastCounted && createArrivalPeriodFinder(now)(toArrival(lastCounted)),
+    unread: await loadUnread(catalog, query, { upToSequence: lastSequence, limit: MAX_UNREAD_COUNT }),
     flagged: await catalog.listOpenFlags(),
     proposals: await catalog.listOpenProposals(),
     counts,

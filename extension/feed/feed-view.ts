@@ -2,18 +2,18 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
-import { groupBy } from '../../core/base/group-by';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import { getImportKey } from '../../core/lifecycle/news';
+import { getCountUri, MAX_BADGE_COUNT } from '../common/row-badges';
 import { throttle } from '../common/throttle';
 import { getSetting, setContext } from '../common/vscode-helpers';
-import { type FeedCounts, type FeedState, formatUnreadCount } from '../project/connection-status';
+import { type FeedCounts, type FeedState, formatCount, formatUnreadCount } from '../project/connection-status';
 import type { WorkspaceProjects } from '../project/projects';
 import type { SelectedEntry } from './entry-actions';
 import { addHover } from './entry-hover';
 import { createEntryItem, createLoadMoreItem } from './entry-item';
 import { describeFilter } from './feed-filter';
-import { type EntryRow, FeedModel, type FeedRow } from './feed-model';
+import { type FeedGroup, FeedModel, type FeedRow, WHOLE_FEED } from './feed-model';
 import { type Group, GroupStates } from './group-states';
 import { type AllImportsRow, createAllImportsItem, createImportItem } from './import-items';
 import {
@@ -37,13 +37,16 @@ interface GroupNode extends Group {
   readonly nodes: readonly FeedNode[];
 }
 
+export interface ProjectGroupNode extends GroupNode, Omit<FeedGroup, 'rows'> {}
+
 type FeedNode =
   | GroupNode
+  | ProjectGroupNode
   | FeedRow
   | AllImportsRow
   | UnsharedRow
   | SummaryRow
-  | { readonly kind: 'more'; readonly group: string }
+  | { readonly kind: 'more'; readonly group: string; readonly description?: string }
   | { readonly kind: 'noMatches' };
 
 const createNoMatchesItem = (): vscode.TreeItem =>
@@ -52,6 +55,21 @@ const createNoMatchesItem = (): vscode.TreeItem =>
     iconPath: new vscode.ThemeIcon('filter-filled'),
     command: { command: 'ctxHub.showAllEntries', title: 'Show All Entries' },
   });
+
+/** The count is a badge, because a narrow side bar cuts off a description. */
+function describeProjectGroup({ name, unread, isCounted }: ProjectGroupNode): Partial<vscode.TreeItem> {
+  const label = escapeLine(name);
+  if (unread.length === 0) return { contextValue: 'group', tooltip: label };
+  const countText = `${formatCount(unread.length)}${isCounted ? '' : '+'} unread`;
+  return {
+    contextValue: 'group.unread',
+    tooltip: `${label}, ${countText}`,
+    accessibilityInformation: { label: `${label}, ${countText}` },
+    ...(isCounted && unread.length <= MAX_BADGE_COUNT
+      ? { resourceUri: getCountUri(unread.length) }
+      : { description: countText }),
+  };
+}
 
 export class FeedView implements vscode.Disposable {
   readonly model = new FeedModel(getSetting('ctxHub.feed.pageSize'));
@@ -69,7 +87,7 @@ export class FeedView implements vscode.Disposable {
   /** The entry that was selected last, here or in the Projects view. */
   selected: SelectedEntry | undefined;
   private readonly queryEmitter = new vscode.EventEmitter<void>();
-  /** Fires when the user has expanded an import, or has stopped browsing while entries are deferred. */
+  /** Fires when other rows have to be loaded, for example because the user has expanded an import. */
   readonly onDidChangeQuery = this.queryEmitter.event;
   private deferTimer: NodeJS.Timeout | undefined;
   private unsharedRows: readonly UnsharedRow[] = [];
@@ -82,7 +100,11 @@ export class FeedView implements vscode.Disposable {
     private readonly projects: WorkspaceProjects,
     private readonly showCounts: (counts: FeedCounts) => void,
   ) {
+    let day = new Date().getDate();
     const ageTimer = setInterval(() => {
+      // At midnight, entries move to other groups.
+      if (day !== new Date().getDate()) this.queryEmitter.fire();
+      day = new Date().getDate();
       if (this.tree.visible) this.changed();
     }, AGE_REFRESH_MS);
     this.subscriptions = vscode.Disposable.from(
@@ -96,7 +118,10 @@ export class FeedView implements vscode.Disposable {
       this.tree.onDidExpandElement(({ element }) => this.setExpanded(element, true)),
       this.tree.onDidChangeVisibility(({ visible }) => {
         if (visible) this.changed();
-        else this.setDeferring(false);
+        else {
+          this.model.sortGroups();
+          this.setDeferring(false);
+        }
       }),
       vscode.window.onDidChangeWindowState(({ focused }) => focused || this.setDeferring(false)),
       vscode.window.onDidChangeActiveTextEditor((editor) => editor && this.setDeferring(false)),
@@ -157,7 +182,7 @@ export class FeedView implements vscode.Disposable {
       case 'summary':
         return createSummaryItem(node);
       case 'more':
-        return createLoadMoreItem(node.group);
+        return createLoadMoreItem(node.group, node.description);
       case 'noMatches':
         return createNoMatchesItem();
     }
@@ -183,19 +208,19 @@ export class FeedView implements vscode.Disposable {
     if (isExpanded) this.queryEmitter.fire();
   }
 
-  private createGroupItem(group: GroupNode): vscode.TreeItem {
+  private createGroupItem(group: GroupNode | ProjectGroupNode): vscode.TreeItem {
     const { Expanded, Collapsed } = vscode.TreeItemCollapsibleState;
     const { name, nodes } = group;
     const { id, isOpen } = this.groupStates.update(group);
+    const item = Object.assign(new vscode.TreeItem(escapeLine(name), isOpen ? Expanded : Collapsed), { id });
+    if ('origin' in group) return Object.assign(item, describeProjectGroup(group));
     const count = nodes.reduce((sum, node) => sum + (node.kind === 'summary' ? node.count : 1), 0);
-    return Object.assign(new vscode.TreeItem(name, isOpen ? Expanded : Collapsed), {
-      id,
-      description: name === NEEDS_YOU && nodes.at(-1)?.kind !== 'more' ? String(count) : '',
-    });
+    return Object.assign(item, { description: nodes.at(-1)?.kind === 'more' ? '' : String(count) });
   }
 
   private buildNeedsYou(): GroupNode[] {
-    const { flaggedRows, proposalRows, limit } = this.model;
+    const { flaggedRows, proposalRows } = this.model;
+    const limit = this.model.getGroupLimit(NEEDS_YOU);
     // Any row hides the welcome view, which an empty feed needs in order to explain a connection problem.
     if (this.state !== 'empty' && this.state !== 'filling') return [];
     const rows = [...flaggedRows, ...proposalRows, ...summarizeRows(this.unsharedRows)];
@@ -205,14 +230,18 @@ export class FeedView implements vscode.Disposable {
 
   private buildPeriods(): FeedNode[] {
     const { model } = this;
-    const now = new Date();
-    const getHeading = (row: EntryRow): string => `${model.getPeriod(row, now)} in ${escapeLine(row.entry.origin)}`;
-    const groups = [...groupBy(model.rows, getHeading)].map(([name, nodes]): GroupNode => {
-      const newestUnread = nodes.find(({ unread }) => unread);
-      return { kind: 'group', name, nodes, unreadTime: newestUnread && model.getArrival(newestUnread).time };
+    if (!this.tree.visible) model.sortGroups();
+    const { groups: feedGroups, hasMore } = model.showGroups(new Date());
+    const groups = feedGroups.map(({ rows, ...group }): ProjectGroupNode => {
+      const { name, restCount, isCounted } = group;
+      const description = `${formatCount(rows.length)} of ${formatCount(rows.length + restCount)}${isCounted ? '' : '+'}`;
+      const nodes =
+        restCount === 0 && isCounted ? rows : [...rows, { kind: 'more', group: name, description } as const];
+      const newestUnread = rows.find(({ unread }) => unread);
+      return { ...group, kind: 'group', nodes, unreadTime: newestUnread && model.getArrival(newestUnread).time };
     });
     if (groups.length === 0) return model.isEmpty || describeFilter(model.filter) === '' ? [] : [{ kind: 'noMatches' }];
-    return model.hasMore ? [...groups, { kind: 'more', group: 'feed' }] : groups;
+    return hasMore ? [...groups, { kind: 'more', group: WHOLE_FEED, description: 'older groups' }] : groups;
   }
 
   private buildImports(): AllImportsRow[] {

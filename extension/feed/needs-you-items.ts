@@ -141,6 +141,9 @@ function createRowCommand({ source, entry, location, isUnfinished }: UnsharedRow
   return { command: 'vscode.open', title: 'Open', arguments: [vscode.Uri.file(location.file), { selection }] };
 }
 
+const isOpenTask = ({ entry, state, canRetire: isOpen }: UnsharedRow): boolean =>
+  entry.kind === 'task' && isOpen && ['local', 'edited', 'pending'].includes(state);
+
 export function createUnsharedItem(row: UnsharedRow): vscode.TreeItem {
   const { entry, state, editor, project } = row;
   const display = getDisplay(row);
@@ -153,7 +156,7 @@ export function createUnsharedItem(row: UnsharedRow): vscode.TreeItem {
   return Object.assign(new vscode.TreeItem(toRowLabel(entry.title)), {
     description: [label, project].filter((detail) => detail !== undefined).join(' · '),
     iconPath: new vscode.ThemeIcon(display.icon, display.isProblem && ATTENTION_COLOR),
-    contextValue: getContextValue(row),
+    contextValue: getContextValue(row) + (isOpenTask(row) ? '.openTask' : ''),
     tooltip: summary,
     accessibilityInformation: { label: summary },
     command: createRowCommand(row),

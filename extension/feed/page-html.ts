@@ -85,7 +85,7 @@ button:disabled { opacity: 0.5; cursor: default; }
 type PageScript = string | { readonly url: string; readonly code?: string | undefined };
 
 /** Wraps HTML in a document that can't load anything, or run any script but the given one. */
-export function toHtmlDocument(body: string, script?: PageScript): string {
+export function toHtmlDocument(body: string, script?: PageScript, style = ''): string {
   const nonce = randomUUID();
   // The worker that lays out diagrams inherits this policy.
   const workerPolicy = typeof script === 'object' ? '; worker-src blob:' : '';
@@ -98,7 +98,7 @@ export function toHtmlDocument(body: string, script?: PageScript): string {
 <head>
 <meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; img-src data:; style-src 'nonce-${nonce}'; script-src 'nonce-${nonce}'${workerPolicy}">
-<style nonce="${nonce}">${STYLE}${ENTRY_PAGE_STYLE}</style>
+<style nonce="${nonce}">${STYLE}${ENTRY_PAGE_STYLE}${style}</style>
 </head>
 <body>
 ${body}

@@ -63,6 +63,8 @@ export interface PageParts extends Readonly<Record<'title' | 'byline' | 'banner'
 /** The parts that a hover leaves out. */
 export interface PageExtras {
   readonly notice?: string | undefined;
+  /** Set if a heading above the entry names its project. */
+  readonly omitsProject?: boolean;
   /** The entry that will replace this one once it is merged. */
   readonly pendingSuccessor?: LinkedEntry | undefined;
   readonly relations?: PageRelations | undefined;
@@ -177,13 +179,13 @@ function renderBanner(
 }
 
 /** @param namesEditor false if the history does */
-function renderByline(entry: ShownEntry, namesEditor: boolean): string {
+function renderByline(entry: ShownEntry, namesEditor: boolean, { omitsProject = false }: PageExtras): string {
   const { origin, client, timestamp, sequence, number = sequence, author = client, imported, edited } = entry;
   const record = parseRecordContent(entry.content);
   const { label, authors, date = timestamp } = record ?? {};
   const details = [
     label ?? getKindInfo(getEntryKind(entry)).name + (number === undefined ? '' : ` #${number}`),
-    escapeLine(origin),
+    ...(omitsProject ? [] : [escapeLine(origin)]),
     // A mirror knows the authors only of records.
     ...listCredits({ authors, imported, author: author === repositoryClientName(origin) ? undefined : author }),
     ...(date === undefined ? [] : [formatDay(date)]),
@@ -249,7 +251,7 @@ export function layOutEntry(entry: ShownEntry, links = NO_LINKS, extras: PageExt
   const history = renderHistory(extras);
   return {
     title: sanitizeInlineMarkdown(escapeLine(getTitle(entry.content))),
-    byline: renderByline(entry, history === ''),
+    byline: renderByline(entry, history === '', extras),
     banner: renderBanner(entry, links, { ...extras, reason }),
     actions: (extras.actions ?? []).map(([label, href]) => toLink(label, href, label)).join(' '),
     lead: body.isRecord ? describeLead(entry, links) : undefined,

@@ -26,6 +26,7 @@ export class ReadTracker {
   private watcher: { readonly file: string; readonly stop: () => void } | undefined;
   private isLoadWaiting = false;
   private pendingWriteCount = 0;
+  private hasLoaded = false;
   private isClosed = false;
 
   constructor(
@@ -36,6 +37,13 @@ export class ReadTracker {
 
   reload(): void {
     this.reloadThrottle.changed();
+  }
+
+  /** Resolves once the mark has been loaded, or has failed to load. */
+  async loadOnce(): Promise<void> {
+    if (this.hasLoaded) return;
+    this.enqueueLoad();
+    await this.queue.run(() => Promise.resolve());
   }
 
   /** Runs a change to the mark that the feed already shows. If it fails, the reload shows the entries as unread again. */
@@ -75,6 +83,7 @@ export class ReadTracker {
     }
     // This state is older than the change that is waiting to be written.
     if (this.pendingWriteCount === 0) this.show(state);
+    this.hasLoaded = true;
     await this.announceAnswers(state);
   }
 

@@ -32,11 +32,17 @@ export function formatShortAge(timestamp: string, nowMs: number, language: strin
   );
 }
 
-export type Period = 'Today' | 'Last 7 days' | 'Earlier';
+export const PERIODS = ['Today', 'Last 7 days', 'Earlier'] as const;
+export type Period = (typeof PERIODS)[number];
 
-/** Names the feed's heading for a timestamp, in local time. */
-export function getPeriod(timestamp: string, now: Date): Period {
-  const isSince = (daysAgo: number): boolean =>
-    Date.parse(timestamp) >= new Date(now.getFullYear(), now.getMonth(), now.getDate() - daysAgo).getTime();
-  return isSince(0) ? 'Today' : isSince(7) ? 'Last 7 days' : 'Earlier';
+/** Returns a function that names the feed's heading for a timestamp, in local time. */
+export function createPeriodFinder(now: Date): (timestamp: string) => Period {
+  const getMidnight = (daysAgo: number): number =>
+    new Date(now.getFullYear(), now.getMonth(), now.getDate() - daysAgo).getTime();
+  const todayMs = getMidnight(0);
+  const weekMs = getMidnight(7);
+  return (timestamp) => {
+    const timeMs = Date.parse(timestamp);
+    return timeMs >= todayMs ? 'Today' : timeMs >= weekMs ? 'Last 7 days' : 'Earlier';
+  };
 }

@@ -5,10 +5,12 @@ import type { Trust } from '../../core/protocol/token';
 import type { SyncSnapshot } from '../../core/sync/sync-state';
 
 /** Counting stops here, because each unread entry has to be read from the cache. */
-export const MAX_UNREAD_COUNT = 1_000;
+export const MAX_UNREAD_COUNT = 10_000;
+
+export const formatCount = (count: number): string => count.toLocaleString('en-US');
 
 export const formatUnreadCount = (count: number): string =>
-  `${count < MAX_UNREAD_COUNT ? count : `${MAX_UNREAD_COUNT - 1}+`} unread`;
+  `${count < MAX_UNREAD_COUNT ? formatCount(count) : `${formatCount(MAX_UNREAD_COUNT - 1)}+`} unread`;
 
 export interface FeedCounts {
   readonly unreadCount: number;
@@ -50,6 +52,16 @@ export const isSignInExpired = (status: ProjectStatus): boolean =>
   status.kind === 'connected' &&
   ['connecting', 'waiting'].includes(status.sync.phase) &&
   status.sync.lastError?.code === 'sign_in_expired';
+
+/** Whether the project's pending entries are on their way, so that the user has nothing to do about them. */
+export function isSending(status: ProjectStatus): boolean {
+  if (status.kind !== 'connected' || isLocalHubStopped(status)) return false;
+  const { phase, lastError, outboxError, isLeaderless } = status.sync;
+  if (outboxError !== undefined || isLeaderless === true) return false;
+  return (
+    phase === 'live' || phase === 'replaying' || (['idle', 'connecting'].includes(phase) && lastError === undefined)
+  );
+}
 
 /**
  * The feed states, from most to least healthy. Each state maps to the reason, if any, that new entries can't arrive.

@@ -1,10 +1,13 @@
 /** Opens the operation layer for the editor. Does not import `vscode`. */
 
-import { PERSON_POLICY } from '../../core/client/operations/change';
+import { PERSON_POLICY, type Policy } from '../../core/client/operations/change';
 import { type Checkout, openCheckout } from '../../core/client/operations/checkout';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import type { Env } from '../../core/machine/files/platform';
 
+/** A task's row is what its readers see, so Done tells them too. */
+const EDITOR_POLICY: Policy = { ...PERSON_POLICY, sharesTaskState: true };
+
 /** Open one for each command, because a checkout doesn't notice what other programs change. */
 export const openEditorCheckout = (paths: ProjectPaths, env: Env = process.env): Promise<Checkout> =>
-  openCheckout(paths, { env, tool: 'vscode' }, PERSON_POLICY);
+  openCheckout(paths, { env, tool: 'vscode' }, EDITOR_POLICY);

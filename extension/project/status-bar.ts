@@ -87,9 +87,10 @@ export class StatusBar implements vscode.Disposable {
     });
     if (project === undefined || display === undefined) return this.statusItem.hide();
     this.statusItem.text = display.text;
-    this.statusItem.command = isSignInExpired(project.status) ? 'ctxHub.signIn' : 'ctxHub.feed.focus';
-    this.statusItem.tooltip = buildTooltip(project);
     const { unreadCount, flaggedCount } = this.counts;
+    const readCommand = unreadCount > 0 ? 'ctxHub.showWhatsNew' : 'ctxHub.feed.focus';
+    this.statusItem.command = isSignInExpired(project.status) ? 'ctxHub.signIn' : readCommand;
+    this.statusItem.tooltip = buildTooltip(project);
     const labelParts = [
       describePhase(project.status),
       formatUnreadCount(unreadCount),

@@ -28,6 +28,7 @@ import { searchGroup } from './groups/search';
 import { semanticGroup } from './groups/semantic';
 import { shareToSeenGroup } from './groups/share-to-seen';
 import { startupGroup } from './groups/startup';
+import { whatsNewGroup } from './groups/whats-new';
 import { describeMachine } from './machine';
 import { findPeers, describePeers } from './peers/peers';
 import { Place } from './place';
@@ -43,6 +44,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   commands: commandsGroup,
   check: checkGroup,
   editor: editorGroup,
+  'whats-new': whatsNewGroup,
   search: searchGroup,
   records: recordsGroup,
   'checkout-guides': checkoutGuidesGroup,

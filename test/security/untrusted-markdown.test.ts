@@ -10,7 +10,7 @@ import type { StoredEntry } from '../../core/entry/entry';
 import { renderUntrustedEntry, escapeInvisible } from '../../core/entry/untrusted-text';
 import { toMessageText } from '../../extension/common/safe-text';
 import { NO_LINKS } from '../../extension/feed/entry-markdown';
-import { renderPageHtml, type PageLinks } from '../../extension/feed/entry-page-html';
+import { renderListedEntryHtml, renderPageHtml, type PageLinks } from '../../extension/feed/entry-page-html';
 import { layOutEntry, toHoverMarkdown } from '../../extension/feed/page-markdown';
 import { HOSTILE_ENTRIES } from '../support/hostile-entries';
 import { blocksOf, nodesOf, textOf } from '../support/markdown';
@@ -157,8 +157,13 @@ describe('untrusted Markdown', function () {
     const checkPage = async (content: string, pageLinks: PageLinks = NO_LINKS): Promise<void> => {
       const parts = layOutEntry(entryOf(content), pageLinks);
       const html = await renderPageHtml(parts, pageLinks, () => Promise.resolve(undefined));
-      assert.equal(html.split('</article>').length, 2, content);
-      for (const [tag] of html.matchAll(/<[^>]*>?/g)) {
+      const listed = await renderListedEntryHtml(
+        { parts, links: pageLinks },
+        { href: '#entry', summary: undefined },
+        () => Promise.resolve(undefined),
+      );
+      for (const text of [html, listed]) assert.equal(text.split('</article>').length, 2, content);
+      for (const [tag] of (html + listed).matchAll(/<[^>]*>?/g)) {
         if (/^<img src="data:," alt="[^"]*"(?: width="[\w%]+")?>$/.test(tag)) continue;
         assert.match(tag, HARMLESS_TAG, content);
         if (tag.includes(' href=')) assert.match(tag, /^<a href="(?:https:|#)/, content);

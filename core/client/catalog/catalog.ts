@@ -51,7 +51,15 @@ import { type AnswerOptions, answerQuery } from './answer-query';
 import { CatalogSource, type CatalogOptions } from './catalog-source';
 import type { CheckoutGuides } from './checkout-guides';
 import { type SearchOptions, searchEntries, type Candidates, findCandidates } from './entry-search';
-import { type FeedQuery, type Feed, scanFeed, loadFeed, loadOpenProposals, loadSharedEntries } from './feed';
+import {
+  type FeedQuery,
+  type Feed,
+  scanFeed,
+  listStoredSequences,
+  loadFeed,
+  loadOpenProposals,
+  loadSharedEntries,
+} from './feed';
 import { markForgotten } from './forgotten-proposals';
 import { readHubGuide } from './hub-guides';
 import { type Listing, sortInFileOrder, listEntries } from './list-entries';
@@ -342,6 +350,11 @@ export class Catalog {
   /** Loads entries by the sequence number of their newest version, in the given order. */
   getShared(sequences: readonly number[]): Promise<ReceivedView[]> {
     return loadSharedEntries(this.source, sequences);
+  }
+
+  /** Lists those of the given versions that haven't been retracted or hidden. */
+  listStoredSequences(sequences: readonly number[]): Promise<number[]> {
+    return listStoredSequences(this.source, sequences);
   }
 
   /** Loads the entries of some imports that were written last, newest first. Leaves out what the feed lists itself. */

@@ -16,6 +16,7 @@ import {
   selectEntryAfter,
   scanArrivals,
   selectProposedSequences,
+  selectStoredSequences,
 } from '../../machine/cache-db/feed-queries';
 import type { CachedEntry } from '../../machine/cache-db/queries';
 import { CachedVersions } from '../../machine/cache-db/version-source';
@@ -37,6 +38,8 @@ export interface FeedQuery {
   /** Lists a replaced entry next to its successor. By default, the successor's row stands for both. */
   readonly listsReplaced?: boolean | undefined;
   readonly limit: number;
+  /** Ends the scan before the limit. It is called after each step, with the entries so far. */
+  readonly isEnough?: ((entries: readonly ArrivedEntry[]) => boolean) | undefined;
   /** SQLite blocks the thread that all extensions share, so the editor reads this many positions at a time. */
   readonly stepSize?: number | undefined;
 }
@@ -104,7 +107,8 @@ class FeedScan {
       return undefined;
     // An import may go on in the next step.
     const isIncomplete = (backlog: Backlog): boolean => getImportDay(backlog) === getImportDay(next);
-    return this.arrivals.length > limit && ![...this.backlogs.values()].some(isIncomplete) ? undefined : afterSequence;
+    const hasEnough = this.arrivals.length > limit || this.query.isEnough?.(this.arrivals) === true;
+    return hasEnough && ![...this.backlogs.values()].some(isIncomplete) ? undefined : afterSequence;
   }
 
   private addBacklogs(sql: Sqlite, range: FeedRange): void {
@@ -171,6 +175,11 @@ export async function loadSharedEntries(source: CatalogSource, sequences: readon
     for (const entry of views ?? []) entries.set(entry.sequence, entry);
   }
   return sequences.flatMap((sequence) => entries.get(sequence) ?? []);
+}
+
+/** Lists those of the given versions that haven't been retracted or hidden. */
+export async function listStoredSequences(source: CatalogSource, sequences: readonly number[]): Promise<number[]> {
+  return (await source.readShared((sql) => selectStoredSequences(sql, sequences))) ?? [];
 }
 
 const MAX_PROPOSALS = 100;

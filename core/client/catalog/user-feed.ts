@@ -1,5 +1,6 @@
 /** Loads the entries that are news to the user, newest first, and marks them as read. */
 
+import { HubError } from '../../base/errors';
 import { MAX_LISTED_BACKLOG } from '../../entry/backlog';
 import { ENTRY_TYPES, entryKey } from '../../entry/entry';
 import { toEntryType, ENTRY_KINDS, type EntryKind } from '../../entry/entry-kind';
@@ -13,6 +14,7 @@ import {
   getFeedSequence,
   isNews,
   isOwnShare,
+  MAX_READ_KEYS,
   mergeReadMarks,
 } from '../../entry/read-mark';
 import { toSafeName } from '../../entry/untrusted-text';
@@ -147,6 +149,52 @@ export async function markAsRead(
   );
 }
 
+/** Beyond this many keys, a mark is compacted, which leaves room for the entries that the user opens later. */
+const MAX_UNCOMPACTED_KEYS = MAX_READ_KEYS / 2;
+const SCAN_STEP_SIZE = 500;
+
+/**
+ * Like {@link markAsRead}, for thousands of entries. A mark holds a limited number of keys, so this moves it up to the
+ * oldest entry that stays unread.
+ * @throws HubError `too_large` if the keys still don't fit, because dropping any would make entries unread again
+ */
+export async function markManyAsRead(catalog: Catalog, entries: readonly ArrivedEntry[]): Promise<void> {
+  const {
+    reader: readerProject,
+    options: { env },
+  } = catalog;
+  const { upTo: afterSequence, beyond } = (await loadReadMark(readerProject, env)) ?? EVERYTHING_READ;
+  const keys = entries.map(entryKey);
+  if (beyond.length + keys.length <= MAX_UNCOMPACTED_KEYS) return markAsRead(readerProject, env, entries);
+  const upToSequence = entries.reduce((last, entry) => Math.max(last, getFeedSequence(entry)), afterSequence);
+  const isSelected = createUnreadTest(
+    { upTo: afterSequence, beyond: [...beyond, ...keys] },
+    await loadFeedReader(catalog),
+  );
+  const unread = await catalog.scanFeed({
+    afterSequence,
+    upToSequence,
+    isSelected,
+    limit: Infinity,
+    stepSize: SCAN_STEP_SIZE,
+  });
+  const oldestUnread = unread.entries.at(-1);
+  const upTo = oldestUnread === undefined ? upToSequence : getFeedSequence(oldestUnread) - 1;
+  const laterKeys = await loadKeysAfter(readerProject, env, upTo);
+  await updateReadMark(readerProject, env, (mark) => {
+    const keptKeys = [...new Set([...mark.beyond, ...keys])].filter((key) => laterKeys.has(key));
+    if (keptKeys.length <= MAX_READ_KEYS) return { upTo: Math.max(mark.upTo, upTo), beyond: keptKeys };
+    throw new HubError('too_large', "Can't mark this many entries as read while older ones are unread.", {
+      advice: 'Use Mark All as Read instead.',
+    });
+  });
+}
+
+async function loadKeysAfter(readerProject: ProjectPaths, env: Env, sequence: number): Promise<ReadonlySet<string>> {
+  const cache = await findProjectCache(readerProject, env, () => undefined);
+  return new Set(await cache?.entries.read((sql) => selectKeysAfter(sql, sequence)));
+}
+
 /** Marks the version with a sequence number as read. A local entry's file doesn't have the ID of its newest version. */
 export async function markVersionRead(readerProject: ProjectPaths, env: Env, sequence: number): Promise<void> {
   const cache = await findProjectCache(readerProject, env, () => undefined);
@@ -156,11 +204,9 @@ export async function markVersionRead(readerProject: ProjectPaths, env: Env, seq
 
 /** Marks everything up to a sequence number as read, which also clears the editor's badge. */
 export async function markReadUpTo(readerProject: ProjectPaths, env: Env, sequence: number): Promise<void> {
-  const cache = await findProjectCache(readerProject, env, () => undefined);
-  const laterKeys = await cache?.entries.read((sql) => selectKeysAfter(sql, sequence));
+  const laterKeys = await loadKeysAfter(readerProject, env, sequence);
   await updateReadMark(readerProject, env, (mark) => {
-    const keptKeys = new Set(laterKeys);
-    const beyond = mark.beyond.filter((key) => keptKeys.has(key));
+    const beyond = mark.beyond.filter((key) => laterKeys.has(key));
     return {
       ...mergeReadMarks({ ...mark, beyond }, { upTo: sequence }),
       lookedAt: new Date().toISOString(),

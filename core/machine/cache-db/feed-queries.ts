@@ -69,6 +69,12 @@ export const selectKeysAfter = (sql: Sqlite, sequence: number): string[] =>
     .all('select origin, id from entries where sequence > ?', sequence)
     .map((row) => entryKey({ origin: String(row['origin']), id: String(row['id']) }));
 
+/** Selects those of the given sequence numbers that the cache has a version for. */
+export const selectStoredSequences = (sql: Sqlite, sequences: readonly number[]): number[] =>
+  sql
+    .all('select sequence from entries where sequence in (select value from json_each(?))', JSON.stringify(sequences))
+    .map((row) => Number(row['sequence']));
+
 /** See `wasNeverRecord`. */
 export const WAS_NEVER_RECORD = `(standing = 'past' and instr(line, '\\n${STATUS_MARKER}${NOT_A_RECORD_STATUS}'))`;
 

@@ -73,7 +73,7 @@ const RECORD_LATENCIES = `{
   observer.observe(document.querySelector('.editor-instance .view-overlays'), { subtree: true, childList: true });
 }`;
 
-interface ServerScript {
+export interface ServerScript {
   readonly CURRENT_VERSION: string;
   readonly serverObstacle: () => string | undefined;
   readonly ensureServer: (version: string) => ServerInstall;
@@ -123,7 +123,7 @@ function createProject(dir: string, home: string): void {
  * Puts the extension and the probe in one folder. In a browser, VS Code uses only one `extensionDevelopmentPath`, but
  * loads every extension in that folder.
  */
-function createExtensionFolder(dir: string, build: string): void {
+export function createExtensionFolder(dir: string, build: string): void {
   writeFiles({ dir }, { 'probe/probe.js': PROBE, 'probe/package.json': JSON.stringify(PROBE_MANIFEST) });
   for (const name of ['package.json', 'dist', 'media']) {
     fs.cpSync(path.join(build, name), path.join(dir, 'ctx-hub', name), { recursive: true });

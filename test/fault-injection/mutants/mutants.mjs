@@ -669,7 +669,22 @@ export const mutants = [
   {
     name: 'feed: grows without limit',
     tests: ['test/integration/cli/reading/editor-feed.test.ts'],
-    edits: [['loadFeedPage', 'MAX_UNREAD_COUNT', 'Infinity']],
+    edits: [['pickRows', 'getGroupLimit(layout, name)', 'Infinity']],
+  },
+  {
+    name: 'feed: an arrival reorders the groups',
+    tests: ['test/unit/extension/feed/feed-model.test.ts'],
+    edits: [['groupArrivals', 'groupPlaces.get(name) ?? newest', 'newest']],
+  },
+  {
+    name: 'feed: marking many entries as read also marks older ones',
+    tests: ['test/unit/core/client/cache/read-marks.test.ts'],
+    edits: [['markManyAsRead', 'oldestUnread === undefined', 'true']],
+  },
+  {
+    name: "What's New: keeps a retracted entry",
+    tests: ['test/unit/extension/feed/whats-new-list.test.ts'],
+    edits: [['WhatsNewList.dropRemoved', 'this.htmlByKey.delete(key)', 'void key']],
   },
   {
     name: 'state: a rejection looks like an outage',

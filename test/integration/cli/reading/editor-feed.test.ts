@@ -10,8 +10,8 @@ import { ANONYMOUS_READER } from '../../../../core/entry/read-mark';
 import { WITHDRAW_TOOL } from '../../../../core/entry/stage';
 import { NOT_A_RECORD_STATUS } from '../../../../core/lifecycle/verdicts';
 import { type FeedFilter, SHOW_ALL } from '../../../../extension/feed/feed-filter';
+import { FeedModel, WHOLE_FEED } from '../../../../extension/feed/feed-model';
 import { type FeedPage, type FeedPageQuery, loadFeedPage } from '../../../../extension/feed/feed-page';
-import { MAX_UNREAD_COUNT } from '../../../../extension/project/connection-status';
 import { createRuleEntry, publishProjects } from '../../../support/adoption-entries';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { removeTempDirs } from '../../../support/processes';
@@ -51,12 +51,10 @@ story("the editor's feed and Projects view", () => {
 
   const load = (filter: Partial<FeedFilter> = {}, more: Partial<FeedPageQuery> = {}): Promise<FeedPage> =>
     loadFeedPage(open(), {
+      ...new FeedModel(20).getQuery(''),
       mark: { upTo: 0, beyond: [] },
       reader: { ...ANONYMOUS_READER, project: 'web' },
       filter: { ...SHOW_ALL, ...filter },
-      openedKeys: new Set(),
-      importLimits: new Map(),
-      limit: 20,
       ...more,
     });
   const listTitles = ({ items }: FeedPage): string[] =>
@@ -85,8 +83,8 @@ story("the editor's feed and Projects view", () => {
   it('lists each entry once under the title that counts, and an import as one row', async () => {
     const shop = ['new', 'early', 'spike', 'idea', 'old', 'rule', 'habit', 'lesson', 'plain'];
     assert.deepEqual(listTitles(await load()), ['2 from slow', '600 from records', ...shop]);
-    const firstPage = await load({}, { limit: 3 });
-    assert.deepEqual([listTitles(firstPage).slice(1, 3), firstPage.hasMore], [['600 from records', 'new'], true]);
+    const firstPage = await load({}, { pageSize: 3 });
+    assert.deepEqual([listTitles(firstPage).slice(1, 3), firstPage.unloaded.length], [['600 from records', 'new'], 6]);
     assert.deepEqual(
       [...firstPage.counts],
       [
@@ -126,13 +124,42 @@ story("the editor's feed and Projects view", () => {
     assert.equal((await open().listContents('records'))[0]?.[1].length, 600);
   });
 
-  it('loads one page however many entries arrive, and keeps the page that the user is reading', async () => {
+  it('loads one page of a group however many entries arrive, and keeps the page that the user is reading', async () => {
     const before = await load();
-    await publishProjects(hub, [['busy', createMany('busy', MAX_UNREAD_COUNT + 10)]]);
+    await publishProjects(hub, [['busy', createMany('busy', 1_010)]]);
     await output(web, 'sync');
-    const { items, unread, hasMore } = await load();
-    assert.deepEqual([items.length, unread.length, hasMore], [20, MAX_UNREAD_COUNT, true]);
+    const { items, unread, unloaded } = await load();
+    assert.deepEqual(
+      [items.length - before.items.length, unread.length - before.unread.length, unloaded.length],
+      [20, 1_010, 990],
+    );
     assert.deepEqual(listTitles(await load({}, { heldAfter: before.lastSequence })).slice(20), listTitles(before));
+    const cut = await load({}, { scanLimit: 100 });
+    assert.deepEqual([cut.unloaded.length, cut.uncountedPeriod], [80, 'Today']);
+  });
+
+  it('loads whole groups, so that Load More adds rows only below', async () => {
+    const projects = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
+    // The projects take turns, so the newest entries are only a part of each group.
+    for (const round of ['early', 'late'])
+      await publishProjects(
+        hub,
+        projects.map((project) => [project, createMany(round, 3)]),
+      );
+    await output(web, 'sync');
+    const model = new FeedModel(10);
+    const listGroups = async (): Promise<string[]> => {
+      model.setPage('web', await loadFeedPage(open(), model.getQuery('web')));
+      return model
+        .showGroups(new Date())
+        .groups.map(({ origin, rows, restCount }) => `${origin} ${rows.length}+${restCount}`);
+    };
+    const first = await listGroups();
+    assert.deepEqual(first, ['g 6+0', 'f 6+0', 'e 6+0', 'd 6+0', 'c 6+0']);
+    model.addPage(WHOLE_FEED);
+    assert.deepEqual(await listGroups(), [...first, 'b 6+0', 'a 6+0', 'busy 10+1000', 'shop 9+0', 'slow 2+0']);
+    model.addPage('Today in busy');
+    assert.deepEqual((await listGroups()).slice(-3, -1), ['busy 20+990', 'shop 9+0']);
   });
 
   it('also loads the imported entries that were written last, in whatever order they arrived', async () => {

@@ -5,10 +5,9 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { Catalog } from '../../../../core/client/catalog/catalog';
 import { projectPaths } from '../../../../core/client/project/project-directory';
-import { ANONYMOUS_READER } from '../../../../core/entry/read-mark';
 import type { EntryDetail, EntryList } from '../../../../core/protocol/web-api';
 import { loadEntryPage } from '../../../../extension/feed/entry-page';
-import { SHOW_ALL } from '../../../../extension/feed/feed-filter';
+import { FeedModel } from '../../../../extension/feed/feed-model';
 import { loadFeedPage } from '../../../../extension/feed/feed-page';
 import { type AgentClient, connectAgent, startAgent } from '../../../support/agent-client';
 import { commit, git } from '../../../support/git';
@@ -187,14 +186,7 @@ describe('the same entries on every surface', () => {
     ],
     "the editor's feed": [
       async (folder) => {
-        const query = {
-          mark: { upTo: 0, beyond: [] },
-          reader: ANONYMOUS_READER,
-          filter: SHOW_ALL,
-          openedKeys: new Set<string>(),
-          importLimits: new Map(),
-          limit: 50,
-        };
+        const query = { ...new FeedModel(50).getQuery(''), mark: { upTo: 0, beyond: [] } };
         const { items, backfill } = await loadFeedPage(openCatalog(folder), query);
         return [...items, ...backfill].flatMap((item) => ('count' in item ? [] : toLine(item)));
       },

@@ -64,7 +64,9 @@ story("a day's news", () => {
     const listed = {
       feed: readToday(await reader.print('feed', '--since', '1d')),
       json: listWords(entries.flatMap(({ title, news_at }) => (news_at === undefined ? [] : title)).join()),
-      editor: listTitles(editor.rows.filter((row) => editor.getPeriod(row, new Date()) === 'Today')),
+      editor: listTitles(
+        editor.showGroups(new Date()).groups.flatMap(({ name, rows }) => (name.startsWith('Today') ? rows : [])),
+      ),
       web: listWords(rows.flatMap(({ title, news_at }) => (news_at === undefined ? [] : title.join(''))).join()),
       'top of the timeline': listWords(timeline.slice(0, news.size).join()),
       agent: listWords(await agent.call('recent_team_knowledge', { days: 1 })),

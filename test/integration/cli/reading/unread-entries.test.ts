@@ -6,7 +6,7 @@ import { Catalog } from '../../../../core/client/catalog/catalog';
 import { markAsRead, markReadUpTo } from '../../../../core/client/catalog/user-feed';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { ANONYMOUS_READER } from '../../../../core/entry/read-mark';
-import { SHOW_ALL } from '../../../../extension/feed/feed-filter';
+import { FeedModel } from '../../../../extension/feed/feed-model';
 import { type FeedPage, loadFeedPage } from '../../../../extension/feed/feed-page';
 import { writeProjectFile } from '../../../support/followed-rules';
 import { commit, git } from '../../../support/git';
@@ -27,12 +27,10 @@ story('unread entries', () => {
     const paths = projectPaths(user.dir);
     const mark = (await loadReadMark(paths, user.env)) ?? assert.fail();
     return loadFeedPage(new Catalog({ paths, project, env: user.env }), {
+      ...new FeedModel(50).getQuery(''),
       mark,
       reader: { ...ANONYMOUS_READER, project, client },
-      filter: SHOW_ALL,
-      openedKeys: new Set(),
       importLimits,
-      limit: 50,
     });
   }
 

@@ -111,7 +111,8 @@ story('two windows', function () {
     await alpha.row('Prefer boring technology').waitFor();
     assert.notEqual(await alpha.page.evaluate('globalThis.spokeOfFilter'), true);
     assert.match(textOf('alpha', 'DECISIONS.md'), /^\*\*Rationale\*\*: One that we know/m);
-    await beta.page.locator('.statusbar-item a', { hasText: '1 unread' }).click();
+    await beta.page.locator('.statusbar-item a', { hasText: '1 unread' }).waitFor();
+    await beta.openFeed();
     await beta.viewHeader('Feed').getByText('1 unread').waitFor();
     await beta.row('Prefer boring technology').waitFor();
     const label = await beta.row('Prefer boring technology').getAttribute('aria-label');

@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import type { ReceivedView } from '../../../../core/view/entry-view';
 import { describeNews, findCaveat } from '../../../../extension/feed/feed-event';
 import { describeFilter, SHOW_ALL } from '../../../../extension/feed/feed-filter';
-import { type EntryRow, FeedModel } from '../../../../extension/feed/feed-model';
+import { type EntryRow, FeedModel, WHOLE_FEED } from '../../../../extension/feed/feed-model';
 import { EMPTY_PAGE, type FeedPage } from '../../../../extension/feed/feed-page';
 import { GroupStates } from '../../../../extension/feed/group-states';
-import { getPeriod } from '../../../../extension/feed/relative-time';
+import { createPeriodFinder } from '../../../../extension/feed/relative-time';
 
 const READER = { project: 'shop', client: 'ida@laptop', followedProjects: [], changedRules: [] };
 const NOTHING_READ = { mark: { upTo: 0, beyond: [] }, reader: READER };
@@ -77,12 +77,49 @@ describe('feed model', () => {
     assert.equal(new Set(model.rows.map(({ key }) => key)).size, 2);
   });
 
-  it('shows one page of the merged list, and another on request', () => {
+  it('shows one page of a merged group, counts the rest, and shows another on request', () => {
     const model = createModel(...[1, 2, 3, 4, 5, 6].map((sequence) => entry(sequence)));
-    model.setPage('b', page([7, 8, 9, 10, 11, 12].map((sequence) => entry(sequence))));
-    assert.deepEqual([listShown(model).at(-1), model.hasMore], [3, true]);
-    model.addPage();
-    assert.deepEqual([listShown(model).at(-1), model.hasMore], [1, false]);
+    const items = [7, 8, 9, 10, 11, 12].map((sequence) => entry(sequence));
+    model.setReadState('b', NOTHING_READ);
+    model.setPage('b', page(items, { unloaded: [entry(6), entry(0, { sequence: 1 })] }));
+    const describeGroup = () => {
+      const { rows, restCount } = model.showGroups(new Date()).groups[0] ?? assert.fail();
+      return [rows.length, restCount];
+    };
+    assert.deepEqual(describeGroup(), [10, 3]);
+    model.addPage('Earlier in beta');
+    assert.deepEqual(describeGroup(), [12, 1]);
+  });
+
+  it('shows whole groups, and more of them on request', () => {
+    const model = createModel(
+      ...Array.from({ length: 18 }, (_, index) => entry(index + 1, { origin: `p${index % 6}` })),
+    );
+    const listCounts = () => {
+      const { groups, hasMore } = model.showGroups(new Date());
+      return [groups.map(({ unread }) => unread.length).join(''), hasMore];
+    };
+    assert.deepEqual(listCounts(), ['33333', true]);
+    model.addPage(WHOLE_FEED);
+    assert.deepEqual(listCounts(), ['333333', false]);
+  });
+
+  it("doesn't reorder the groups in view when an entry arrives", () => {
+    const entries = [entry(1, { origin: 'old' }), entry(2)];
+    const model = createModel(...entries);
+    const listProjects = (): string[] => model.showGroups(new Date()).groups.map(({ origin }) => origin);
+    assert.deepEqual(listProjects(), ['beta', 'old']);
+    model.setPage('a', page([...entries, entry(3, { origin: 'new' }), entry(4, { origin: 'old' })]));
+    assert.deepEqual(listProjects(), ['new', 'beta', 'old']);
+    model.sortGroups();
+    assert.deepEqual(listProjects(), ['old', 'new', 'beta']);
+  });
+
+  it('loads again after a change of the read mark only if that can bring other entries', () => {
+    const model = createModel(entry(1), entry(2));
+    const setMark = (upTo: number, ...beyond: string[]) =>
+      model.setReadState('a', { reader: READER, mark: { upTo, beyond } });
+    assert.deepEqual([setMark(0, 'beta/id-2'), setMark(0), setMark(2), setMark(1)], [false, true, false, true]);
   });
 
   it('keeps every row in place while the user browses, but counts what arrives', () => {
@@ -114,8 +151,10 @@ describe('feed model', () => {
     model.setPage('a', page([entry(2), replaced], { backfill: [old, recent] }));
     assert.deepEqual(listShown(model), [2, 1, 4, 5]);
     assert.deepEqual(listUnread(model), [true, false, false, false]);
-    const periods = model.rows.map((row) => model.getPeriod(row, new Date(recent.received_at)));
-    assert.deepEqual(periods, ['Today', 'Today', 'Earlier', 'Earlier']);
+    const groups = model
+      .showGroups(new Date(recent.received_at))
+      .groups.map(({ name, rows }) => `${name}: ${rows.length}`);
+    assert.deepEqual(groups, ['Today in beta: 2', 'Earlier in beta: 2']);
   });
 
   it('puts a word before a title only if that would mislead, and tells the hover what has happened', () => {
@@ -159,10 +198,10 @@ describe('feed model', () => {
 
   it('tracks entries read individually and with Mark All as Read', () => {
     const model = createModel(entry(1), entry(2), entry(3));
-    assert.deepEqual([...model.markRead(entry(2)).keys()], ['a']);
-    assert.equal(model.markRead(entry(2)).size, 0);
+    assert.deepEqual([...model.markRead([entry(2)]).keys()], ['a']);
+    assert.equal(model.markRead([entry(2)]).size, 0);
     assert.deepEqual([listUnread(model), model.countUnread()], [[true, false, true], 2]);
-    assert.equal(model.markAllRead('a'), 3);
+    model.markReadUpTo('a', 3);
     model.setPage('a', page([entry(4), entry(3)]));
     assert.deepEqual([listUnread(model), model.countUnread()], [[true, false], 1]);
   });
@@ -200,7 +239,7 @@ describe('feed model', () => {
 
   it('names the period of an arrival in local time', () => {
     const name = (day: number, hour: number) =>
-      getPeriod(new Date(2026, 0, day, hour).toISOString(), new Date(2026, 0, 9, 8));
+      createPeriodFinder(new Date(2026, 0, 9, 8))(new Date(2026, 0, day, hour).toISOString());
     assert.deepEqual(
       [name(9, 0), name(8, 23), name(2, 0), name(1, 23)],
       ['Today', 'Last 7 days', 'Last 7 days', 'Earlier'],

@@ -11,6 +11,7 @@ import {
   describePhase,
   formatStatusText,
   getOfflineReason,
+  isSending,
   type ConnectionInfo,
   type ProjectStatus,
 } from '../../../../extension/project/connection-status';
@@ -130,6 +131,21 @@ describe('a local hub that was stopped', () => {
       assert.deepEqual(formatStatusText(status, true, NOTHING), expected);
     }
     assert.equal(describePhase(shutDown('live')), 'connected');
+  });
+});
+
+describe('a pending entry', () => {
+  it('is on its way only while nothing has failed', () => {
+    const error = new HubError('unreachable', 'TCP failed: connection refused');
+    for (const phase of ['connecting', 'replaying', 'live'] as const) assert.ok(isSending(connected(phase)), phase);
+    const blocked = [
+      connected('waiting', { lastError: error }),
+      connected('connecting', { lastError: error }),
+      connected('stopped'),
+      connected('live', { outboxError: error }),
+      connected('live', { isLeaderless: true }),
+    ];
+    assert.deepEqual(blocked.filter(isSending), []);
   });
 });
 

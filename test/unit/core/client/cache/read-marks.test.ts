@@ -6,9 +6,10 @@ import { DAY_MS } from '../../../../../core/base/units';
 import { findProjectCache } from '../../../../../core/client/cache/project-cache';
 import { getReadMarksPath, updateReadMark } from '../../../../../core/client/cache/read-marks';
 import { Catalog } from '../../../../../core/client/catalog/catalog';
-import { markAsRead, markReadUpTo, loadUserFeed } from '../../../../../core/client/catalog/user-feed';
+import { markAsRead, markManyAsRead, markReadUpTo, loadUserFeed } from '../../../../../core/client/catalog/user-feed';
 import { type ProjectPaths, projectPaths } from '../../../../../core/client/project/project-directory';
 import { requireConnection, writeConnection } from '../../../../../core/client/state/connection-file';
+import { MAX_READ_KEYS } from '../../../../../core/entry/read-mark';
 import { mirrorEntries } from '../../../../support/mirror';
 import { removeTempDirs } from '../../../../support/processes';
 import { newProject } from '../../../../support/projects';
@@ -44,6 +45,28 @@ describe('the stored read mark', () => {
     const sequences = Array.from({ length: 250 }, (_, index) => index + 3);
     await receive(sequences, 300);
     assert.deepEqual(await listUnread(), sequences.toReversed());
+  });
+
+  it('marks more entries than it has keys for, unless that would make any unread again', async function () {
+    this.timeout(120_000);
+    await listUnread();
+    await receive(
+      Array.from({ length: MAX_READ_KEYS + 4 }, (_, index) => index + 3),
+      0,
+    );
+    const catalog = new Catalog({ paths, project: 'shop', env });
+    const { entries } = await catalog.scanFeed({ afterSequence: 2, limit: Infinity });
+    const markAllBut = (...sequences: number[]): Promise<void> =>
+      markManyAsRead(
+        catalog,
+        entries.filter(({ sequence }) => !sequences.includes(sequence)),
+      );
+    const stored = fs.readFileSync(await getFile(), 'utf8');
+    await assert.rejects(markAllBut(3), { code: 'too_large' });
+    assert.equal(fs.readFileSync(await getFile(), 'utf8'), stored);
+    await markAllBut(20, 9_000);
+    assert.deepEqual(await listUnread(), [9_000, 20]);
+    assert.match(fs.readFileSync(await getFile(), 'utf8'), /^{"format":1,.*"upTo":19,/);
   });
 
   it("takes over the editor's first mark instead of an estimate, and merges later ones", async () => {

@@ -1,0 +1,97 @@
+/**
+ * Runs in the What's New page. It shows the blocks that it is sent, and reports the buttons that the user selects. An
+ * entry's text can't have a button or a class, so it can't pass for a part of the page.
+ */
+export const WHATS_NEW_SCRIPT = `
+const editor = acquireVsCodeApi();
+const page = document.querySelector('.whats-new');
+const shownBlocks = new WeakMap();
+const getKey = (element) => shownBlocks.get(element).key;
+const saveState = (change) => editor.setState({ ...editor.getState(), ...change });
+const listControls = (element) => [...element.querySelectorAll('a, button, [tabindex]')];
+let isFirstDraw = true;
+/** Where the focus goes once the selected button has done its work. */
+let findNextFocus;
+
+function setHtml(element, html) {
+  const focused = document.activeElement;
+  const index = listControls(element).indexOf(focused);
+  element.innerHTML = html;
+  if (index === -1) return;
+  const { action } = focused.dataset;
+  const controls = listControls(element);
+  const target = action === undefined ? controls[index] : controls.find(({ dataset }) => dataset.action === action);
+  (target ?? controls[0])?.focus({ preventScroll: true });
+}
+
+function draw(parent, blocks) {
+  const keys = new Set(blocks.map(({ key }) => key));
+  for (const element of [...parent.children]) if (!keys.has(getKey(element))) element.remove();
+  const elements = new Map([...parent.children].map((element) => [getKey(element), element]));
+  let next = parent.firstElementChild;
+  for (const block of blocks) {
+    const element = elements.get(block.key) ?? document.createElement('div');
+    if (element === next) next = element.nextElementSibling;
+    else parent.insertBefore(element, next);
+    element.className = block.className;
+    if (block.children !== undefined) draw(element, block.children);
+    else if (block.html !== shownBlocks.get(element)?.html) setHtml(element, block.html);
+    shownBlocks.set(element, block);
+  }
+}
+
+addEventListener('message', ({ data: { blocks, state, isNewList, isAnswer } }) => {
+  if (blocks === undefined) return;
+  draw(page, blocks);
+  if (isNewList) scrollTo(0, 0);
+  else if (isFirstDraw) scrollTo(0, editor.getState()?.scrollY ?? 0);
+  if (isAnswer) (findNextFocus?.() ?? page.querySelector('.empty h2, .item .open'))?.focus({ preventScroll: true });
+  isFirstDraw = false;
+  saveState({ list: state, scrollY });
+  requestAnimationFrame(() => editor.postMessage({ action: 'drawn' }));
+});
+addEventListener('scroll', () => isFirstDraw || saveState({ scrollY }));
+
+function prepareFocus({ dataset: { action }, parentElement: block }) {
+  const section = block.parentElement;
+  if (action === 'loadMore') {
+    const count = section.querySelectorAll('.item').length;
+    return () => section.querySelectorAll('.item')[count]?.querySelector('.open');
+  }
+  if (!block.matches('.heading')) return undefined;
+  return () => {
+    if (!section.isConnected) return undefined;
+    // The heading stays under the pointer, so that a second click can't mark the next project.
+    section.scrollIntoView({ block: 'nearest' });
+    return section.querySelector('h2');
+  };
+}
+
+page.addEventListener('click', (event) => {
+  const button = event.target.closest('button');
+  if (button !== null) {
+    findNextFocus = prepareFocus(button);
+    editor.postMessage({ ...button.dataset });
+  }
+  const anchor = event.target.closest('.item a[href^="#"]');
+  if (anchor === null) return;
+  // Several entries can have the same anchor, such as that of a footnote.
+  event.preventDefault();
+  event.stopPropagation();
+  const id = anchor.getAttribute('href').slice(1);
+  [...anchor.closest('.item').querySelectorAll('[id]')].find((element) => element.id === id)?.scrollIntoView();
+});
+
+addEventListener('keydown', ({ key, ctrlKey, metaKey, altKey }) => {
+  const step = { j: 1, k: -1 }[key];
+  if (step === undefined || ctrlKey || metaKey || altKey) return;
+  const items = [...page.querySelectorAll('.item')];
+  const top = page.querySelector('.bar').getBoundingClientRect().bottom;
+  const isInView = (item) => item.getBoundingClientRect().bottom > top && item.getBoundingClientRect().top < innerHeight;
+  const index = items.findIndex((item) => item.contains(document.activeElement) && isInView(item));
+  const item = index === -1 ? items.find(isInView) : items[index + step];
+  item?.scrollIntoView({ block: 'nearest' });
+  item?.querySelector('.open').focus();
+});
+
+editor.postMessage({ action: 'ready' });`;
