@@ -40,6 +40,9 @@ export function describeLeftOutSections(entryTitle: string, { titles }: LeftOutS
 export const formatSectionAdvice = ({ titles, file, line, level }: LeftOutSections): string =>
   `${file}:${line}: ${formatJoinAdvice(level, titles.length)}`;
 
+export const formatLeftOutNotice = (entryTitle: string, sections: LeftOutSections): string =>
+  `${describeLeftOutSections(entryTitle, sections)} ${formatSectionAdvice(sections)}`;
+
 export const describeSplitOffEntry = (entryTitle: string, splitOffTitle: string): string =>
   `"${toSingleLine(splitOffTitle)}" has an entry's fields, so it is an entry of its own, and not a section of ` +
   `"${toSingleLine(entryTitle)}". To make it a section, move its heading down a level, and share again.`;

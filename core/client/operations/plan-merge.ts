@@ -10,6 +10,7 @@ import { JOB_TOOL } from '../../entry/stage';
 import { isBehindDefaultBranch } from '../../git/default-branch';
 import { REMOVED_STATUS } from '../../lifecycle/verdicts';
 import { sha256Hex } from '../../machine/files/sha256';
+import { formatLeftOutNotice } from '../../markdown/section-notes';
 import { setStatusField } from '../../text/edit';
 import { buildVersion } from '../outbox/build-version';
 import { wasRetracted } from '../outbox/share-ledger';
@@ -116,6 +117,7 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
   const steps: Step[] = [];
   const skippedItems: ProjectItem[] = [];
   const leftOutItems: ProjectItem[] = [];
+  const sectionNotices: string[] = [];
   const { steps: promotions } = await planPromotions(loaded, true);
   const promotedIds = new Set(promotions.map(({ id }) => id));
   for (const item of items.filter(({ versions }) => !promotedIds.has(versions.at(-1)?.id ?? ''))) {
@@ -127,8 +129,11 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
     )
       continue;
     const version = await planVersion(item);
-    if (version !== undefined)
-      steps.push(requireWholeEntry(item, { ...toSendingStep(item, version), awaitedId: item.awaitedId }));
+    const step = version && requireWholeEntry(item, { ...toSendingStep(item, version), awaitedId: item.awaitedId });
+    // A section below an entry that readers already have holds nothing back, so it mustn't fail every later job.
+    if (step?.leftOutSections !== undefined && version?.id === item.versions.at(-1)?.id)
+      sectionNotices.push(formatLeftOutNotice(item.title, step.leftOutSections));
+    else if (step !== undefined) steps.push(step);
     else if (needsAttention(item)) skippedItems.push(item);
     else if (item.versions.length === 0) leftOutItems.push(item);
   }
@@ -150,6 +155,7 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
     notices: [
       ...describeUnreadEntryFiles(folder.project),
       ...describeHiddenEntries({ overshared }),
+      ...sectionNotices,
       ...(rulePlan?.notices ?? []),
     ],
   };

@@ -17,7 +17,12 @@ import { findFetchCommand } from '../../git/missing-history';
 import { sha256Hex } from '../../machine/files/sha256';
 import { removeFormatting } from '../../markdown/formatting';
 import type { MetadataFields } from '../../markdown/metadata-fields';
-import { describeLeftOutSections, describeSplitOffEntry, formatSectionAdvice } from '../../markdown/section-notes';
+import {
+  describeLeftOutSections,
+  describeSplitOffEntry,
+  formatLeftOutNotice,
+  formatSectionAdvice,
+} from '../../markdown/section-notes';
 import { omitStatus } from '../../records/writing/edit-status';
 import { removeField } from '../../text/edit';
 import { parseRecordContent } from '../../text/record-content';
@@ -175,7 +180,7 @@ export async function planOwnChange(
   const sendingStep = {
     ...toSendingStep(item, buildVersion({ ...item, legacyContent: undefined, ...after }, new Date())),
     ...(leftOutSections && {
-      warning: `${describeLeftOutSections(item.title, leftOutSections)} ${formatSectionAdvice(leftOutSections)}`,
+      warning: formatLeftOutNotice(item.title, leftOutSections),
     }),
   };
   // The change has undone one that readers never got.

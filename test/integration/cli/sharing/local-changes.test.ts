@@ -156,7 +156,9 @@ describe('local changes to shared entries (needs Git)', () => {
       const { stdout } = succeeded(await shop.ctx(['status', '--json']));
       assert.match(stdout, /"left_out_sections":\[\{"id":"Kafka",.*"sections":\["Notes"\]/);
       assert.match(succeeded(await shop.ctx(['share'])).stdout, /1 edit is not shared/);
-      for (const form of ['--changed', '--merged']) assert.equal((await shop.ctx(['share', form])).code, 65);
+      assert.equal((await shop.ctx(['share', '--changed'])).code, 65);
+      // The CI job has nothing to hold back.
+      assert.match(succeeded(await shop.ctx(['share', '--merged'])).stderr, /isn't part of/);
       // A verdict sends only itself, so it goes through.
       assert.match(succeeded(await shop.ctx(['review', 'confirm', 'Kafka'])).stderr, /The section "Notes"/);
       edit(shop, 'DECISIONS.md', '## Notes', '---\n\n## Notes');
