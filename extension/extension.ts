@@ -18,6 +18,7 @@ import { watchImports } from './commands/stale-imports';
 import { completeWalkthroughStep } from './commands/walkthrough';
 import { provideRowBadges } from './common/row-badges';
 import { registerCommands, setContext, showWarning } from './common/vscode-helpers';
+import { watchDocuments } from './feed/document-items';
 import { provideEntryWarnings } from './feed/entry-warning-lenses';
 import { FeedController } from './feed/feed-controller';
 import { FeedView } from './feed/feed-view';
@@ -38,6 +39,9 @@ import { watchDecisionLogs } from './records/log-diagnostics';
 import { provideRecordLenses } from './records/record-lenses';
 import { RecordsView } from './records/records-view';
 import { createRulesFeature } from './rules/rules-feature';
+import { provideTextsInFile } from './share/changed-entry';
+import { provideDocumentLenses } from './share/document-lenses';
+import { EntryDocuments } from './share/entry-documents';
 import { Sharing } from './share/sharing';
 import { provideWritingView } from './share/writing-view';
 
@@ -125,6 +129,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   const hub = new HubService(context, log, CTX_VERSION);
   const projects = new WorkspaceProjects(log, hub);
   const sharing = new Sharing(hub, workspaceState, log, projects);
+  const documents = new EntryDocuments(context.globalStorageUri, projects, log);
   const statusBar = new StatusBar(projects);
   const view = new FeedView(projects, (counts) => statusBar.setCounts(counts));
   const languageService = new LanguageService(path.join(extensionPath, 'dist', 'language-server.js'), log);
@@ -148,6 +153,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     fileEntries,
     hub,
     sharing,
+    documents,
   };
   const agentServers = new AgentServers(projects, hub, log);
   projects.onDidChange((project) => {
@@ -196,6 +202,10 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     providePages(projects, context.extensionUri),
     provideVersionDocuments(projects),
     provideWritingView(),
+    documents,
+    provideDocumentLenses(documents, projects, hub),
+    provideTextsInFile(),
+    watchDocuments(documents, projects, (rows) => view.showDocuments(rows), log),
     recordsView,
     provideRecordLenses(projects),
     provideEntryWarnings(projects),

@@ -14,6 +14,7 @@ import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import type { RulesFeature } from '../rules/rules-feature';
+import type { EntryDocuments } from '../share/entry-documents';
 import { CONNECT_ACTIONS, type Sharing } from '../share/sharing';
 
 export interface App {
@@ -28,6 +29,7 @@ export interface App {
   readonly fileEntries: FileEntries;
   readonly hub: HubService;
   readonly sharing: Sharing;
+  readonly documents: EntryDocuments;
   readonly rules: RulesFeature;
 }
 

@@ -3,6 +3,7 @@
 import * as vscode from 'vscode';
 import type { EntryType } from '../../core/entry/entry';
 import { parseFieldArguments } from '../common/field-prompts';
+import { pressShiftEnter } from '../common/text-prompt';
 import { type CommandHandler, showInfo } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
 import { showLocalEntry } from '../feed/entry-uri';
@@ -20,6 +21,7 @@ import { type App, chooseTrustedProject, requireConnected } from './app';
 import { deleteRule, editRule, turnOffRule, turnOnRule } from './change-rule';
 import { compareEntry, showHistory } from './compare-entry';
 import { connectToRemoteHub, connectToLocalHub, ensureConnected, followInvitation, signInAgain } from './connect';
+import { discardDocument, keepDocument, openDocument, shareDocument } from './document-commands';
 import { draftRulesWithAgent } from './draft-rules';
 import { copyGuideLink, copyLink, openGuide } from './entry-links';
 import * as feed from './feed-commands';
@@ -37,6 +39,7 @@ import { resolveEntry } from './resolve-entry';
 import { openRule, updateRuleIndexCommand } from './rule-files';
 import { showSearch } from './search';
 import { toggleSemanticSearch } from './semantic-search';
+import { shareAnywhere } from './share-anywhere';
 import { retryPending, shareEdited, shareUnshared, shareUnsharedRow } from './share-checklist';
 import * as share from './share-commands';
 import { shareRule } from './share-rule';
@@ -78,6 +81,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     };
   const { promptPage } = app.rules;
   return {
+    'ctxHub.share': () => shareAnywhere(app),
     'ctxHub.shareDecision': (caller) =>
       withProject(chooseTrustedProject, (_, project) =>
         share.shareDecision(app, project, { isSetupExplained: caller === 'welcome' }),
@@ -89,6 +93,11 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.shareTask': createEntryHandler('task'),
     'ctxHub.shareSelection': (type) => share.shareSelection(app, type),
     'ctxHub.shareEntry': (location) => share.shareExisting(app, location),
+    'ctxHub.continueInEditor': pressShiftEnter,
+    'ctxHub.document.open': (target) => openDocument(app, target),
+    'ctxHub.document.share': (target) => shareDocument(app, target),
+    'ctxHub.document.keep': (target) => keepDocument(app, target),
+    'ctxHub.document.discard': (target) => discardDocument(app, target),
     'ctxHub.publishChanged': inConnectedProject(shareEdited),
     'ctxHub.shareUnshared': () => shareUnshared(app),
     'ctxHub.publishPending': inConnectedProject(hub.publishPending),
@@ -154,11 +163,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.feed.deleteEntry': withEntry(deleteEntry),
     'ctxHub.feed.takeBack': withEntry(feed.retractFromFeed),
     'ctxHub.feed.markRead': withEntry((_, { entry }) => app.feed.markRead(entry)),
-    'ctxHub.feed.shareEntry': withEntry((_, row) =>
-      isUnsharedRow(row) && row.isUnfinished && row.location !== undefined
-        ? share.shareUnfinished(app, row.location)
-        : shareUnsharedRow(app, row),
-    ),
+    'ctxHub.feed.shareEntry': withEntry(shareUnsharedRow),
     'ctxHub.feed.shareConflict': withEntry(async (_, row) => {
       if (!isUnsharedRow(row) || row.entry.kind !== 'rule' || row.location === undefined)
         return share.shareConflict(app, row);

@@ -5,6 +5,8 @@ import * as vscode from 'vscode';
 import type { Change, ChangeResult } from '../../core/client/operations/change';
 import { ACCEPTANCE_LABELS, formatDraftName, WITHDRAWAL_NOTE } from '../../core/entry/stage-notes';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { toEntryDocument } from '../../core/markdown/entry-document';
+import { hasHeadingEntries } from '../../core/markdown/parse';
 import { toMessageText } from '../common/safe-text';
 import { askText, SavedText } from '../common/text-prompt';
 import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
@@ -16,24 +18,38 @@ import { describePlanAudience } from '../share/audience';
 import { showFollowUpOffers, showRestoreOffer } from '../share/follow-up-offers';
 import { saveEntryFiles } from '../share/local-entry';
 import { confirmStep, type Sharing } from '../share/sharing';
-import { foldOtherEntries } from '../share/writing-view';
+import { startWriting } from '../share/start-writing';
 import { type App, requireTrust } from './app';
 
 const GONE_MESSAGE = "This entry is no longer in the project's files.";
 
-export async function editEntry({ projects }: App, { source, entry }: SelectedEntry): Promise<void> {
-  const { local: location } = (await readEntry(projects, { ...entry, source })) ?? {};
-  if (location === undefined || !fs.existsSync(location.file)) return void showInfo(GONE_MESSAGE);
-  const document = await vscode.workspace.openTextDocument(location.file);
-  const { lineNumber, text } = document.lineAt(Math.min(location.line, document.lineCount) - 1);
+/** Opens a decision or a learning in its own document. If the user has already started to edit it, they continue there. */
+async function editInDocument({ documents }: App, project: Project, id: string): Promise<void> {
+  const started = await documents.findEdit(project.id, id);
+  if (started !== undefined) return documents.show(started);
+  await saveEntryFiles(project);
+  const { type, location } = await (await openEditorCheckout(project.paths)).findItemToEdit(id);
+  if (location === undefined) return void showInfo(GONE_MESSAGE);
+  const text = toEntryDocument(type, location.text);
+  const original = { id, text: location.text };
+  const { file } = await documents.create({ root: project.id, type, untouchedText: text, original }, text);
+  // The text may end with a status, which the first key would change.
+  await startWriting(file, text.indexOf('\n'));
+}
+
+/** An ADR already is a document, and a task or a convention is a line in a list, so those are edited in their file. */
+export async function editEntry(app: App, { source, entry }: SelectedEntry): Promise<void> {
+  const { owner, local, record } = (await readEntry(app.projects, { ...entry, source })) ?? {};
+  if (owner === undefined || local === undefined || !fs.existsSync(local.file)) return void showInfo(GONE_MESSAGE);
+  // In Restricted Mode, ctx writes no files, but the user may.
+  if (record === undefined && hasHeadingEntries(local.type) && vscode.workspace.isTrusted)
+    return editInDocument(app, owner, local.id);
+  const document = await vscode.workspace.openTextDocument(local.file);
+  const { range, text } = document.lineAt(Math.min(local.line, document.lineCount) - 1);
   // A key that is typed in front of a heading would make its entry a part of the one above.
-  const { title } = location;
-  const position = new vscode.Position(
-    lineNumber,
-    text.includes(title) ? text.indexOf(title) + title.length : text.length,
-  );
-  const selection = new vscode.Range(position, position);
-  await foldOtherEntries(await vscode.window.showTextDocument(document, { preview: false, selection }));
+  const { title } = local;
+  const column = text.includes(title) ? text.indexOf(title) + title.length : text.length;
+  await startWriting(local.file, document.offsetAt(range.start) + column);
 }
 
 /** Makes a proposal, a draft or an obsolete entry current, after a confirmation that names what it retires. */

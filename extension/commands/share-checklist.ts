@@ -45,11 +45,13 @@ interface Checklist {
 }
 
 /** Saves the project's entries first, so that the shared text is the text on the screen. */
-async function loadShareable({ rules }: App, project: Project): ReturnType<typeof findUnsharedEntries> {
+async function loadUnshared({ rules }: App, project: Project): ReturnType<typeof findUnsharedEntries> {
   await saveEntryFiles(project);
-  const { entries, ...blockers } = await rules.findUnshared(project);
-  return { entries: entries.filter(({ isUnfinished }) => !isUnfinished), ...blockers };
+  return rules.findUnshared(project);
 }
+
+const listTitles = (entries: readonly UnsharedEntry[]): string =>
+  entries.map(({ title }) => `"${toPlainTitle(title)}"`).join(', ');
 
 function toHeading({ kind, state }: UnsharedEntry): string {
   if (state === 'edited') return 'Edited since shared';
@@ -98,11 +100,17 @@ async function pickEntries(
 export async function showShareChecklist(app: App, projects: readonly Project[], checklist: Checklist): Promise<void> {
   const { includes, emptyMessage } = checklist;
   const projectChanges = await Promise.all(
-    projects.map(async (project) => ({ project, ...(await loadShareable(app, project)) })),
+    projects.map(async (project) => ({ project, ...(await loadUnshared(app, project)) })),
   );
-  const choices = projectChanges.flatMap(({ project, entries }) =>
+  const candidates = projectChanges.flatMap(({ project, entries }) =>
     entries.filter(includes).map((entry) => ({ project, entry })),
   );
+  const choices = candidates.filter(({ entry }) => !entry.isUnfinished);
+  const unfinishedEntries = candidates.map(({ entry }) => entry).filter(({ isUnfinished }) => isUnfinished);
+  if (unfinishedEntries.length > 0) {
+    const titles = listTitles(unfinishedEntries);
+    void showWarning(`These entries lack a sentence or have a placeholder, so they can't be shared yet: ${titles}.`);
+  }
   const contestedEntries = projectChanges
     .flatMap(({ undecided }) => undecided)
     .filter(({ id, state }) => state === 'diverged' && includes({ id, state: 'edited' }));
@@ -113,11 +121,11 @@ export async function showShareChecklist(app: App, projects: readonly Project[],
     );
   }
   if (contestedEntries.length > 0) {
-    const titles = contestedEntries.map(({ title }) => `"${toPlainTitle(title)}"`).join(', ');
+    const titles = listTitles(contestedEntries);
     void showWarning(
       `These edits aren't based on the newest shared version, so they won't be shared: ${titles}. To compare the texts, see "Needs you" in the feed.`,
     );
-  } else if (choices.length === 0 && conflict === undefined && emptyMessage !== undefined) showSuccess(emptyMessage);
+  } else if (candidates.length === 0 && conflict === undefined && emptyMessage !== undefined) showSuccess(emptyMessage);
   if (choices.length === 0) return;
   for (const [project, picked] of groupBy(await pickEntries(choices, checklist), (choice) => choice.project)) {
     const entries = picked.map(({ entry }) => entry);
@@ -127,7 +135,7 @@ export async function showShareChecklist(app: App, projects: readonly Project[],
 
 /** Asks again about an entry that changed while the checklist was open, because an agent or Git may have changed it. */
 async function sharePicked(app: App, project: Project, picked: readonly UnsharedEntry[]): Promise<void> {
-  const { unchanged, changed } = matchPickedEntries(picked, (await loadShareable(app, project)).entries);
+  const { unchanged, changed } = matchPickedEntries(picked, (await loadUnshared(app, project)).entries);
   await app.sharing.share(
     project,
     await app.rules.plan(project.id, { kind: 'share', ids: unchanged.map(({ id }) => id) }),
@@ -157,7 +165,7 @@ export async function shareUnshared(app: App): Promise<void> {
   // Don't wait for an unreachable hub before showing the checklist.
   await Promise.all([
     ...pendingSends,
-    showShareChecklist(app, listConnected(), { title: 'Share Entries', includes: () => true, emptyMessage }),
+    showShareChecklist(app, listConnected(), { title: 'Share Existing Entries', includes: () => true, emptyMessage }),
   ]);
 }
 

@@ -7,13 +7,12 @@ import { getLocalId } from '../../core/client/project/local-entries';
 import { isContextPath } from '../../core/code-links/file-links';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
-import { formatReference } from '../../core/lifecycle/references';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import type { ContextEntry, Splice } from '../../core/markdown/model';
 import { hasHeadingEntries, parseContext } from '../../core/markdown/parse';
 import type { Span } from '../../core/text/fields';
 import { FIELD_STEPS } from '../common/field-prompts';
-import { showPassingNotice } from '../common/passing-notice';
+import { showUntilEdited } from '../common/passing-notice';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
@@ -24,19 +23,18 @@ import type { Project } from '../project/project';
 import { addRecord, choosePlace } from '../records/new-record';
 import { findFileRecord } from '../records/record-lenses';
 import type { CodeSelection } from '../share/code-selection';
-import { resumeTemplate } from '../share/insert-template';
-import { addLocally, saveAndFindEntry, saveEntryFiles } from '../share/local-entry';
+import { addLocally, saveAndFindEntry, saveEntryFiles, toNewEntry } from '../share/local-entry';
 import { shareLocalEntry, shareWithPredecessors } from '../share/predecessors';
 import { SavedEntry } from '../share/saved-entry';
-import { findGap, listTabStops, removeUnfilledFields } from '../share/unfinished-entry';
+import { describeGapInFile, removeUnfilledFields } from '../share/unfinished-entry';
 import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
 import { type ConnectOptions, ensureConnected } from './connect';
-import { type FieldValues, startDecision, startDraft } from './drafts';
 import { shareFromPrompts } from './share-prompts';
+import { type FieldValues, startDecision, startDocument } from './start-entry';
 
 /**
  * Creates an entry from prompts, or from the values that a keybinding or another extension gives. If those have a title
- * but not the rest, the user finishes the entry in its file.
+ * but not the rest, the user finishes the entry in the editor.
  */
 export async function newEntry(app: App, type: EntryType, values: FieldValues): Promise<unknown> {
   const project = await chooseTrustedProject(app);
@@ -45,14 +43,14 @@ export async function newEntry(app: App, type: EntryType, values: FieldValues): 
   if ((values['title'] ?? '') === '') return shareFromPrompts(app, project, type, { values, code });
   // The title says what was decided, so the Decision field is optional.
   const isComplete = FIELD_STEPS[type].every(([name]) => name === 'decision' || (values[name] ?? '') !== '');
-  if (!isComplete)
-    return type === 'decision' ? startDecision(project, { values, code }) : startDraft(project, type, { values, code });
+  if (!isComplete && type === 'decision') return startDecision(app, project, { values, code });
+  if (!isComplete) return startDocument(app, project, type, { values, code });
   const id = await saveNewEntry(project, type, values);
   return id === undefined ? undefined : shareLocalEntry(app.sharing, project, id);
 }
 
 export async function newEntryOfAnyType(app: App): Promise<unknown> {
-  const type = await pickEntryType('New Entry');
+  const type = await pickEntryType('Share');
   return type && newEntry(app, type, {});
 }
 
@@ -66,18 +64,20 @@ async function saveNewEntry(project: Project, type: EntryType, values: FieldValu
     if (place.folder !== undefined) return (await addRecord(project, checkout, place.folder, { title, fields })).id;
   }
   await ensureContextFolder(project);
-  return addLocally(project, type, values);
+  return addLocally(project, toNewEntry(type, values));
 }
 
-/** Opens a template for an entry that takes the place of one of the project's own. */
+/** Starts an entry that takes the place of one of the project's own. */
 export async function replaceEntry(app: App, { source, entry }: SelectedEntry): Promise<void> {
   const { owner, local, record } = (await readEntry(app.projects, { ...entry, source })) ?? {};
   if (owner === undefined || local === undefined) return void showInfo(MISSING_ENTRY_MESSAGE);
-  const replaces = formatReference({ id: local.id, title: local.title });
   if (!(await requireTrust())) return;
-  // The replacement of an entry in `.context` goes there too.
-  if (record === undefined) await startDraft(owner, local.type, { values: { replaces } });
-  else await startDecision(owner, { predecessor: record.entry }, new SavedEntry(app.context.workspaceState, local.id));
+  const { id, type, title } = local;
+  if (record !== undefined)
+    return startDecision(app, owner, { predecessor: record.entry }, new SavedEntry(app.context.workspaceState, id));
+  // The replacement of an entry in `.context` goes there too. Its status is shown, so that the user can only propose it.
+  const values = type === 'decision' ? { status: 'Accepted' } : {};
+  return startDocument(app, owner, type, { values, replaces: { id, title } });
 }
 
 /** Shares an entry that a teammate has edited too. The user is asked before it overwrites their version. */
@@ -149,14 +149,16 @@ const TYPE_DESCRIPTIONS: Readonly<Record<EntryType, string>> = {
   task: 'Something to do, in one line',
 };
 
-async function pickEntryType(title: string): Promise<EntryType | undefined> {
-  const items = ENTRY_TYPES.map((type) => {
+export const listTypeItems = (): (vscode.QuickPickItem & { readonly type: EntryType })[] =>
+  ENTRY_TYPES.map((type) => {
     const { name, icon } = getTypeInfo(type);
     return { label: name, description: TYPE_DESCRIPTIONS[type], iconPath: new vscode.ThemeIcon(icon), type };
   });
+
+async function pickEntryType(title: string): Promise<EntryType | undefined> {
   // A page that is still loading takes the focus.
-  const options = { title, placeHolder: 'Select a type', ignoreFocusOut: true };
-  return (await vscode.window.showQuickPick(items, options))?.type;
+  const options = { title, placeHolder: 'What do you want to share?', ignoreFocusOut: true };
+  return (await vscode.window.showQuickPick(listTypeItems(), options))?.type;
 }
 
 /**
@@ -187,18 +189,6 @@ function getLocation(argument: unknown): { readonly uri: vscode.Uri; readonly of
   return editor && { uri: editor.document.uri, offset: editor.document.offsetAt(editor.selection.active) };
 }
 
-/** Shares the entry of an unfinished template's row. */
-export async function shareUnfinished(
-  app: App,
-  { file, line }: { readonly file: string; readonly line: number },
-): Promise<unknown> {
-  const { document } = await vscode.window.showTextDocument(vscode.Uri.file(file));
-  return shareExisting(app, {
-    uri: document.uri.toString(),
-    offset: document.offsetAt(new vscode.Position(line - 1, 0)),
-  });
-}
-
 export async function shareExisting(app: App, argument: unknown): Promise<unknown> {
   const location = getLocation(argument);
   // A record that was just written may not be listed yet.
@@ -216,12 +206,10 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
   const document = await vscode.workspace.openTextDocument(location.uri);
   const draft = findEntryAt(file.type, document, location.offset);
   if (draft === undefined) return showInfo('There is no entry at the cursor.');
-  const gap = findGap(draft);
+  const gap = describeGapInFile(draft);
   if (gap !== undefined) {
-    await resumeTemplate(document, listTabStops(draft, gap));
-    const { version } = document;
-    const cause = { onDidChange: vscode.workspace.onDidChangeTextDocument, lasts: () => document.version === version };
-    return void showPassingNotice(`Not shared yet. ${gap.message}`, cause);
+    showUntilEdited(document, `Not shared yet. ${gap}`);
+    return undefined;
   }
   await vscode.commands.executeCommand('leaveSnippet');
   await applySplices(document, removeUnfilledFields(document.getText(), draft));
@@ -235,7 +223,7 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
 }
 
 /** A cursor on the blank lines below an entry still counts as being in it. */
-function findEntryAt(type: EntryType, document: vscode.TextDocument, offset: number): ContextEntry | undefined {
+export function findEntryAt(type: EntryType, document: vscode.TextDocument, offset: number): ContextEntry | undefined {
   const text = document.getText();
   const entry = parseContext(type, text).entries.findLast(({ span }) => span.start <= offset);
   return entry && text.slice(entry.span.end, offset).trim() === '' ? entry : undefined;

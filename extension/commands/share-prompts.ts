@@ -9,20 +9,17 @@ import { isPlaceholder } from '../../core/markdown/fields';
 import { hasHeadingEntries } from '../../core/markdown/parse';
 import { FIELD_STEPS, getQuestion } from '../common/field-prompts';
 import { askText, type PromptAnswer } from '../common/text-prompt';
-import { createAction, showInfo, showSuccess } from '../common/vscode-helpers';
-import type { SelectedEntry } from '../feed/entry-actions';
+import { showSuccess } from '../common/vscode-helpers';
 import type { HubService } from '../hub/hub-service';
 import type { Project } from '../project/project';
 import { describeNewAudience } from '../share/audience';
 import { addCodeSelection, type CodeSelection, describeCodeSelection } from '../share/code-selection';
 import { EarlyTyping } from '../share/early-typing';
-import { addLocally } from '../share/local-entry';
-import { offerPredecessors, shareLocalEntry } from '../share/predecessors';
+import { addLocally, toNewEntry } from '../share/local-entry';
 import { SavedEntry } from '../share/saved-entry';
-import { describeShared } from '../share/sharing';
 import { type App, ensureContextFolder } from './app';
-import { ensureConnected } from './connect';
-import { type FieldValues, placeDecision, startDraft } from './drafts';
+import { shareWrittenEntry } from './share-written';
+import { type FieldValues, placeDecision, startDocument } from './start-entry';
 
 interface PromptOptions {
   /** The fields that a keybinding has given. */
@@ -39,7 +36,7 @@ interface TypedEntry {
   readonly continuesInEditor: boolean;
 }
 
-const EDITOR_BUTTON = { iconPath: new vscode.ThemeIcon('go-to-file'), tooltip: 'Continue in the Editor' };
+const EDITOR_BUTTON = { iconPath: new vscode.ThemeIcon('go-to-file'), tooltip: 'Continue in the Editor (Shift+Enter)' };
 const OMIT_CODE_BUTTON = { iconPath: new vscode.ThemeIcon('code'), tooltip: 'Leave Out the Selected Code' };
 
 /** The prompts for one entry. A convention or a task is only a title, so it has one. */
@@ -62,7 +59,7 @@ class EntryPrompts {
   }
 
   private get heading(): string {
-    return `New ${getTypeInfo(this.type).name}`;
+    return `Share a ${getTypeInfo(this.type).name}`;
   }
 
   private async askOneLine(): Promise<TypedEntry | undefined> {
@@ -124,14 +121,14 @@ class EntryPrompts {
           ? 'No code goes with it.'
           : `The selected code goes with it: ${describeCodeSelection(code)}.`;
       const buttons = [...(options.buttons ?? []), ...(code === undefined ? [] : [OMIT_CODE_BUTTON]), EDITOR_BUTTON];
-      const answer = await askText({ ...options, prompt: `${audience} ${codeNote}`, buttons, takeEarlyText });
+      const prompt = `${audience} ${codeNote} To write more, press Shift+Enter.`;
+      const answer = await askText({ ...options, prompt, buttons, shiftEnterButton: EDITOR_BUTTON, takeEarlyText });
       if (answer?.button !== OMIT_CODE_BUTTON) return answer;
       this.code = undefined;
     }
   }
 
   private toTypedEntry(typed: FieldValues, { button }: PromptAnswer): TypedEntry {
-    // A template has a tab stop for each value that is missing.
     const values = Object.entries({ ...this.options.values, ...typed }).filter(([, value]) => value !== '');
     return { values: Object.fromEntries(values), code: this.code, continuesInEditor: button === EDITOR_BUTTON };
   }
@@ -141,16 +138,6 @@ function addCode(type: EntryType, { values, code }: TypedEntry): FieldValues {
   if (code === undefined) return values;
   const { fields, body } = addCodeSelection({ type, id: '', date: '', title: '', fields: {} }, code);
   return { ...values, ...fields, ...(body !== undefined && { body }) };
-}
-
-/** Nothing on the screen shows the entry, so every result needs a message. A rejection and an outage have their own. */
-function reportOutcome(selected: SelectedEntry, outcome: ShareOutcome | undefined): void {
-  const open = createAction('Open', 'ctxHub.feed.openEntry', selected);
-  const title = toPlainTitle(selected.entry.title, 60);
-  if (outcome === undefined) void showInfo(`Saved in .context, not shared: ${title}`, open);
-  else if (outcome.kind === 'pending') showSuccess(`Saved in .context, and queued: ${title}`);
-  else if (outcome.kind === 'shared')
-    void showInfo(describeShared(outcome, title), open, createAction('Copy Link', 'ctxHub.feed.copyLink', selected));
 }
 
 /** @returns the outcome, or undefined if nothing was shared or queued */
@@ -167,20 +154,15 @@ export async function shareFromPrompts(
     return undefined;
   }
   if (typed === 'record' || typed.continuesInEditor) {
-    if (typed !== 'record') await startDraft(project, type, typed);
+    if (typed !== 'record') await startDocument(app, project, type, typed);
     saved.clear();
     return undefined;
   }
   const { connection } = project;
   await ensureContextFolder(project);
-  const id = await addLocally(project, type, addCode(type, typed));
+  const id = await addLocally(project, toNewEntry(type, addCode(type, typed)));
   saved.clear();
   // The prompt has said who is on this hub, so that needs no confirmation.
   if (connection !== undefined) await app.sharing.trustHub(project, connection);
-  const isConnected = await ensureConnected(app, project);
-  const outcome = isConnected ? await shareLocalEntry(app.sharing, project, id) : undefined;
-  const title = typed.values['title'] ?? '';
-  reportOutcome({ source: project.id, entry: { origin: project.origin, type, id, title } }, outcome);
-  if (outcome?.kind === 'shared' || outcome?.kind === 'pending') await offerPredecessors(app.sharing, project, id);
-  return outcome;
+  return shareWrittenEntry(app, project, { id, type, title: typed.values['title'] ?? '' });
 }

@@ -38,3 +38,10 @@ export async function showPassingNotice(
     });
   });
 }
+
+/** Shows a problem with a document's text until the user types. */
+export function showUntilEdited(document: vscode.TextDocument, message: string): void {
+  const { version } = document;
+  const lasts = (): boolean => document.version === version;
+  void showPassingNotice(message, { onDidChange: vscode.workspace.onDidChangeTextDocument, lasts });
+}

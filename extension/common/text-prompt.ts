@@ -2,6 +2,7 @@
 
 import * as vscode from 'vscode';
 import { toMessageText } from './safe-text';
+import { setContext } from './vscode-helpers';
 
 /** Unfinished text. It outlasts a canceled prompt, a failure and the window. */
 export class SavedText {
@@ -25,6 +26,8 @@ interface PromptOptions {
   readonly placeholder?: string | undefined;
   readonly step?: number | undefined;
   readonly buttons?: readonly vscode.QuickInputButton[];
+  /** The one among the buttons that Shift+Enter presses. */
+  readonly shiftEnterButton?: vscode.QuickInputButton;
   readonly saved: SavedText;
   /** @returns the problem that keeps a text from being accepted */
   readonly validate?: (text: string) => string | undefined;
@@ -42,9 +45,14 @@ export interface PromptAnswer {
 export const TYPING_PAUSE_MS = 300;
 const MAX_PROMPT_LENGTH = 400;
 
+const shiftEnterEmitter = new vscode.EventEmitter<void>();
+
+/** A prompt doesn't report keys, so a keybinding runs this. */
+export const pressShiftEnter = (): void => shiftEnterEmitter.fire();
+
 /** @returns undefined if the user canceled */
 export async function askText(options: PromptOptions): Promise<PromptAnswer | undefined> {
-  const { title, prompt, placeholder, step, buttons = [], saved, validate, takeEarlyText } = options;
+  const { title, prompt, placeholder, step, buttons = [], shiftEnterButton, saved, validate, takeEarlyText } = options;
   const inputBox = vscode.window.createInputBox();
   inputBox.title = title;
   inputBox.prompt = toMessageText(prompt, MAX_PROMPT_LENGTH);
@@ -73,12 +81,18 @@ export async function askText(options: PromptOptions): Promise<PromptAnswer | un
     pauseTimer = setTimeout(showEarlyText, TYPING_PAUSE_MS);
   };
 
+  setContext('ctxHub.takesShiftEnter', shiftEnterButton !== undefined);
   inputBox.show();
   const earlyTextArrived = takeEarlyText?.().then((text) => {
     earlyText = text;
     saveText();
   });
+  const listeners: vscode.Disposable[] = [];
   const answer = new Promise<PromptAnswer | undefined>((resolve) => {
+    const press = async (button: vscode.QuickInputButton): Promise<void> => {
+      await earlyTextArrived;
+      resolve({ text: readText().trim(), button });
+    };
     inputBox.onDidChangeValue(() => {
       isEdited = true;
       inputBox.validationMessage = undefined;
@@ -90,7 +104,8 @@ export async function askText(options: PromptOptions): Promise<PromptAnswer | un
       inputBox.validationMessage = validate?.(text);
       if (inputBox.validationMessage === undefined) resolve({ text });
     });
-    inputBox.onDidTriggerButton((button) => resolve({ text: readText().trim(), button }));
+    inputBox.onDidTriggerButton(press);
+    if (shiftEnterButton !== undefined) listeners.push(shiftEnterEmitter.event(() => press(shiftEnterButton)));
     inputBox.onDidHide(() => resolve(undefined));
   });
   try {
@@ -98,6 +113,7 @@ export async function askText(options: PromptOptions): Promise<PromptAnswer | un
   } finally {
     await earlyTextArrived;
     clearTimeout(pauseTimer);
-    inputBox.dispose();
+    setContext('ctxHub.takesShiftEnter', false);
+    vscode.Disposable.from(inputBox, ...listeners).dispose();
   }
 }

@@ -256,7 +256,7 @@ export class FeedController {
         .filter((draft) => formatDraftState(draft) !== '')
         .map((draft) => toDraftRow(project, draft, connectedProjects.length > 1));
       return [...undecided, ...listedEntries, ...pending]
-        .filter((entry) => entry.isUnfinished || !isLeftToMirror(entry))
+        .filter((entry) => !isLeftToMirror(entry))
         .map((entry) => toUnsharedRow(project, entry, connectedProjects.length > 1))
         .concat(draftRows);
     };

@@ -9,6 +9,7 @@ import { throttle } from '../common/throttle';
 import { getSetting, setContext } from '../common/vscode-helpers';
 import { type FeedCounts, type FeedState, formatCount, formatUnreadCount } from '../project/connection-status';
 import type { WorkspaceProjects } from '../project/projects';
+import { createDocumentItem, type DocumentRow } from './document-items';
 import type { SelectedEntry } from './entry-actions';
 import { addHover } from './entry-hover';
 import { createEntryItem, createLoadMoreItem } from './entry-item';
@@ -44,6 +45,7 @@ type FeedNode =
   | ProjectGroupNode
   | FeedRow
   | AllImportsRow
+  | DocumentRow
   | UnsharedRow
   | SummaryRow
   | { readonly kind: 'more'; readonly group: string; readonly description?: string }
@@ -91,6 +93,7 @@ export class FeedView implements vscode.Disposable {
   readonly onDidChangeQuery = this.queryEmitter.event;
   private deferTimer: NodeJS.Timeout | undefined;
   private unsharedRows: readonly UnsharedRow[] = [];
+  private documentRows: readonly DocumentRow[] = [];
   private state: FeedState | undefined;
   private offlineReason: string | undefined;
   private readonly groupStates = new GroupStates();
@@ -163,6 +166,11 @@ export class FeedView implements vscode.Disposable {
     this.changed();
   }
 
+  showDocuments(rows: readonly DocumentRow[]): void {
+    this.documentRows = rows;
+    this.changed();
+  }
+
   showDeferred(): void {
     this.setDeferring(false);
   }
@@ -177,6 +185,8 @@ export class FeedView implements vscode.Disposable {
         return createAllImportsItem(node);
       case 'import':
         return createImportItem(node);
+      case 'document':
+        return createDocumentItem(node);
       case 'unshared':
         return createUnsharedItem(node);
       case 'summary':
@@ -223,7 +233,7 @@ export class FeedView implements vscode.Disposable {
     const limit = this.model.getGroupLimit(NEEDS_YOU);
     // Any row hides the welcome view, which an empty feed needs in order to explain a connection problem.
     if (this.state !== 'empty' && this.state !== 'filling') return [];
-    const rows = [...flaggedRows, ...proposalRows, ...summarizeRows(this.unsharedRows)];
+    const rows = [...this.documentRows, ...flaggedRows, ...proposalRows, ...summarizeRows(this.unsharedRows)];
     const nodes = rows.length > limit ? [...rows.slice(0, limit), { kind: 'more', group: NEEDS_YOU } as const] : rows;
     return nodes.length === 0 ? [] : [{ kind: 'group', name: NEEDS_YOU, nodes }];
   }

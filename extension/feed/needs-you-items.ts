@@ -14,7 +14,7 @@ import type { UnsharedEntry } from '../share/unshared-entries';
 import type { SourceId } from './entry-actions';
 import { ATTENTION_COLOR, createOpenCommand, toRowLabel } from './entry-item';
 
-export interface UnsharedRow extends Pick<UnsharedEntry, 'state' | 'isUnfinished'> {
+export interface UnsharedRow extends Pick<UnsharedEntry, 'state'> {
   readonly kind: 'unshared';
   readonly source: SourceId;
   readonly entry: EntryName & { readonly title: string; readonly kind: EntryKind; readonly draft?: OwnDraft };
@@ -43,13 +43,12 @@ function canRetire({ records }: Project, { record, content = '' }: UnsharedEntry
 }
 
 export function toUnsharedRow(owner: Project, unshared: UnsharedEntry, namesProject: boolean): UnsharedRow {
-  const { id, type, kind, title, state, isUnfinished, location, newerVersion } = unshared;
+  const { id, type, kind, title, state, location, newerVersion } = unshared;
   return {
     kind: 'unshared',
     source: owner.id,
     entry: { id, type, kind, title, origin: owner.origin },
     state,
-    isUnfinished,
     isRecord: unshared.record !== undefined,
     canRetire: canRetire(owner, unshared),
     location: location && { file: location.file, line: location.line },
@@ -65,7 +64,6 @@ export function toDraftRow(owner: Project, draft: OwnDraft, namesProject: boolea
     source: owner.id,
     entry: { id, type, kind: getEntryKind(draft), title, origin: owner.origin, draft },
     state: 'unmerged',
-    isUnfinished: false,
     isRecord: false,
     canRetire: false,
     location: undefined,
@@ -77,7 +75,7 @@ export function toDraftRow(owner: Project, draft: OwnDraft, namesProject: boolea
 /** Puts what needs a decision first, and folds many unshared or pending entries into one row. */
 export function summarizeRows(rows: readonly UnsharedRow[]): (UnsharedRow | SummaryRow)[] {
   const pending = rows.filter(({ state }) => state === 'pending');
-  const unshared = rows.filter(({ state, isUnfinished }) => ['local', 'edited'].includes(state) && !isUnfinished);
+  const unshared = rows.filter(({ state }) => state === 'local' || state === 'edited');
   const similarRows = new Set([...pending, ...unshared]);
   const fold = (similar: UnsharedRow[], state: SummaryRow['state']): (UnsharedRow | SummaryRow)[] =>
     similar.length > MAX_SIMILAR_ROWS ? [{ kind: 'summary', state, count: similar.length }] : similar;
@@ -91,7 +89,6 @@ interface RowDisplay {
   readonly isProblem?: true;
 }
 
-const UNFINISHED_DISPLAY: RowDisplay = { icon: 'edit', label: 'unfinished', explanation: 'Not finished' };
 const LOCAL_DISPLAY: RowDisplay = { icon: 'cloud-upload', label: 'not shared', explanation: 'Never shared' };
 const STATE_DISPLAY: Readonly<Partial<Record<ShareState, RowDisplay>>> = {
   pending: { icon: 'clock', label: 'pending', explanation: 'It will be sent when the hub is reachable' },
@@ -111,8 +108,8 @@ const STATE_DISPLAY: Readonly<Partial<Record<ShareState, RowDisplay>>> = {
   },
 };
 
-function getDisplay({ entry: { draft }, state, isUnfinished }: UnsharedRow): RowDisplay {
-  if (draft === undefined) return (isUnfinished ? UNFINISHED_DISPLAY : STATE_DISPLAY[state]) ?? LOCAL_DISPLAY;
+function getDisplay({ entry: { draft }, state }: UnsharedRow): RowDisplay {
+  if (draft === undefined) return STATE_DISPLAY[state] ?? LOCAL_DISPLAY;
   const label = formatDraftState(draft);
   return {
     icon: 'git-pull-request-closed',
@@ -123,7 +120,7 @@ function getDisplay({ entry: { draft }, state, isUnfinished }: UnsharedRow): Row
 
 /** The first word names the row's inline action. */
 function getContextValue(row: UnsharedRow): string {
-  const { state, isUnfinished, isRecord, location } = row;
+  const { state, isRecord, location } = row;
   const { kind, draft } = row.entry;
   if (draft !== undefined) return draft.withdrawn === undefined ? 'abandoned.withdrawable' : 'withdrawn';
   const inFile = `.editable${row.canRetire ? '.canRetire' : ''}${isRecord ? '.record' : ''}`;
@@ -131,12 +128,12 @@ function getContextValue(row: UnsharedRow): string {
   if (state === 'unmerged' || (state === 'deleted' && kind !== 'rule')) return `undecided${suffix}`;
   if (state === 'diverged') return `conflict${suffix}`;
   if (state === 'pending') return `pending${suffix}`;
-  return `unshared${isUnfinished ? '.draft' : ''}${suffix}${state === 'edited' && kind !== 'rule' ? '.comparable' : ''}`;
+  return `unshared${suffix}${state === 'edited' && kind !== 'rule' ? '.comparable' : ''}`;
 }
 
-/** A template and a rule are opened in their file, because there is more to do there. */
-function createRowCommand({ source, entry, location, isUnfinished }: UnsharedRow): vscode.Command {
-  if (location === undefined || !(isUnfinished || entry.kind === 'rule')) return createOpenCommand({ source, entry });
+/** A rule is opened in its file, because there is more to do there. */
+function createRowCommand({ source, entry, location }: UnsharedRow): vscode.Command {
+  if (location === undefined || entry.kind !== 'rule') return createOpenCommand({ source, entry });
   const selection = new vscode.Range(location.line - 1, 0, location.line - 1, 0);
   return { command: 'vscode.open', title: 'Open', arguments: [vscode.Uri.file(location.file), { selection }] };
 }

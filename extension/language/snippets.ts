@@ -49,12 +49,6 @@ export function toSnippet(type: ContextEntry['type'], rendered: string): string 
 export const toPlainTemplate = (type: ContextEntry['type'], rendered: string): string =>
   rendered.replaceAll(TAB_STOP, (_, name: string) => formatFieldPrompt(type, name));
 
-/** Finds the prompt that a rendered draft's first tab stop becomes. */
-export function findFirstPrompt(type: ContextEntry['type'], rendered: string) {
-  const [match] = rendered.matchAll(TAB_STOP);
-  return match && { textBefore: rendered.slice(0, match.index), prompt: formatFieldPrompt(type, match[1] ?? '') };
-}
-
 /** Lists required fields that are missing or still contain a placeholder. */
 export function findIncompleteFields(entry: ContextEntry): readonly string[] {
   const filledFields = new Set(entry.fields.filter(({ value }) => !isPlaceholder(value)).map(({ key }) => key));

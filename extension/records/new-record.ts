@@ -8,11 +8,11 @@ import { escapeLine } from '../../core/entry/untrusted-text';
 import { PROJECT_FILE } from '../../core/git/project-settings';
 import { holdsFields, outlineRecord } from '../../core/records/writing/outline';
 import { withoutIcons } from '../common/safe-text';
-import { DISMISS_ACTION, showInfo } from '../common/vscode-helpers';
+import { DISMISS_ACTION, setContext, showInfo } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import type { EarlyTyping } from '../share/early-typing';
-import { SNIPPET_OPTIONS, trackDraft, typeAt } from '../share/insert-template';
 import { saveEntryFiles } from '../share/local-entry';
+import { takeEarlyText } from '../share/start-writing';
 
 type NewRecord = Change<'add record'>['entry'];
 
@@ -82,14 +82,27 @@ function findFirstGap(text: string): number {
   return text.slice(0, index === -1 ? undefined : sections[index + 1]?.heading.start).trimEnd().length;
 }
 
+/** Lets the empty feed offer to share the record instead of starting another one, until it is saved or left. */
+function trackDraft(document: vscode.TextDocument): void {
+  const stop = (): void => {
+    setContext('ctxHub.isDrafting', false);
+    listeners.dispose();
+  };
+  const listeners = vscode.Disposable.from(
+    vscode.window.onDidChangeActiveTextEditor((editor) => editor?.document !== document && stop()),
+    vscode.workspace.onDidSaveTextDocument((saved) => saved === document && stop()),
+  );
+  setContext('ctxHub.isDrafting', true);
+}
+
 /** Puts the cursor where the first sentence goes. */
 export async function openNewRecord(file: string, typing: EarlyTyping): Promise<void> {
   const document = await vscode.workspace.openTextDocument(file);
   // Inserting the snippet moves the focus, so no key can reach the file before that.
   const editor = await vscode.window.showTextDocument(document, { preview: false, preserveFocus: true });
   const gap = document.positionAt(findFirstGap(document.getText()));
-  await editor.insertSnippet(new vscode.SnippetString('\n\n$0'), gap, SNIPPET_OPTIONS);
+  const options = { undoStopBefore: true, undoStopAfter: true, keepWhitespace: true };
+  await editor.insertSnippet(new vscode.SnippetString('\n\n$0'), gap, options);
   trackDraft(document);
-  const earlyText = await typing.stop();
-  if (earlyText !== '') await typeAt(document, new vscode.Position(gap.line + 2, 0), '', earlyText);
+  await takeEarlyText(document, new vscode.Position(gap.line + 2, 0), typing);
 }

@@ -3,7 +3,6 @@
 import * as vscode from 'vscode';
 import { withoutIcons } from '../common/safe-text';
 import { toStableCommand } from '../common/stable-command';
-import { setContext } from '../common/vscode-helpers';
 import { type SelectedEntry, toSelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { ACTION_COMMANDS, ACTION_TITLES } from '../feed/page-links';
@@ -43,18 +42,9 @@ export function provideRecordLenses(projects: WorkspaceProjects): vscode.Disposa
   const changeEmitter = new vscode.EventEmitter<void>();
   const provideCodeLenses = async ({ uri }: vscode.TextDocument): Promise<vscode.CodeLens[]> =>
     (await listCommands(projects, uri)).map((command) => new vscode.CodeLens(new vscode.Range(0, 0, 0, 0), command));
-  const updateContextKey = (): void => {
-    const uri = vscode.window.activeTextEditor?.document.uri;
-    setContext('ctxHub.inRecord', uri !== undefined && findFileRecord(projects, uri) !== undefined);
-  };
   return vscode.Disposable.from(
     changeEmitter,
-    vscode.window.onDidChangeActiveTextEditor(updateContextKey),
-    projects.onFeedEvent(([, { kind }]) => {
-      if (kind !== 'loaded') return;
-      updateContextKey();
-      changeEmitter.fire();
-    }),
+    projects.onFeedEvent(([, { kind }]) => kind === 'loaded' && changeEmitter.fire()),
     vscode.languages.registerCodeLensProvider(
       { scheme: 'file' },
       { provideCodeLenses, onDidChangeCodeLenses: changeEmitter.event },

@@ -19,15 +19,20 @@ async function nameReaders(
   return draft === undefined ? readers : `${readers}, ${formatDraftNote(draft)}`;
 }
 
-export async function describeNewAudience(
+/** @returns undefined if the project isn't connected */
+export async function nameNewReaders(
   hub: HubService,
   { connection, paths }: Project,
   type: EntryType,
-): Promise<string> {
-  if (connection === undefined)
-    return "This project isn't connected yet. You will be asked before other people can read the entry.";
-  const draft = await (await openEditorCheckout(paths)).predictDraft(type);
-  return `It will be shared with ${await nameReaders(hub, connection, draft)}.`;
+): Promise<string | undefined> {
+  return connection && nameReaders(hub, connection, await (await openEditorCheckout(paths)).predictDraft(type));
+}
+
+export async function describeNewAudience(hub: HubService, project: Project, type: EntryType): Promise<string> {
+  const readers = await nameNewReaders(hub, project, type);
+  return readers === undefined
+    ? "This project isn't connected yet. You will be asked before other people can read the entry."
+    : `It will be shared with ${readers}.`;
 }
 
 export async function describePlanAudience(hub: HubService, { connection }: Project, { steps }: Plan): Promise<string> {

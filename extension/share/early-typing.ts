@@ -1,5 +1,5 @@
 /**
- * Asks for a title, and holds the keyboard until the next prompt or a template appears. Those keys would otherwise be
+ * Asks for a title, and holds the keyboard until the next prompt or a document appears. Those keys would otherwise be
  * lost, or overwrite the code that is selected.
  */
 

@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { requireAddedEntry } from '../../core/client/operations/change';
+import { type NewEntry, requireAddedEntry } from '../../core/client/operations/change';
 import { describeConflict } from '../../core/client/project/local-entries';
 import type { EntryType, StoredEntry } from '../../core/entry/entry';
 import type { ContextEntry } from '../../core/markdown/model';
@@ -22,21 +22,23 @@ export async function saveEntryFiles({ paths, records }: Project): Promise<void>
   }
 }
 
+/** Sorts the values of prompts or of a keybinding into the parts of an entry. */
+export function toNewEntry(
+  type: EntryType,
+  { title = '', body, section, priority, ...fields }: Readonly<Record<string, string>>,
+): NewEntry {
+  return { type, title, body, fields, section, priority: priority === '' ? undefined : priority };
+}
+
 /**
  * Writes a new entry to its file.
  * @returns the entry's ID
  */
-export async function addLocally(
-  project: Project,
-  type: EntryType,
-  { title = '', body, section, priority, ...fields }: Readonly<Record<string, string>>,
-): Promise<string> {
-  await saveTypeFile(project, type);
-  const input = { type, title, body, fields, section, priority: priority === '' ? undefined : priority };
+export async function addLocally(project: Project, entry: NewEntry): Promise<string> {
+  // A replacement changes its predecessor, which may be in another file.
+  await (entry.replaces === undefined ? saveTypeFile(project, entry.type) : saveEntryFiles(project));
   const checkout = await openEditorCheckout(project.paths);
-  const { id, file } = requireAddedEntry(
-    await checkout.change({ kind: 'add', entry: input, formatLabel: (field) => field }),
-  );
+  const { id, file } = requireAddedEntry(await checkout.change({ kind: 'add', entry, formatLabel: (field) => field }));
   void showIgnoredWarning(project.paths, [file]);
   return id;
 }

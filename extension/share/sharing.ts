@@ -141,6 +141,17 @@ function describeReach({ draft, isPrivate }: SharedOutcome): string {
 export const describeShared = (outcome: SharedOutcome, title: string): string =>
   `Shared as #${outcome.number ?? outcome.sequence}: ${title}${describeReach(outcome)}`;
 
+const mapTitles = ({ steps }: ChangeResult): ReadonlyMap<string, string> =>
+  new Map(steps.map(({ id, outcome, title }) => [outcome?.id ?? id, toPlainTitle(title)]));
+
+function reportSuccess(result: ChangeResult): void {
+  const sharedOutcomes = result.outcomes.filter((outcome) => outcome.kind === 'shared');
+  const shown = sharedOutcomes.find(({ draft }) => draft !== undefined) ?? sharedOutcomes[0];
+  if (shown === undefined) return;
+  if (sharedOutcomes.length > 1) showSuccess(`Shared ${sharedOutcomes.length} entries${describeReach(shown)}`);
+  else showSuccess(describeShared(shown, mapTitles(result).get(shown.id) ?? ''));
+}
+
 export class Sharing {
   /** The IDs of hubs that the user has already been warned about during the current outage. */
   private readonly warnedHubs = new Set<string>();
@@ -165,9 +176,14 @@ export class Sharing {
 
   /**
    * Applies a plan to share, in one request, and reports the result in one message.
+   * @param isSuccessReported whether the caller has a message of its own for that
    * @returns the outcome of the first step, or `undefined` if the project isn't connected or the user canceled
    */
-  async share(project: Project, firstPlan: Plan): Promise<ShareOutcome | undefined> {
+  async share(
+    project: Project,
+    firstPlan: Plan,
+    { isSuccessReported = false } = {},
+  ): Promise<ShareOutcome | undefined> {
     const { connection, name } = project;
     if (connection === undefined) {
       const cause = { onDidChange: this.projects.onDidChange, lasts: () => project.connection === undefined };
@@ -194,7 +210,8 @@ export class Sharing {
     // Notify the running connection that the outbox changed.
     project.syncNow();
     await project.refreshShares();
-    this.reportOutcomes(result);
+    if (!isSuccessReported) reportSuccess(result);
+    this.reportProblems(result);
     this.reportEarlierRejections(result);
     if (outcomes.some(({ kind }) => kind === 'shared')) this.shareEmitter.fire(project);
     if (pendingOutcome !== undefined && !wasRestarted) {
@@ -219,20 +236,13 @@ export class Sharing {
     void showError(toMessageText(firstMessage) + rest, this.showLogAction);
   }
 
-  private reportOutcomes({ steps, outcomes }: ChangeResult): void {
+  private reportProblems(result: ChangeResult): void {
+    const { steps, outcomes } = result;
     for (const notice of new Set(steps.map(({ held, warning }) => held ?? warning)))
       if (notice !== undefined) void showInfo(toMessageText(notice));
-    const titles = new Map(steps.map(({ id, outcome, title }) => [outcome?.id ?? id, toPlainTitle(title)]));
-    const sharedOutcomes = outcomes.filter((outcome) => outcome.kind === 'shared');
+    const titles = mapTitles(result);
     const rejections = outcomes.filter((outcome) => outcome.kind === 'refused');
-    const shown = sharedOutcomes.find(({ draft }) => draft !== undefined) ?? sharedOutcomes[0];
     const firstRejection = rejections[0];
-    if (shown !== undefined)
-      showSuccess(
-        sharedOutcomes.length > 1
-          ? `Shared ${sharedOutcomes.length} entries${describeReach(shown)}`
-          : describeShared(shown, titles.get(shown.id) ?? ''),
-      );
     if (firstRejection === undefined) return;
     for (const { id, error } of rejections) this.log.warn(`not shared: ${titles.get(id) ?? id}: ${error.message}`);
     const summary =

@@ -4,18 +4,10 @@ import { readBodyFields } from '../../core/markdown/body-fields';
 import { hasExplanation, omitGroupLabels } from '../../core/markdown/completeness';
 import { parseContent } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
-import type { ContextEntry, Splice } from '../../core/markdown/model';
-import type { Field, Span } from '../../core/text/fields';
+import type { ContextEntry, Draft, Splice } from '../../core/markdown/model';
+import type { Field } from '../../core/text/fields';
 import { toFieldKey } from '../../core/text/labels';
 import { FIELD_STEPS, QUESTIONS_PROMPT } from '../common/field-prompts';
-
-export interface EntryGap {
-  readonly message: string;
-  /** The text to replace. */
-  readonly span: Span;
-}
-
-const getValueSpan = ({ value, span }: Field): Span => ({ start: span.end - value.length, end: span.end });
 
 /** @returns the text that a template puts in the field, or undefined if no template has the field */
 function getPrompt(type: ContextEntry['type'], { name }: Field): string | undefined {
@@ -42,15 +34,6 @@ export const removeUnfilledFields = (text: string, { type, fields }: ContextEntr
     return { span: { start: text.slice(0, promptStart).trimEnd().length, end: promptStart + prompt.length }, text: '' };
   });
 
-/** Lists the places that Tab should visit after a refused share: the gap, and the prompts below it. */
-export const listTabStops = ({ type, fields }: ContextEntry, gap: EntryGap): Span[] => [
-  gap.span,
-  ...fields
-    .filter((field) => isUnfilled(type, field))
-    .map(getValueSpan)
-    .filter(({ start }) => start > gap.span.end),
-];
-
 type TypedContent = Pick<ContextEntry, 'type' | 'content'>;
 
 /** Looks only at the template's fields. An imported record stays as it was written. */
@@ -61,25 +44,25 @@ function listPlaceholderFields({ type, content }: TypedContent): string[] {
   return names.filter((name) => keys.includes(name) && isPlaceholder(fields[name] ?? ''));
 }
 
-/** Whether an entry can't be shared as it is. */
-export function isUnfinished(entry: TypedContent): boolean {
-  const parts = { type: entry.type, ...parseContent(entry.type, entry.content) };
-  return isPlaceholder(parts.title) || !hasExplanation(parts) || listPlaceholderFields(entry).length > 0;
+/** Says what an entry lacks to be shared, if anything. */
+export function describeGap(parts: Pick<Draft, 'type' | 'title' | 'body' | 'fields'>): string | undefined {
+  if (isPlaceholder(parts.title)) return `Give this ${parts.type} a title.`;
+  return hasExplanation(parts) ? undefined : 'Add one sentence that explains it.';
 }
 
-/** Returns the first gap. A field that still shows its prompt isn't one, because Share removes it. */
-export function findGap({ type, title, titleSpan, span, fields, content }: ContextEntry): EntryGap | undefined {
-  if (isPlaceholder(title)) return { message: `Give this ${type} a title.`, span: titleSpan };
-  const placeholderKeys = listPlaceholderFields({ type, content });
-  const placeholder = fields.find(
-    (field) => placeholderKeys.includes(field.key) && isPlaceholder(field.value) && !isUnfilled(type, field),
+const describeContentGap = ({ type, content }: TypedContent): string | undefined =>
+  describeGap({ type, ...parseContent(type, content) });
+
+/** Whether an entry in a file can't be shared as it is. */
+export const isUnfinished = (entry: TypedContent): boolean =>
+  describeContentGap(entry) !== undefined || listPlaceholderFields(entry).length > 0;
+
+/** Like {@link describeGap}, for an entry in a file. A field that still shows its prompt isn't a gap, because Share removes it. */
+export function describeGapInFile(entry: ContextEntry): string | undefined {
+  const placeholderKeys = listPlaceholderFields(entry);
+  const placeholder = entry.fields.find(
+    (field) => placeholderKeys.includes(field.key) && isPlaceholder(field.value) && !isUnfilled(entry.type, field),
   );
-  if (placeholder !== undefined) {
-    const message = `Fill in or delete the ${placeholder.name} field.`;
-    return { message, span: getValueSpan(placeholder) };
-  }
-  if (hasExplanation({ type, ...parseContent(type, content) })) return undefined;
-  const prompt = fields.find((field) => isUnfilled(type, field));
-  const gapSpan = prompt === undefined ? { start: span.end, end: span.end } : getValueSpan(prompt);
-  return { message: 'Add one sentence that explains it.', span: gapSpan };
+  if (placeholder === undefined || isPlaceholder(entry.title)) return describeContentGap(entry);
+  return `Fill in or delete the ${placeholder.name} field.`;
 }

@@ -9,7 +9,7 @@ import { isUnfinished } from './unfinished-entry';
 
 export interface UnsharedEntry extends ProjectItem {
   readonly kind: EntryKind;
-  /** A draft still has unfilled fields, so it can't be shared. */
+  /** Whether it is new, and lacks a sentence or has a placeholder, so that it can't be shared. */
   readonly isUnfinished: boolean;
 }
 

@@ -4,17 +4,20 @@
 import path from 'node:path';
 
 const RELATIVE_LINK = /(!?)\[([^[\]]*)\]\((?!https?:|#)([^)\s]+)\)/g;
+/** A comment with a text drawing, which stands in for the image above it. */
+const IMAGE_SUBSTITUTE = /<!-- without images\n([^]*?)\n-->/g;
 
 /**
  * If the repository is public, makes links relative to the repository root, so that vsce can turn them into HTTPS URLs.
- * Otherwise, removes the images and replaces each link with its text.
+ * Otherwise, replaces each link with its text, and each image with its substitute or with nothing.
  * @param {string} markdown
  * @param {string} source the file's path in the repository
  * @param {boolean} hasRepository
  * @returns {string}
  */
 export function forPackage(markdown, source, hasRepository) {
-  return markdown.replaceAll(RELATIVE_LINK, (_, bang, text, target) => {
+  const page = markdown.replaceAll(IMAGE_SUBSTITUTE, hasRepository ? '' : '$1');
+  return page.replaceAll(RELATIVE_LINK, (_, bang, text, target) => {
     if (hasRepository) return `${bang}[${text}](${path.posix.join(path.posix.dirname(source), target)})`;
     return bang === '' ? text : '';
   });

@@ -199,7 +199,7 @@ async function tour() {
   const shop = await makeProject('shop');
   const billing = await makeProject('billing');
 
-  printStep('In "shop", share a decision. In VS Code, you would select Share a Decision.');
+  printStep('In "shop", share a decision. In VS Code, you would run Share.');
   await runAndPrint(['add', 'decision', ...DECISION, '--share'], shop);
 
   printStep('In "billing", it is in the feed. VS Code shows the same feed in its sidebar.');

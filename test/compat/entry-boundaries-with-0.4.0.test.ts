@@ -109,7 +109,7 @@ story('entry boundaries next to version 0.4.0 (needs a POSIX shell)', () => {
     assert.match(await output(ada, ...args), /Already in/);
     await runEdit('cheap', 'fast');
     assert.match(ada.read('DECISIONS.md'), /\*\*Decision\*\*: Use Stripe/);
-    await runEdit('] Use Stripe', '] Use Adyen');
+    await runEdit('# Use Stripe', '# Use Adyen');
     assert.match(ada.read('DECISIONS.md'), /Use Adyen\n\n.*\n\nIt is fast\.\n\n\*\*Status\*\*: Accepted\n\n---/);
   });
 

@@ -215,14 +215,3 @@ export async function createContextFiles(paths: ProjectPaths): Promise<readonly 
   installMergeDriver(paths);
   return createdFiles;
 }
-
-/** Returns the file that a draft should be typed into, and creates it if it's missing. */
-export async function prepareFileForDraft(paths: ProjectPaths, draft: Draft): Promise<string> {
-  const { getNewFile, template } = getLayout(paths, draft.type);
-  const file = getNewFile(draft);
-  await requireCheckedOut(paths.contextDir);
-  await createParentFolder(file);
-  await createIfMissing(file, template);
-  installMergeDriver(paths);
-  return file;
-}

@@ -16,7 +16,7 @@ import { type CliProject, connect, newProject, projectAt, succeeded } from '../.
 import { Driver, FEED_TITLE } from './support/driver';
 import { hubDataDir } from './support/hub';
 import { RESUME_DRAWING } from './support/lean-workbench';
-import { typeEntry } from './support/new-decision';
+import { draftDecision, typeEntry } from './support/new-decision';
 import type { UiSetup } from './support/ui-setup';
 import { openWorkbench } from './support/workbench';
 
@@ -60,6 +60,17 @@ const SAMPLES: readonly Sample[] = [
   ['billing', 'decision', 1, 'Send invoices from a queue', 'The nightly job times out.', 'invoice-queue'],
   ['billing', 'decision', 0.2, FEATURED, FEATURED_FIELDS],
 ];
+
+const DOCUMENT = `Checkout waited for the mail server.
+
+## Rollout
+
+1. Staging first
+2. Then one region a day
+
+## Rollback
+
+Set \`MAIL_QUEUE=off\`.`;
 
 const SQL_RULES = {
   timestamptz: `forbid: '(?i)\\bTIMESTAMP\\b'
@@ -229,7 +240,7 @@ async function captureEditor(window: Camera, hub: HubProcess): Promise<void> {
   await window.openFile('orders.js');
   for (const key of ['ArrowDown', 'ArrowDown', 'ArrowDown', 'ArrowDown', 'ArrowDown', 'Shift+End'])
     await page.keyboard.press(key);
-  await window.palette('New Decision');
+  await window.palette('Share a Decision');
   await typeEntry(window, 'Store timestamps in UTC', 'Two services disagreed by an hour.');
   await window.capture({ name: 'write', frame: 'prompt' });
   // In such a small window, the prompt would cover the feed.
@@ -237,12 +248,26 @@ async function captureEditor(window: Camera, hub: HubProcess): Promise<void> {
   await window.capture({ name: 'share', frame: 'shareWindow' });
   await page.addStyleTag({ content: '.quick-input-widget { translate: none }' });
   await page.keyboard.press('Enter');
-  await window.status(/Shared as #/);
-  await window.palette('Close All Editors', 'View');
   await window.row('Store timestamps in UTC').waitFor();
+  await window.palette('Close All Editors', 'View');
   await window.capture({ name: 'feed', frame: 'sidebar' });
+  await window.palette("Show What's New");
+  await window.capture({ name: 'news', frame: 'window', themes: ['light'], isReady: previewShows(window, FEATURED) });
+  await window.palette('Close All Editors', 'View');
   await window.row(FEATURED).click();
   await window.capture({ name: 'entry', frame: 'window', themes: ['light'], isReady: previewShows(window, FEATURED) });
+}
+
+async function captureDocument(window: Camera): Promise<void> {
+  await window.palette('Close All Editors', 'View');
+  await draftDecision(window, 'Queue order emails', DOCUMENT);
+  await window.page.keyboard.press('Control+S');
+  await window.row('Queue order emails').waitFor();
+  await window.lens('Keep Without Sharing').waitFor();
+  await window.capture({ name: 'document', frame: 'shareWindow', themes: ['light'] });
+  await window.lens('Discard').click();
+  await window.clickDialog('Discard');
+  await window.row('Queue order emails').waitFor({ state: 'detached' });
 }
 
 async function captureAgentSetup(window: Camera): Promise<void> {
@@ -340,6 +365,7 @@ export async function takeScreenshots({ shots, ...setup }: UiSetup): Promise<voi
     const window = new Camera(await bench.openWindow({ open: folder }), shots);
     try {
       await captureEditor(window, hub);
+      await captureDocument(window);
       await captureWebUi(window, hub, shots);
       // Following rules adds their index to AGENTS.md, which would push the instructions out of the picture.
       await captureAgentSetup(window);

@@ -44,6 +44,13 @@ describe('the extension details page', () => {
     assert.equal(forPackage(markdown, SOURCE, false), 'See the guide, [this](#top) and [that](https://example.org).');
   });
 
+  it('has a screenshot before its first heading, or else a drawing, and never both', () => {
+    const readOpening = (hasRepository: boolean): string =>
+      forPackage(page, SOURCE, hasRepository).split('\n## ')[0] ?? '';
+    assert.deepEqual(readOpening(true).match(/!\[|```text|<!--/g), ['![']);
+    assert.deepEqual(readOpening(false).match(/!\[|```text|<!--/g), ['```text']);
+  });
+
   it('links to existing files from the repository root when there is a repository', () => {
     const targets = matches(forPackage(page, SOURCE, true), /\]\((.+?)\)/g);
     assert.ok(targets.length > 0);

@@ -57,7 +57,7 @@ const code = fs
   .join('\n');
 /** Searches the source code for extension identifiers that match a pattern. */
 const inCode = (pattern: RegExp): string[] => sorted([...code.matchAll(pattern)].map(([, name = '']) => name));
-const MAX_PALETTE_COMMANDS = 20;
+const MAX_PALETTE_COMMANDS = 15;
 const FEED_VIEW = 'ctxHub.feed';
 const VIEWS = [FEED_VIEW, 'ctxHub.records', 'ctxHub.projects', 'ctxHub.rules'];
 const STATUS_ITEMS = inCode(/createStatusBarItem\(\s*'(.+?)'/g);
@@ -111,24 +111,43 @@ describe('manifest and code', () => {
     );
   });
 
-  it(`the Command Palette never shows more than ${MAX_PALETTE_COMMANDS} commands in a connected project`, () => {
+  /** The commands that the palette has in a connected project without rules or news, while code is open. */
+  function listEverydayCommands() {
+    const holding = ['ctxHub.connected', 'ctxHub.hasEntries', 'ctxHub.hasContext', 'workspaceFolderCount > 0'];
     const conditions = new Map(contributes.menus['commandPalette']?.map(({ command, when }) => [command, when]));
-    const listed = known.filter((name) => !['false', '!ctxHub.allConnected'].includes(conditions.get(name) ?? ''));
-    // The `when` clauses show at most one command of each group.
-    const alternatives = [
-      ['ctxHub.startLocalHub', 'ctxHub.stopLocalHub'],
-      ['ctxHub.shareEntry', 'ctxHub.shareRule'],
-    ];
-    for (const name of alternatives.flat()) assert.ok(conditions.has(name), name);
-    const count = listed.length - alternatives.flat().length + alternatives.length;
-    assert.ok(count <= MAX_PALETTE_COMMANDS, `${count} commands`);
+    return contributes.commands.filter(({ command }) => {
+      const when = conditions.get(command);
+      return when === undefined || holding.some((condition) => when.startsWith(condition));
+    });
+  }
+
+  it(`the Command Palette has at most ${MAX_PALETTE_COMMANDS} everyday commands`, () => {
+    const titles = listEverydayCommands().map(({ title }) => title);
+    assert.ok(titles.length <= MAX_PALETTE_COMMANDS, titles.join(', '));
+  });
+
+  it('typing "share" in the Command Palette finds only Share and its four types', () => {
+    const titles = listEverydayCommands().map(({ title }) => title);
+    assert.deepEqual(sorted(titles.filter((title) => /share/i.test(title))), [
+      'Share',
+      'Share a Convention…',
+      'Share a Decision (ADR)…',
+      'Share a Learning…',
+      'Share a Task…',
+    ]);
+  });
+
+  it("the code's context menu has only one submenu", () => {
+    assert.deepEqual(
+      contributes.menus['editor/context']?.map(({ submenu }) => submenu),
+      ['ctxHub.editor'],
+    );
   });
 
   it('commands that the palette hides are in a menu, unless another command does their job', () => {
     const merged = [
-      'ctxHub.newLearning',
-      'ctxHub.shareConvention',
-      'ctxHub.shareTask',
+      'ctxHub.shareSelection',
+      'ctxHub.continueInEditor',
       'ctxHub.publishPending',
       'ctxHub.publishChanged',
       'ctxHub.groupByDay',
@@ -194,7 +213,7 @@ describe('manifest and code', () => {
     const found = contributes.commands.filter(
       ({ command, title }) => title.includes('ADR') && !hidden?.includes(command),
     );
-    for (const name of ['newDecision', 'shareEntry', 'mirrorRepository', 'searchEntries'])
+    for (const name of ['newDecision', 'mirrorRepository', 'searchEntries'])
       assert.ok(
         found.some(({ command }) => command === `ctxHub.${name}`),
         name,

@@ -84,7 +84,7 @@ story('decision records in place', () => {
     assert.equal(repository.git('diff', '--numstat').trim(), '1\t1\tdocs/adr/2-cron.md');
   });
 
-  it('get the next one from New Decision, which asks among several folders', async () => {
+  it('get the next one from Share a Decision, which asks among several folders', async () => {
     repository.merge({ 'docs/decisions/0001-logs.md': formatAdr('Log as JSON') });
     await waitForRow('ADR-1: Log as JSON');
     await show(toPath('jobs.txt'));

@@ -92,11 +92,10 @@ story('capturing and sharing entries', () => {
     const editor = await show(path.join(paths.root, 'pay.go'));
     editor.selection = new vscode.Selection(1, 1, 4, 0);
     await run('newLearning', { title: 'Pay once' });
-    const { document } = await show(paths.files.learning);
-    const content = parseContext('learning', document.getText()).entries[0]?.content ?? '';
+    const content = vscode.window.activeTextEditor?.document.getText().trimEnd() ?? '';
     assert.ok(content.endsWith(`\`pay.go\`, lines 2–4\n\n\`\`\`\`go\n${CODE}\n\`\`\`\``), content);
     assert.match(content, /\*\*About\*\*: `pay.go`/);
-    await vscode.commands.executeCommand('workbench.action.files.revert');
+    await vscode.commands.executeCommand('workbench.action.closeActiveEditor');
   });
 
   it("ends an import by sharing the decisions but not the repository's guidelines", async () => {

@@ -212,7 +212,6 @@ story('sharing', () => {
     const end = tasks.document.lineAt(tasks.document.lineCount - 1).range.end;
     await tasks.edit((change) => change.insert(end, '- [ ] [What needs to be done?]\n'));
     await run('shareEntry', placeIn(tasks.document, '[What needs to'));
-    await until('the title is selected', () => tasks.document.getText(tasks.selection) === '[What needs to be done?]');
     shared(await run('shareTask', { title: 'Come after it' }));
     await rowOf('Come after it');
     const { listRows } = await extensionApi();
@@ -345,18 +344,28 @@ story('sharing', () => {
     assert.doesNotMatch(text, new RegExp(row.entry.id));
   });
 
-  it('New Decision keeps its template if the user switches files', async () => {
+  it('keeps what is typed into a document while it is being shared, as an edit of the new entry', async () => {
     const { files } = project('alpha');
-    const { document } = await show(files.decision);
-    await document.save();
     await show(files.task);
-    const away = vscode.window.onDidChangeActiveTextEditor((editor) => {
-      if (editor?.document === document) void show(files.task);
+    await run('newDecision', { title: 'Keep every key', context: 'Typing is fast.' });
+    const { document } = vscode.window.activeTextEditor ?? assert.fail();
+    // Unsaved text in the entry's file is saved after the document was read, and before it is closed.
+    const target = await vscode.workspace.openTextDocument(files.decision);
+    const insert = (into: vscode.TextDocument, text: string): Thenable<boolean> => {
+      const edit = new vscode.WorkspaceEdit();
+      edit.insert(into.uri, into.positionAt(into.getText().length), text);
+      return vscode.workspace.applyEdit(edit);
+    };
+    await insert(target, '\n');
+    const listener = vscode.workspace.onWillSaveTextDocument((event) => {
+      if (event.document === target) event.waitUntil(insert(document, '\nTyped later.\n'));
     });
-    await run('newDecision', { title: 'Keep the template' }).finally(() => void away.dispose());
-    assert.match(document.getText(), /Keep the template[^]*\[Why\? One sentence/);
-    await show(files.decision);
-    await vscode.commands.executeCommand('workbench.action.files.revert');
+    shared(await run('document.share', document.uri).finally(() => void listener.dispose()));
+    assert.doesNotMatch(fs.readFileSync(files.decision, 'utf8'), /Typed later/);
+    await run('document.keep', document.uri);
+    const text = fs.readFileSync(files.decision, 'utf8');
+    assert.deepEqual(text.match(/Keep every key|Typed later/g), ['Keep every key', 'Typed later']);
+    assert.equal(fs.existsSync(document.uri.fsPath), false);
   });
 
   it('marks everything as read', async () => {

@@ -131,11 +131,21 @@ export class Driver {
     await this.page.keyboard.press('Enter');
   }
 
-  /** Runs New Entry, and picks the type. */
-  async newEntry(type: string): Promise<void> {
-    await this.palette('New Entry');
-    await this.page.locator('.quick-input-widget input[placeholder="Select a type"]').waitFor();
-    await this.choose(type);
+  /** Presses Share's shortcut, and picks a type or another item. */
+  async newEntry(label: string): Promise<void> {
+    const picker = this.page.locator('.quick-input-widget input[placeholder^="What do you want to share"]');
+    const open = async (): Promise<boolean> => (await picker.isVisible()) || this.openQuickInput('Shift+Alt+S');
+    await this.page.evaluate('said.clear()');
+    await until('Share is open', open, DEADLINE_MS);
+    await picker.waitFor();
+    await this.choose(label);
+  }
+
+  /** Waits until a document has the keyboard. */
+  async writesIn(name: string): Promise<void> {
+    await this.page.locator('.tab.active', { hasText: name }).waitFor();
+    await this.page.locator('.quick-input-widget:visible').waitFor({ state: 'detached' });
+    await this.page.locator('.editor-instance .monaco-editor.focused').first().waitFor();
   }
 
   /** Runs a command from the feed's menu. While the feed is the only view, that is the side bar's menu. */

@@ -32,17 +32,17 @@ export async function typeRecord(window: Driver, title: string, sentence: string
   await page.locator('.view-lines', { hasText: new RegExp(sentence.replaceAll(' ', String.raw`\s*`)) }).waitFor();
 }
 
-export const continueInEditor = (window: Driver): Promise<void> =>
-  lastPrompt(window).locator('[aria-label="Continue in the Editor"]').click();
+/** Leaves the last prompt for the entry's own document. */
+export async function continueInEditor(window: Driver): Promise<void> {
+  await lastPrompt(window).waitFor();
+  await window.page.keyboard.press('Shift+Enter');
+  await window.writesIn('New ');
+}
 
-/** Runs New Decision in a project without ADRs, moves it into the editor, and fills in the template's first fields. */
-export async function draftDecision(window: Driver, title: string, ...fields: readonly string[]): Promise<void> {
-  await window.palette('New Decision');
+/** Starts a decision in a project without ADRs, and continues in its document. */
+export async function draftDecision(window: Driver, title: string, text: string): Promise<void> {
+  await window.palette('Share a Decision');
   await typeEntry(window, title, '');
   await continueInEditor(window);
-  await window.page
-    .locator('.monaco-editor.focused .view-line', { hasText: /Why\?\sOne\ssentence/ })
-    .first()
-    .waitFor();
-  await window.fillIn(...fields);
+  await window.page.keyboard.insertText(text);
 }

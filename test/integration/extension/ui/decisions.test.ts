@@ -68,12 +68,15 @@ story('the life of a decision', function () {
     git(to, 'pull', '-q');
   }
 
-  async function writeReplacement(window: Driver, old: string, ...texts: string[]): Promise<void> {
+  async function writeReplacement(window: Driver, old: string, title: string, reason: string): Promise<void> {
+    const { keyboard } = window.page;
     await openPage(window, old);
     await clickLink(window, 'Replace…');
-    await window.page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();
-    await window.page.locator('.editor-instance .monaco-editor.focused').waitFor();
-    await window.fillIn(...texts);
+    await window.writesIn('New Decision.md');
+    await window.page.locator('.codelens-decoration', { hasText: `Replaces "${old}"` }).waitFor();
+    await keyboard.insertText(title);
+    for (const key of ['ArrowDown', 'ArrowDown']) await keyboard.press(key);
+    await keyboard.insertText(reason);
   }
 
   async function append({ page }: Driver, line: Locator, text: string): Promise<void> {
@@ -104,8 +107,10 @@ story('the life of a decision', function () {
   });
 
   it('proposes a replacement, which changes nothing yet', async () => {
-    await writeReplacement(bob, FIRST, SECOND, 'Some banks need longer.', '', '', '', 'Proposed');
-    await bob.palette('Share This Entry');
+    await writeReplacement(bob, FIRST, SECOND, 'Some banks need longer.');
+    for (const key of ['ArrowDown', 'ArrowDown', 'End', 'Control+Backspace']) await bob.page.keyboard.press(key);
+    await bob.page.keyboard.insertText('Proposed');
+    await bob.page.keyboard.press('Shift+Alt+S');
     await bob.clickDialog('Share');
     await entryRow(ada, SECOND).locator('.codicon-question').waitFor();
     await assertCurrent(FIRST);
@@ -141,7 +146,7 @@ story('the life of a decision', function () {
 
   it('replaces it again, and then restores the first decision', async () => {
     await writeReplacement(ada, SECOND, THIRD, 'Nobody should wait.');
-    await ada.palette('Share This Entry');
+    await ada.page.keyboard.press('Shift+Alt+S');
     await ada.clickDialog('Share');
     await assertCurrent(THIRD);
     assert.equal(team.ada.read('DECISIONS.md').match(/Superseded by/g)?.length, 2);
@@ -160,23 +165,25 @@ story('the life of a decision', function () {
     ] as const) {
       await openPage(window, FIRST);
       await clickLink(window, 'Edit');
-      await window.page.locator('.tab.active', { hasText: 'DECISIONS.md' }).waitFor();
+      await window.writesIn('Edit Decision.md');
       await append(window, window.page.locator('.view-line', { hasText: /thirty\sseconds/ }), text);
     }
-    await ada.palette('Share This Entry');
-    await bob.row('conflict with ada').waitFor();
-    await bob.palette('Share This Entry');
+    await ada.page.keyboard.press('Shift+Alt+S');
+    await until("Ada's edit is shared", () => logOf(hub).at(-1)?.content.includes('retry once'));
+    await output(team.bob, 'sync');
+    await bob.page.keyboard.press('Shift+Alt+S');
     await bob.dialog(`ada has shared another version of "${FIRST}"`).waitFor();
     await bob.screenshot('83-conflict');
     // The default button only compares.
     await bob.page.keyboard.press('Enter');
     await diffLine(bob, 'original', /retry\sonce/).waitFor();
     await diffLine(bob, 'modified', /Tell\sthe\scustomer/).waitFor();
+    await bob.row('conflict with ada').waitFor();
     await bob.screenshot('84-conflict-diff');
     assert.doesNotMatch(logOf(hub).at(-1)?.content ?? '', /customer/);
     await append(bob, diffLine(bob, 'modified', /Tell\sthe\scustomer/), ' Then retry once.');
     // The text now contains Ada's change, so sharing it overwrites nothing.
-    await bob.palette('Share This Entry');
+    await bob.newEntry('This Decision');
     await bob.status(/Shared as #1/);
     await bob.row('Needs you').waitFor({ state: 'detached' });
     assert.match(logOf(hub).at(-1)?.content ?? '', /Tell the customer\. Then retry once/);

@@ -84,9 +84,9 @@ story('a default VS Code profile', function () {
     await window.dialog('Everyone on the hub can read').waitFor();
     await window.clickDialog('Connect to Your Local Hub');
     await window.row('first').waitFor();
-    await window.palette('New Decision');
+    await window.palette('Share a Decision');
     await shareEntry(window, ...FIELDS);
-    await window.status(/Shared as #\d/);
+    await window.toasts('Shared as #').waitFor();
     const clicks = await page.evaluate<number>('clicks');
     console.log(`      ${clicks} clicks`);
     assert.ok(clicks <= MAX_CLICKS, `${clicks} clicks`);
@@ -109,9 +109,9 @@ story('a default VS Code profile', function () {
     await window.dialog('Everyone on the hub can read').waitFor();
     await page.keyboard.press('Enter');
     await window.connected();
-    await window.palette('New Decision');
+    await window.palette('Share a Decision');
     await shareEntry(window, ...FIELDS);
-    await window.status(/Shared as #\d/);
+    await window.toasts('Shared as #').waitFor();
     await window.palette('Focus on Feed View');
     const focused = page.locator('.sidebar .monaco-list:focus .monaco-list-row.focused');
     await window.row('Weeks').waitFor();

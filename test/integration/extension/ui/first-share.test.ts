@@ -128,29 +128,31 @@ story('the first share', function () {
     await shop.clickToast('shop already has 1 guideline', 'Not Now');
   });
 
-  it('stops at every field, and puts the cursor where Share needs more', async () => {
-    await draftDecision(shop, 'Weeks start on Monday', '', 'tbd', '', '', 'Proposed');
-    await shop.page.keyboard.press('Shift+Alt+S');
-    await shop.toasts('Fill in or delete the Decision field').waitFor();
+  it('keeps a proposal without sharing it, says what it lacks in its file, and shares it from the lightbulb', async () => {
+    const { page } = shop;
+    await draftDecision(shop, 'Weeks start on Monday', '**Status**: Proposed\n\n**Context**: Reports disagreed.');
+    await shop.lens('Keep Without Sharing').click();
+    await shop.status(/Saved in \.context, not shared/);
+    await shop.openFile('DECISIONS.md');
+    await page.locator('.view-line', { hasText: /Reports\sdisagreed/ }).click();
+    await page.keyboard.press('End');
+    await page.keyboard.insertText('\n\n**Rationale**: tbd');
+    await shop.newEntry('This Decision');
+    await shop.toasts('Fill in or delete the Rationale field').waitFor();
     await shop.screenshot('first-share-refused');
-    await shop.page.keyboard.press('Delete');
-    await shop.page.keyboard.press('Shift+Alt+S');
-    await shop.toasts('Add one sentence').waitFor();
-    await shop.page.keyboard.insertText('Reports disagreed.');
+    for (const key of ['Backspace', 'Backspace', 'Backspace']) await page.keyboard.press(key);
+    await page.keyboard.insertText('ISO 8601 says so.');
     await shop.toasts('').first().waitFor({ state: 'detached' });
-    const share = shop.page.locator('.action-widget .monaco-list-row.focused', { hasText: 'Share This Entry' });
+    const share = page.locator('.action-widget .monaco-list-row.focused', { hasText: 'Share This Entry' });
     // VS Code closes the menu when the diagnostics change.
     const openLightbulb = async (): Promise<boolean> => {
-      await shop.page.keyboard.press('Control+.');
+      await page.keyboard.press('Control+.');
       return isIn(share, 'visible', 3000);
     };
     await until('the lightbulb menu offers Share', openLightbulb, 60_000);
-    await shop.page.keyboard.press('Enter');
+    await page.keyboard.press('Enter');
     await shop.status(/Shared as #2/);
-    assert.match(
-      readDecisions(),
-      /Monday\n\n.*\n\n\*\*Status\*\*: Proposed\n\n\*\*Context\*\*: Reports disagreed\.\n\n---\n/,
-    );
+    assert.match(readDecisions(), /Monday\n\n.*\n\n\*\*Status\*\*: Proposed\n\n\*\*Context\*\*: Reports disagreed\.\n/);
   });
 
   it('agrees with ctx feed about unread entries and flags', async () => {
@@ -193,7 +195,7 @@ story('the first share', function () {
   it('edits, retires and then deletes an entry from its row', async () => {
     await shop.palette('Close All Editors', 'View');
     await shop.contextMenu(shop.row('Weeks start on Monday'), 'Edit');
-    await shop.page.locator('.tab.active', { hasText: 'DECISIONS.md' }).waitFor();
+    await shop.writesIn('Edit Decision.md');
     await shop.contextMenu(shop.row('Weeks start on Monday'), 'Retire…');
     await shop.answer([['The change will be shared with your projects on this machine', 'Finance uses Sunday']]);
     await billing.row('Retired · Weeks start on Monday').filter({ hasText: 'Finance uses Sunday' }).waitFor();
@@ -278,12 +280,9 @@ story('the first share', function () {
     await lastPrompt(shop).getByText('No code goes with it').waitFor();
     await hasText('Banks are slow.');
     await continueInEditor(shop);
-    await shop
-      .lens('Share')
-      .and(page.getByText('Share', { exact: true }))
-      .click();
+    await shop.lens('Share with your projects on this machine').click();
     await billing.unreadRow('Refunds take a week').waitFor();
-    assert.match(readFile('.context/LEARNINGS.md'), /a week\n\n.*\n\n\*\*Context\*\*: Banks are slow\.\n\n---/);
+    assert.match(readFile('.context/LEARNINGS.md'), /a week\n\n.*\n\nBanks are slow\.\n\n---/);
   });
 
   it('keeps an entry that is refused, or shared while the hub is stopped, in its file', async () => {
@@ -339,7 +338,7 @@ story('the first share', function () {
     const { page } = shop;
     writeFiles({ dir: path.join(bench.dir, 'shop') }, { 'docs/adr/0001-cron.md': formatAdr('Run jobs with cron') });
     await shop.viewRow('Decision Records', 'ADR-1').waitFor();
-    await shop.palette('New Decision');
+    await shop.palette('Share a Decision');
     await page.locator('.quick-input-widget:visible', { hasText: 'Enter a title' }).waitFor();
     await shop.fillIn('Use timers', 'Cron skips');
     await shop.answer([['Where do new decisions go?', ' some runs.']]);

@@ -294,13 +294,21 @@ story('guides in the editor', function () {
   it('gives every kind of result the same layout', async () => {
     succeeded(await clone.ctx(['add', 'learning', 'The ledger is slow at night', '-m', 'Backups lock it.']));
     succeeded(
-      await clone.ctx(['add', 'rule', 'ledger', 'Never edit the ledger', '--body', 'Add a correction instead.']),
+      await clone.ctx([
+        'add',
+        'rule',
+        'ledger',
+        'Never edit the ledger',
+        '--body',
+        'Add a correction instead.',
+        '--share',
+      ]),
     );
     fs.writeFileSync(path.join(clone.dir, 'docs/audits.md'), '# Audits\n\nCompare the ledger with the bank.\n');
     await searchHub('ledger soak', 'Load tests');
     for (const layout of [
       /^The ledger is slow at night\s*Learning\s+shop · [\d-]{10} · .*Backups lock it\.$/,
-      /^Never edit the ledger\s*Rule\s+shop · .*Add a correction instead\.$/,
+      /^Never edit the ledger\s*Rule.*\s+shop · .*Add a correction instead\.$/,
       /^Keep a ledger\s*ADR-1\s+payments · 2025-01-05 · .*See the refunds\.$/,
       /^Audits\s*Guide · docs\/audits\.md\s+shop · .*Compare the ledger with the bank\.$/,
       /^Load tests\s*Guide · docs\/load-tests\.md\s+payments · [\d-]{10} · /,

@@ -116,7 +116,7 @@ story('inviting a teammate (skipped without a network address)', function () {
     git(adaBench.dir, 'clone', shopOf(ownerBench), 'shop');
     ada = await open(adaBench);
     await ada.welcome('ask a teammate for an invitation').waitFor();
-    await ada.palette('New Decision');
+    await ada.palette('Share a Decision');
     await writeAndShare(ada, 'Retry payments twice');
     await ada.dialog("Join your team's hub?").waitFor();
     await ada.screenshot('invite-new-hire');
@@ -132,7 +132,7 @@ story('inviting a teammate (skipped without a network address)', function () {
     await until('the window is closed', () => owner.page.isClosed());
     const { pid } = killHub(ownerBench.home);
     await until('the hub is dead', () => !isProcessAlive(pid));
-    await ada.palette('New Decision');
+    await ada.palette('Share a Decision');
     await writeAndShare(ada, 'Round half to even');
     await ada.toasts('queued until the hub is back').waitFor();
     owner = await open(ownerBench);

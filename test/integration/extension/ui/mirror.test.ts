@@ -92,7 +92,7 @@ story('a repository with ADRs', function () {
     await window.openFile('jobs.txt');
     await keyboard.press('Control+A');
     git(clone, 'switch', '-qc', 'postgres');
-    await window.clickViewAction('Feed', 'New Entry');
+    await window.clickViewAction('Feed', 'Share a New Entry');
     await window.choose('Decision');
     await typeRecord(window, 'Use Postgres', 'We need transactions for orders and refunds.');
     await window.viewRow('Decision Records', 'Use Postgres').filter({ hasText: 'not shared' }).waitFor();

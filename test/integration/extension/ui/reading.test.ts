@@ -10,7 +10,7 @@ import { removeTempDirs, until } from '../../../support/processes';
 import { type CliProject, connect, newProject, projectAt, succeeded } from '../../../support/projects';
 import { story } from '../../../support/story';
 import { Driver } from '../support/driver';
-import { continueInEditor } from '../support/new-decision';
+import { lastPrompt } from '../support/new-decision';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
 
@@ -139,22 +139,18 @@ story('reading an entry', function () {
     await window.lens('Carts expire').waitFor({ state: 'detached' });
   });
 
-  it('asks for the title first, and lets Tab go on after a refused share', async () => {
+  it('types nothing into the code on the way from the prompts to a document', async () => {
     const { page } = window;
-    await window.palette('New Decision');
+    await window.palette('Share a Decision');
     await page.locator('.quick-input-widget input[placeholder^="What was decided"]').waitFor({ state: 'attached' });
     await page.keyboard.type('Keep carts for a day\n', { delay: 30 });
-    await continueInEditor(window);
-    await activeTab('DECISIONS.md').waitFor();
-    await page.locator('.view-line', { hasText: /\]\sKeep\scarts\sfor\sa\sday/ }).waitFor();
-    await page.keyboard.press('Escape');
-    await page.keyboard.press('Shift+Alt+S');
-    await window.toasts('Add one sentence').waitFor();
-    await window.fillIn('Carts pile up.', 'Delete them nightly.');
-    await page.keyboard.press('Control+S');
-    const isSaved = (): boolean => shop.read('DECISIONS.md').includes('nightly');
-    await until('the draft is saved', isSaved, 30_000);
-    assert.match(shop.read('DECISIONS.md'), /: Carts pile up\.\n\n\*\*\w+\*\*: Delete them nightly\.\n/);
+    await lastPrompt(window).locator('[aria-label^="Continue in the Editor"]').click();
+    await lastPrompt(window).waitFor({ state: 'detached' });
+    await page.keyboard.type('Carts pile up.', { delay: 30 });
+    await activeTab('New Decision.md').waitFor();
+    await page.locator('.view-line', { hasText: /^Carts\spile\sup\.$/ }).waitFor();
+    await window.palette('Keep Without Sharing');
+    await until('the entry is saved', () => shop.read('DECISIONS.md').includes('Carts pile up.'), 30_000);
     assert.equal(fs.readFileSync(`${shop.dir}/cart.go`, 'utf8'), 'package cart\n');
   });
 });

@@ -140,10 +140,10 @@ story('a team hub', function () {
     await alpha.openFile('NOTES.md');
     await alpha.page.keyboard.press('Control+A');
     const line = alpha.page.locator('.editor-instance .view-line').first();
-    await alpha.contextMenu(line, 'Share with ctx Hub', 'Share Selection');
+    await alpha.contextMenu(line, 'ctx Hub', 'Share');
     await alpha.choose('Learning');
     await shareEntry(alpha, 'Caches are keyed by what they read', 'A release had the staging address');
-    await alpha.status(/Shared as #1/);
+    await alpha.toasts('Shared as #1').waitFor();
     assert.match(
       textOf('alpha/.context/LEARNINGS.md'),
       /Caches are keyed by what they read[\s\S]*`NOTES.md`, line 1\n\n````markdown\nThe cache ignores the environment\n/,
@@ -154,11 +154,7 @@ story('a team hub', function () {
   });
 
   it('adds the selected text to a convention, in its only prompt', async () => {
-    await alpha.contextMenu(
-      alpha.page.locator('.editor-instance .view-line').first(),
-      'Share with ctx Hub',
-      'Share Selection',
-    );
+    await alpha.contextMenu(alpha.page.locator('.editor-instance .view-line').first(), 'ctx Hub', 'Share');
     await alpha.choose('Convention');
     await alpha.answer([['The selected code goes with it: NOTES.md, line 1.', 'Name what a cache reads']]);
     await until('it is shared', () => shared('Name what a cache reads') === 1, 30_000);
@@ -240,7 +236,7 @@ story('a team hub', function () {
     await beta.page.keyboard.insertText('Kept to ourselves');
     await continueInEditor(beta);
     await beta.page.locator('.monaco-editor.focused .view-line', { hasText: /Kept\sto\sourselves/ }).waitFor();
-    await beta.palette('Share This Entry');
+    await beta.page.keyboard.press('Shift+Alt+S');
     await beta.dialog(`Share with the hub at ${team.typed}?`).waitFor();
     await beta.screenshot('25-first-share');
     await beta.clickDialog('Cancel');
@@ -252,7 +248,7 @@ story('a team hub', function () {
     assert.match(textOf('beta/.context/TASKS.md'), /Kept to ourselves/);
   });
 
-  it('Share Entries reports an outage, then sends each entry once', async () => {
+  it('Share Existing Entries reports an outage, then sends each entry once', async () => {
     await team.stop();
     await beta.newEntry('Convention');
     await beta.answer([['What is the convention?', 'Pending entries are sent once']]);
@@ -260,7 +256,7 @@ story('a team hub', function () {
     await beta.status(/1 pending/);
     await beta.screenshot('26-outage');
     const shareEntries = async (): Promise<void> => {
-      await beta.palette('Share Entries');
+      await beta.newEntry('Existing Entries');
       // The checklist offers the entries that were never shared. Pending entries are sent without it.
       await beta.page.locator('.quick-input-list .monaco-list-row', { hasText: 'Kept to ourselves' }).waitFor();
       await beta.page.keyboard.press('Escape');

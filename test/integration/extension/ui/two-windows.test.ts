@@ -93,8 +93,7 @@ story('two windows', function () {
   it('shows a decision shared from its CodeLens in the other window', async () => {
     await draftDecision(alpha, 'Prefer boring technology', 'Three services run on three databases');
     await alpha.screenshot('03-new-decision');
-    await alpha.page.keyboard.press('Tab');
-    await alpha.fillIn('', 'One that we know well has fewer surprises', 'New services use PostgreSQL');
+    await alpha.page.keyboard.insertText('\n\n**Rationale**: One that we know well has fewer surprises');
     // Meanwhile the user works on something else in that window.
     await beta.page.keyboard.press('Control+Shift+E');
     await beta.title(/explorer/i).waitFor();
@@ -107,7 +106,7 @@ story('two windows', function () {
     await badge.waitFor();
     const [first, last] = [began, shared].map((from) => Math.round(performance.now() - from));
     console.log(`      from the first click to an entry in the second project: ${first} ms; from "Share": ${last} ms`);
-    await alpha.status(/Shared as #1/);
+    await alpha.toasts('Shared as #1').waitFor();
     await alpha.row('Prefer boring technology').waitFor();
     assert.notEqual(await alpha.page.evaluate('globalThis.spokeOfFilter'), true);
     assert.match(textOf('alpha', 'DECISIONS.md'), /^\*\*Rationale\*\*: One that we know/m);
@@ -208,7 +207,7 @@ story('two windows', function () {
     await alpha.answer([['What needs to be done?', `Retire ${sample?.text ?? ''}`]]);
     await alpha.dialog('This entry appears to contain a secret').waitFor();
     await alpha.clickDialog('Share Anyway');
-    await alpha.status(/Shared as #3/);
+    await alpha.toasts('Shared as #3').waitFor();
   });
 
   it('creates a rule from the selection, and shares it after a preview', async () => {
@@ -344,11 +343,11 @@ story('two windows', function () {
     await beta.page.keyboard.press('Escape');
     const listed = [...titles].join('\n');
     // VS Code adds a command for each view.
-    assert.ok([...titles].filter((title) => !title.includes('Focus on')).length <= 20, listed);
+    assert.ok([...titles].filter((title) => !title.includes('Focus on')).length <= 19, listed);
     assert.match(listed, /Filter Feed/);
-    assert.match(listed, /Mark All as Read/);
+    assert.match(listed, /What's New/);
     assert.match(listed, /Stop Local Hub/);
-    assert.match(listed, /Show ADRs and Entries About This File/);
+    assert.match(listed, /Share a Learning/);
     assert.doesNotMatch(listed, /More Commands|Start Local Hub|Start Sharing|Share Rule/);
   });
 

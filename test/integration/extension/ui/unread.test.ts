@@ -1,7 +1,6 @@
 /** A teammate's changes reach a reader's window: what counts as unread, what each page says, and what writing shows. */
 
 import assert from 'node:assert/strict';
-import type { Locator } from 'playwright-core';
 import { writeProjectFile, writeRule } from '../../../support/followed-rules';
 import { commit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
@@ -23,7 +22,6 @@ story("a reader's window", function () {
 
   const share = (title: string, ...args: string[]): Promise<string> =>
     output(team.ada, 'add', 'decision', title, '-m', 'We measured it.', '--share', ...args);
-  const line = (text: string | RegExp): Locator => bob.page.locator('.view-line', { hasText: text }).first();
 
   /** Waits until the badge, the view's title and the status bar all show the number. */
   async function showsUnread(count: number): Promise<void> {
@@ -115,40 +113,22 @@ story("a reader's window", function () {
     await showsUnread(1);
   });
 
-  it('folds everything but the entry that is being written, which has its own lens', async () => {
+  it('starts a replacement in a document without an ID or a neighbor, and asks for its title', async () => {
     await bob.clickRow('Carts expire');
     await bob.webview.getByRole('link', { name: 'Replace…' }).click();
-    await line('What was decided?').waitFor();
-    await line(/Replaces.*Carts\sexpire/).waitFor();
-    await line('newest first').waitFor({ state: 'detached' });
-    await line(/Walruses\sguard/).waitFor();
-    await line(/We\smeasured/).waitFor({ state: 'detached' });
-    const firstLens = bob.page.locator('.codelens-decoration').first();
-    await until('the first lens only offers to share', async () => (await firstLens.innerText()) === 'Share', 60_000);
+    await bob.writesIn('New Decision.md');
+    await bob.page.locator('.codelens-decoration', { hasText: /Replaces "Carts expire/ }).waitFor();
+    assert.equal(
+      (await bob.page.locator('.view-lines').innerText()).replaceAll(/\s+/g, ' ').trim(),
+      '# **Status**: Accepted',
+    );
     await bob.screenshotThemes('91-writing');
-  });
-
-  it("closes a refused share's notification when the user types", async () => {
     await bob.page.keyboard.press('Shift+Alt+S');
     await bob.toasts('Give this decision a title').waitFor();
-    await bob.screenshot('92-refused');
-    await bob.page.keyboard.insertText('Carts last a week');
-    // It would also go away after half a minute.
-    await bob.toasts('Give this decision a title').waitFor({ state: 'detached', timeout: 15_000 });
-    await bob.palette('Revert and Close Editor', 'View');
-  });
-
-  it('unfolds the entry that Edit opens, with the cursor after its title', async () => {
-    await bob.contextMenu(bob.row('Payment timeout'), 'Edit');
-    await line(/thirty\sseconds/).waitFor();
-    await line(/We\smeasured/).waitFor({ state: 'detached' });
-    await bob.page.keyboard.insertText('s');
-    await line(/]\sPayment\stimeouts/).waitFor();
-    await bob.palette('Revert and Close Editor', 'View');
+    await bob.palette('Close All Editors', 'View');
   });
 
   it('shows the entries that it has held back when the user opens a file', async () => {
-    await line(/Payment\stimeout/).waitFor({ state: 'detached' });
     // VS Code doesn't report a selection for a click during a redraw.
     for (const title of ['Carts expire', 'Walruses']) await bob.clickRow(title);
     await share('Kites carry the news');

@@ -113,7 +113,7 @@ story('updating the extension from 0.4.0', function () {
 
   it('installs a missing merge driver, as in a fresh clone, when an entry is written', async () => {
     git(getProject(), 'config', '--remove-section', 'merge.ctx');
-    await window.palette('New Decision');
+    await window.palette('Share a Decision');
     await window.answer([
       ['Enter a title', 'Use UTC'],
       ['goes with it', 'Clocks differ.'],

@@ -1,30 +1,35 @@
 import assert from 'node:assert/strict';
 import { applySplices } from '../../../../core/markdown/insert';
 import { parseContext } from '../../../../core/markdown/parse';
-import { findGap, isUnfinished, removeUnfilledFields } from '../../../../extension/share/unfinished-entry';
+import { describeGapInFile, isUnfinished, removeUnfilledFields } from '../../../../extension/share/unfinished-entry';
 
 const CONTEXT = '[Why? One sentence is enough]';
 const RATIONALE = '[Why this option? Optional]';
 
 describe('an unfinished entry', () => {
-  const CASES: readonly (readonly [
-    title: string,
-    text: string,
-    selected: string | undefined,
-    isUnfinished: boolean,
-  ])[] = [
+  const CASES: readonly (readonly [title: string, text: string, gap: string | undefined, isUnfinished: boolean])[] = [
     ['a title and a sentence', 'Use UTC\n\nClocks disagreed.', undefined, false],
     ['a sentence and a prompt', `Use UTC\n\n**Context**: Clocks\n\n**Rationale**: ${RATIONALE}`, undefined, true],
-    ['typed brackets', 'Use UTC\n\n**Context**: Clocks\n\n**Rationale**: [RFC 3339]', '[RFC 3339]', true],
-    ['no title', '[What was decided?]\n\n**Context**: Clocks', '[What was decided?]', true],
+    [
+      'typed brackets',
+      'Use UTC\n\n**Context**: Clocks\n\n**Rationale**: [RFC 3339]',
+      'Fill in or delete the Rationale field.',
+      true,
+    ],
+    ['no title', '[What was decided?]\n\n**Context**: Clocks', 'Give this decision a title.', true],
     [
       'only prompts',
       `Use UTC\n\n**Status**: Accepted\n\n**Context**: ${CONTEXT}\n\n**Rationale**: ${RATIONALE}`,
-      CONTEXT,
+      'Add one sentence that explains it.',
       true,
     ],
-    ['only a title', 'Use UTC', '', true],
-    ['a typed placeholder', 'Use UTC\r\n\r\n**Context**: Clocks\r\n\r\n**Consequences**: tbd', 'tbd', true],
+    ['only a title', 'Use UTC', 'Add one sentence that explains it.', true],
+    [
+      'a typed placeholder',
+      'Use UTC\r\n\r\n**Context**: Clocks\r\n\r\n**Consequences**: tbd',
+      'Fill in or delete the Consequences field.',
+      true,
+    ],
     [
       'short values elsewhere',
       'Use UTC\n\n**Status**: Pending\n\n**Context**: Clocks\n\n**Cost**: None',
@@ -38,13 +43,12 @@ describe('an unfinished entry', () => {
       false,
     ],
   ];
-  for (const [title, entryText, selected, expectedUnfinished] of CASES) {
+  for (const [title, entryText, gap, expectedUnfinished] of CASES) {
     it(`has ${title}`, () => {
       const text = `# Decisions\n\n## [2026-01-02-090000] ${entryText}\n`;
       const [entry] = parseContext('decision', text).entries;
       assert.ok(entry);
-      const span = findGap(entry)?.span;
-      assert.equal(span && text.slice(span.start, span.end), selected);
+      assert.equal(describeGapInFile(entry), gap);
       assert.equal(isUnfinished(entry), expectedUnfinished);
     });
   }

@@ -1,0 +1,134 @@
+/** Share, Keep Without Sharing and Discard for an entry's own document. Only the first two write to the project. */
+
+import * as vscode from 'vscode';
+import { HubError, onHubError } from '../../core/base/errors';
+import type { ShareOutcome } from '../../core/client/operations/change';
+import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { readDraftParts } from '../../core/markdown/draft';
+import { fromEntryDocument, parseNewDocument, toEntryDocument } from '../../core/markdown/entry-document';
+import { toLf } from '../../core/markdown/fields';
+import { showUntilEdited } from '../common/passing-notice';
+import { saveDocument } from '../common/save-document';
+import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
+import { openEditorCheckout } from '../project/open-checkout';
+import type { Project } from '../project/project';
+import { confirmOverwritingFile } from '../share/changed-entry';
+import { type EntryDocument, hasOwnText } from '../share/document-store';
+import { addLocally, saveEntryFiles } from '../share/local-entry';
+import { describeGap } from '../share/unfinished-entry';
+import { type App, ensureContextFolder, requireTrust } from './app';
+import { shareWrittenEntry, type WrittenEntry } from './share-written';
+
+/** @param argument a row or a lens names the file, and a tab's button passes its URI. The default is the active editor. */
+async function findDocument({ documents }: App, argument: unknown): Promise<EntryDocument | undefined> {
+  const { file } = (argument ?? {}) as { readonly file?: unknown };
+  const givenUri = typeof file === 'string' ? vscode.Uri.file(file) : argument;
+  const document = await documents.find(
+    givenUri instanceof vscode.Uri ? givenUri : vscode.window.activeTextEditor?.document.uri,
+  );
+  if (document === undefined) void showInfo('This document has already been shared, kept or discarded.');
+  return document;
+}
+
+async function writeNewEntry(project: Project, document: EntryDocument, text: string): Promise<WrittenEntry> {
+  const { type, replaces, section, priority } = document;
+  const entry = { ...parseNewDocument(type, text), type, section, priority, replaces: replaces && [replaces] };
+  await ensureContextFolder(project);
+  return { id: await addLocally(project, entry), type, title: entry.title };
+}
+
+/** @returns undefined if the user has left the file as it is */
+async function writeEdit(
+  project: Project,
+  { file, type }: EntryDocument,
+  original: NonNullable<EntryDocument['original']>,
+  text: string,
+): Promise<WrittenEntry | undefined> {
+  await saveEntryFiles(project);
+  const checkout = await openEditorCheckout(project.paths);
+  if ((await checkout.findItem(original.id))?.location === undefined)
+    throw new HubError('bad_data', "The entry is no longer in the project's files. It may be on another branch.");
+  const item = await checkout.findItemToEdit(original.id);
+  const textInFile = item.location?.text ?? '';
+  const documentInFile = toEntryDocument(type, textInFile);
+  const hasChanged = documentInFile !== toEntryDocument(type, original.text) && documentInFile !== text;
+  if (hasChanged && !(await confirmOverwritingFile(file, item.title, documentInFile))) return undefined;
+  await checkout.change({ kind: 'edit', item, text: fromEntryDocument(type, textInFile, text) });
+  return { id: item.id, type, title: parseNewDocument(type, text).title, originalText: item.content };
+}
+
+/** Keeps a document that the user has typed into while it was being written, as an edit of the new entry. */
+async function keepLaterText(app: App, project: Project, document: EntryDocument, id: string, text: string) {
+  const item = await (await openEditorCheckout(project.paths)).findItem(id);
+  const { file, root, type } = document;
+  const original = { id, text: item?.location?.text ?? '' };
+  await app.documents.store.update({ file, root, type, untouchedText: text, original });
+  void showInfo('What you typed since is only in this document. Share or keep it again when you are done.');
+}
+
+/** The shortcut can be pressed again before the document has closed, which would add the entry twice. */
+const filesInProgress = new Set<string>();
+
+/**
+ * Writes a document to its project, and closes it. After a failure, it stays as it is.
+ * @param failure starts the message for a failure
+ * @returns undefined if nothing was written. The user has been told why, or has canceled.
+ */
+async function writeDocument(app: App, argument: unknown, failure: string) {
+  const document = await findDocument(app, argument);
+  if (document === undefined || filesInProgress.has(document.file)) return undefined;
+  const { file, root, type, original } = document;
+  const project = app.projects.byId(root);
+  if (project === undefined) throw new HubError('usage', `${failure} This entry belongs to ${root}. Open that folder.`);
+  filesInProgress.add(file);
+  try {
+    if (!(await requireTrust())) return undefined;
+    const textDocument = await vscode.workspace.openTextDocument(file);
+    if (textDocument.isDirty) await saveDocument(textDocument);
+    const text = toLf(textDocument.getText());
+    const gap = describeGap(readDraftParts({ ...parseNewDocument(type, text), type }));
+    // An existing entry may always have been only a title.
+    if (gap !== undefined && original === undefined) {
+      await app.documents.show(document);
+      showUntilEdited(textDocument, `${failure} ${gap}`);
+      return undefined;
+    }
+    const writing = original ? writeEdit(project, document, original, text) : writeNewEntry(project, document, text);
+    const entry = await writing.catch(
+      onHubError(({ message }) => void showWarning(`${failure} ${message} Your text is kept.`, DISMISS_ACTION)),
+    );
+    if (entry === undefined) return undefined;
+    if (toLf(textDocument.getText()) === text) await app.documents.remove(document);
+    else await keepLaterText(app, project, document, entry.id, text);
+    return { project, entry };
+  } finally {
+    filesInProgress.delete(file);
+  }
+}
+
+export async function openDocument(app: App, argument: unknown): Promise<void> {
+  const document = await findDocument(app, argument);
+  if (document !== undefined) await app.documents.show(document);
+}
+
+export async function shareDocument(app: App, argument: unknown): Promise<ShareOutcome | undefined> {
+  const written = await writeDocument(app, argument, 'Not shared yet.');
+  return written && shareWrittenEntry(app, written.project, written.entry);
+}
+
+export async function keepDocument(app: App, argument: unknown): Promise<void> {
+  const written = await writeDocument(app, argument, 'Not saved yet.');
+  if (written !== undefined) showSuccess(`Saved in .context, not shared: ${toPlainTitle(written.entry.title, 60)}`);
+}
+
+export async function discardDocument(app: App, argument: unknown): Promise<void> {
+  const document = await findDocument(app, argument);
+  if (document === undefined) return;
+  const { file, type, original } = document;
+  const text = (await vscode.workspace.openTextDocument(file)).getText();
+  const { title } = parseNewDocument(type, text);
+  const name = title === '' ? `this ${type}` : `"${toPlainTitle(title, 60)}"`;
+  const question = original === undefined ? `Discard ${name}?` : `Discard your changes to ${name}?`;
+  if (hasOwnText(document, text) && !(await showConfirmation(question, "This can't be undone.", 'Discard'))) return;
+  await app.documents.remove(document);
+}
