@@ -3,7 +3,7 @@
 import type { DeclaredStage } from '../text/status';
 import type { EntryType } from './entry-types';
 import type { HeldState } from './held-files';
-import { getDeclaredStage } from './status';
+import { findFinishedState, getDeclaredStage } from './status';
 
 export const STAGES = ['draft', 'proposed', 'current', 'obsolete'] as const;
 export type Stage = (typeof STAGES)[number];
@@ -110,13 +110,16 @@ export function getStageLabel(entry: StagedEntry): string | undefined {
 }
 
 /** Says how an obsolete entry has ended. The editor, the web UI and the feed use this word instead of the stage's name. */
-export const describeEnding = ({
-  rejection,
-  successor,
-}: {
+export function describeEnding(entry: {
+  readonly type?: EntryType | undefined;
+  readonly content?: string | undefined;
   readonly rejection?: string | undefined;
   readonly successor?: unknown;
-}): string => rejection ?? (successor === undefined ? 'retired' : 'replaced');
+}): string {
+  const { type, content = '', rejection, successor } = entry;
+  const finishedState = type === 'task' ? findFinishedState(content)?.toLowerCase() : undefined;
+  return finishedState ?? rejection ?? (successor === undefined ? 'retired' : 'replaced');
+}
 
 /** Like {@link getStageLabel}, but says how an obsolete entry has ended. */
 export function getStateLabel(entry: StagedEntry & Pick<LifecycleFields, 'successor'>): string | undefined {

@@ -2,6 +2,8 @@
 
 import { getTitle } from '../entry/entry';
 import { toSingleLine } from '../entry/untrusted-text';
+import { outlineRecord } from '../records/writing/outline';
+import { findSection } from '../records/writing/section-roles';
 import { isBookkeepingField } from '../text/labels';
 import { parseEntryText } from '../text/parse';
 import { toPlainText, MAX_CONVERTED_CHARS, toPlainLine } from '../text/plain';
@@ -41,6 +43,15 @@ const SUMMARY_FIELDS = ['decision', 'lesson', 'context'];
 const MAX_PASSAGE_CHARS = 200;
 const MAX_SUMMARY_CHARS = 400;
 
+/** Returns the part of a text with sections that sums it up: its decision, or else its first words up to a heading. */
+function selectLead(text: string): string {
+  if (!/^#/m.test(text)) return text;
+  const { title, sections } = outlineRecord(`# Title\n\n${text}`);
+  const candidates = [findSection(sections, 'decision'), title, ...sections];
+  const leads = candidates.map((section) => section?.lines.map((line) => line.text).join('\n') ?? '');
+  return leads.find((lead) => lead.trim() !== '') ?? text;
+}
+
 /** Returns a one-line summary that doesn't repeat the entry's title. */
 export function extractSummary(content: string): string {
   const record = parseRecordContent(content);
@@ -60,7 +71,7 @@ export function extractSummary(content: string): string {
   ];
   const plainTitle = toPlainLine(title).toLowerCase();
   for (const text of texts) {
-    const summary = toPlainText(text);
+    const summary = toPlainText(selectLead(text));
     if (summary !== '' && !summary.toLowerCase().startsWith(plainTitle))
       return toSingleLine(
         nameOptions(summary, () => raw),

@@ -81,7 +81,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     };
   const { promptPage } = app.rules;
   return {
-    'ctxHub.share': () => shareAnywhere(app),
+    'ctxHub.share': (caller) => shareAnywhere(app, caller),
     'ctxHub.shareDecision': (caller) =>
       withProject(chooseTrustedProject, (_, project) =>
         share.shareDecision(app, project, { isSetupExplained: caller === 'welcome' }),
@@ -94,10 +94,10 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.shareSelection': (type) => share.shareSelection(app, type),
     'ctxHub.shareEntry': (location) => share.shareExisting(app, location),
     'ctxHub.continueInEditor': pressShiftEnter,
-    'ctxHub.document.open': (target) => openDocument(app, target),
-    'ctxHub.document.share': (target) => shareDocument(app, target),
-    'ctxHub.document.keep': (target) => keepDocument(app, target),
-    'ctxHub.document.discard': (target) => discardDocument(app, target),
+    'ctxHub.document.open': (...args) => openDocument(app, args),
+    'ctxHub.document.share': (...args) => shareDocument(app, args),
+    'ctxHub.document.keep': (...args) => keepDocument(app, args),
+    'ctxHub.document.discard': (...args) => discardDocument(app, args),
     'ctxHub.publishChanged': inConnectedProject(shareEdited),
     'ctxHub.shareUnshared': () => shareUnshared(app),
     'ctxHub.publishPending': inConnectedProject(hub.publishPending),

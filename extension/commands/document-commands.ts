@@ -19,14 +19,16 @@ import { describeGap } from '../share/unfinished-entry';
 import { type App, ensureContextFolder, requireTrust } from './app';
 import { shareWrittenEntry, type WrittenEntry } from './share-written';
 
-/** @param argument a row or a lens names the file, and a tab's button passes its URI. The default is the active editor. */
-async function findDocument({ documents }: App, argument: unknown): Promise<EntryDocument | undefined> {
-  const { file } = (argument ?? {}) as { readonly file?: unknown };
-  const givenUri = typeof file === 'string' ? vscode.Uri.file(file) : argument;
-  const document = await documents.find(
-    givenUri instanceof vscode.Uri ? givenUri : vscode.window.activeTextEditor?.document.uri,
-  );
-  if (document === undefined) void showInfo('This document has already been shared, kept or discarded.');
+/**
+ * @param args a row or a lens names the file, and a tab's button passes its URI. Only a command without arguments
+ * means the active editor, because a menu passes `undefined` if its row is being redrawn.
+ */
+async function findDocument({ documents }: App, args: readonly unknown[]): Promise<EntryDocument | undefined> {
+  const target = args.length === 0 ? vscode.window.activeTextEditor?.document.uri : args[0];
+  const { file } = (target ?? {}) as { readonly file?: unknown };
+  const uri = typeof file === 'string' ? vscode.Uri.file(file) : target;
+  const document = uri instanceof vscode.Uri ? await documents.find(uri) : undefined;
+  if (document === undefined) void showInfo("Open an entry's unfinished document, and try again.");
   return document;
 }
 
@@ -74,8 +76,8 @@ const filesInProgress = new Set<string>();
  * @param failure starts the message for a failure
  * @returns undefined if nothing was written. The user has been told why, or has canceled.
  */
-async function writeDocument(app: App, argument: unknown, failure: string) {
-  const document = await findDocument(app, argument);
+async function writeDocument(app: App, args: readonly unknown[], failure: string) {
+  const document = await findDocument(app, args);
   if (document === undefined || filesInProgress.has(document.file)) return undefined;
   const { file, root, type, original } = document;
   const project = app.projects.byId(root);
@@ -106,23 +108,23 @@ async function writeDocument(app: App, argument: unknown, failure: string) {
   }
 }
 
-export async function openDocument(app: App, argument: unknown): Promise<void> {
-  const document = await findDocument(app, argument);
+export async function openDocument(app: App, args: readonly unknown[]): Promise<void> {
+  const document = await findDocument(app, args);
   if (document !== undefined) await app.documents.show(document);
 }
 
-export async function shareDocument(app: App, argument: unknown): Promise<ShareOutcome | undefined> {
-  const written = await writeDocument(app, argument, 'Not shared yet.');
+export async function shareDocument(app: App, args: readonly unknown[]): Promise<ShareOutcome | undefined> {
+  const written = await writeDocument(app, args, 'Not shared yet.');
   return written && shareWrittenEntry(app, written.project, written.entry);
 }
 
-export async function keepDocument(app: App, argument: unknown): Promise<void> {
-  const written = await writeDocument(app, argument, 'Not saved yet.');
+export async function keepDocument(app: App, args: readonly unknown[]): Promise<void> {
+  const written = await writeDocument(app, args, 'Not saved yet.');
   if (written !== undefined) showSuccess(`Saved in .context, not shared: ${toPlainTitle(written.entry.title, 60)}`);
 }
 
-export async function discardDocument(app: App, argument: unknown): Promise<void> {
-  const document = await findDocument(app, argument);
+export async function discardDocument(app: App, args: readonly unknown[]): Promise<void> {
+  const document = await findDocument(app, args);
   if (document === undefined) return;
   const { file, type, original } = document;
   const text = (await vscode.workspace.openTextDocument(file)).getText();

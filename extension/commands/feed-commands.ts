@@ -143,7 +143,9 @@ export async function retractFromFeed(app: App, { source, entry }: SelectedEntry
   const hasSecret = findSecret(local.content) !== undefined;
   const report = await (await openEditorCheckout(project.paths)).retract(local.id);
   await project.refreshShares();
-  const message = describeRetraction(report);
+  const hasDocument = (await app.documents.findEdit(project.id, local.id)) !== undefined;
+  const documentNote = hasDocument ? ' Your unfinished edit still has the text. Discard it, or correct it there.' : '';
+  const message = describeRetraction(report) + documentNote;
   if (!hasSecret) {
     void showInfo(message);
     return;

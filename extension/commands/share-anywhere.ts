@@ -3,42 +3,47 @@
 import * as vscode from 'vscode';
 import type { EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
+import { pickAndContinue, type TakeEarlyText } from '../common/early-text';
 import { toQuickPickText } from '../common/safe-text';
 import { classifyContextFile } from '../language/context-file';
 import { findFileRecord } from '../records/record-lenses';
 import type { App } from './app';
 import { shareDocument } from './document-commands';
 import { shareUnshared } from './share-checklist';
-import { findEntryAt, listTypeItems, newEntry, shareExisting, shareSelection } from './share-commands';
+import { findEntryAt, listTypeItems, newEntry, PICKER_LABELS, shareExisting, shareSelection } from './share-commands';
 import { shareRule } from './share-rule';
 
 interface ShareItem extends vscode.QuickPickItem {
-  /** Absent for a heading. */
+  /** Set for a type of new entry. */
+  readonly type?: EntryType;
   readonly run?: () => unknown;
 }
 
 const withHeading = (label: string, items: readonly ShareItem[]): ShareItem[] =>
   items.length === 0 ? [] : [{ label, kind: vscode.QuickPickItemKind.Separator }, ...items];
 
+const toOpenItem = (name: string, title: string, run: () => unknown): ShareItem => ({
+  label: `This ${name}`,
+  description: toQuickPickText(title),
+  iconPath: new vscode.ThemeIcon('cloud-upload'),
+  run,
+});
+
 /** Offers the entry at the cursor, or the ADR or rule that is open. */
 function listOpenItem(app: App, { document, selection }: vscode.TextEditor): ShareItem[] {
   const { uri } = document;
-  const toItem = (name: string, title: string, run: () => unknown): ShareItem[] => {
-    const iconPath = new vscode.ThemeIcon('cloud-upload');
-    return [{ label: `This ${name}`, description: toQuickPickText(title), iconPath, run }];
-  };
   const offset = document.offsetAt(selection.active);
   const shareAtCursor = (): unknown => shareExisting(app, { uri: uri.toString(), offset });
   const record = findFileRecord(app.projects, uri);
-  if (record !== undefined) return toItem('ADR', record.entry.title, shareAtCursor);
+  if (record !== undefined) return [toOpenItem('ADR', record.entry.title, shareAtCursor)];
   if (app.rules.workspace.findLocalRule(uri.fsPath) !== undefined)
-    return toItem('Rule', '', () => shareRule(app, undefined));
+    return [toOpenItem('Rule', '', () => shareRule(app, undefined))];
   const file = classifyContextFile(uri.fsPath);
   const entry = file?.role === 'own' ? findEntryAt(file.type, document, offset) : undefined;
-  return entry === undefined ? [] : toItem(getTypeInfo(entry.type).name, entry.title, shareAtCursor);
+  return entry === undefined ? [] : [toOpenItem(getTypeInfo(entry.type).name, entry.title, shareAtCursor)];
 }
 
-/** Offers the text that was written earlier. In a project that isn't connected, the feed doesn't list it. */
+/** Offers the text that was written earlier. */
 async function listEarlierItems(app: App): Promise<ShareItem[]> {
   const items = (await app.documents.listUnfinished()).map((document): ShareItem => ({
     label: toQuickPickText(document.title),
@@ -56,21 +61,25 @@ async function listEarlierItems(app: App): Promise<ShareItem[]> {
   return [...items, checklist];
 }
 
-export async function shareAnywhere(app: App): Promise<unknown> {
+/** @param caller `elsewhere` if the shortcut was pressed outside the editor, which must not publish its document */
+export async function shareAnywhere(app: App, caller: unknown): Promise<unknown> {
   const editor = vscode.window.activeTextEditor;
-  if ((await app.documents.find(editor?.document.uri)) !== undefined) return shareDocument(app, editor?.document.uri);
+  const entryDocument = await app.documents.find(editor?.document.uri);
+  const shareOpenDocument = (): unknown => shareDocument(app, [entryDocument]);
+  if (entryDocument !== undefined && caller !== 'elsewhere') return shareOpenDocument();
   const openItems = editor === undefined ? [] : listOpenItem(app, editor);
+  if (entryDocument !== undefined) openItems.push(toOpenItem('Document', '', shareOpenDocument));
   const hasSelection = editor?.selections.some((range) => editor.document.getText(range).trim() !== '') === true;
   const isAboutCode = hasSelection && openItems.length === 0;
-  const start = (type: EntryType): unknown => (isAboutCode ? shareSelection(app, type) : newEntry(app, type, {}));
-  const typeItems = listTypeItems().map((item) => ({ ...item, run: () => start(item.type) }));
   const items = [
     ...openItems,
-    ...withHeading('new', typeItems),
+    ...withHeading('new', listTypeItems()),
     ...withHeading('written earlier', isAboutCode ? [] : await listEarlierItems(app)),
   ];
-  const placeHolder = isAboutCode ? 'What do you want to share about the selected code?' : 'What do you want to share?';
-  // A page that is still loading takes the focus.
-  const picked = await vscode.window.showQuickPick(items, { title: 'Share', placeHolder, ignoreFocusOut: true });
-  return picked?.run?.();
+  const run = async ({ type, run: runItem }: ShareItem, takeEarlyText: TakeEarlyText): Promise<unknown> => {
+    if (type === undefined) return takeEarlyText().then(runItem);
+    return isAboutCode ? shareSelection(app, type, takeEarlyText) : newEntry(app, type, {}, takeEarlyText);
+  };
+  const placeholder = isAboutCode ? 'What do you want to share about the selected code?' : PICKER_LABELS.placeholder;
+  return pickAndContinue(items, { ...PICKER_LABELS, placeholder }, run);
 }

@@ -8,9 +8,13 @@ import { isContextPath } from '../../core/code-links/file-links';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { toRelativePath } from '../../core/machine/files/relative-path';
+import { parseText } from '../../core/markdown/add-drafts';
+import { findEntryTails } from '../../core/markdown/loose-sections';
 import type { ContextEntry, Splice } from '../../core/markdown/model';
-import { hasHeadingEntries, parseContext } from '../../core/markdown/parse';
+import { hasHeadingEntries } from '../../core/markdown/parse';
 import type { Span } from '../../core/text/fields';
+import { getField } from '../../core/text/parse';
+import { pickAndContinue, type TakeEarlyText } from '../common/early-text';
 import { FIELD_STEPS } from '../common/field-prompts';
 import { showUntilEdited } from '../common/passing-notice';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
@@ -32,15 +36,26 @@ import { type ConnectOptions, ensureConnected } from './connect';
 import { shareFromPrompts } from './share-prompts';
 import { type FieldValues, startDecision, startDocument } from './start-entry';
 
+/** Closes the list of types first if it would cover a question about trust, or a message. */
+async function chooseProjectAfterPick(app: App, takeEarlyText?: TakeEarlyText): Promise<Project | undefined> {
+  if (!vscode.workspace.isTrusted || app.projects.all.length === 0) await takeEarlyText?.();
+  return chooseTrustedProject(app);
+}
+
 /**
  * Creates an entry from prompts, or from the values that a keybinding or another extension gives. If those have a title
  * but not the rest, the user finishes the entry in the editor.
  */
-export async function newEntry(app: App, type: EntryType, values: FieldValues): Promise<unknown> {
-  const project = await chooseTrustedProject(app);
+export async function newEntry(
+  app: App,
+  type: EntryType,
+  values: FieldValues,
+  takeEarlyText?: TakeEarlyText,
+): Promise<unknown> {
+  const project = await chooseProjectAfterPick(app, takeEarlyText);
   if (project === undefined) return undefined;
   const code = hasHeadingEntries(type) ? readSelectedCode(project) : undefined;
-  if ((values['title'] ?? '') === '') return shareFromPrompts(app, project, type, { values, code });
+  if ((values['title'] ?? '') === '') return shareFromPrompts(app, project, type, { values, code, takeEarlyText });
   // The title says what was decided, so the Decision field is optional.
   const isComplete = FIELD_STEPS[type].every(([name]) => name === 'decision' || (values[name] ?? '') !== '');
   if (!isComplete && type === 'decision') return startDecision(app, project, { values, code });
@@ -49,10 +64,8 @@ export async function newEntry(app: App, type: EntryType, values: FieldValues): 
   return id === undefined ? undefined : shareLocalEntry(app.sharing, project, id);
 }
 
-export async function newEntryOfAnyType(app: App): Promise<unknown> {
-  const type = await pickEntryType('Share');
-  return type && newEntry(app, type, {});
-}
+export const newEntryOfAnyType = (app: App): Promise<unknown> =>
+  pickEntryType((type, takeEarlyText) => newEntry(app, type, {}, takeEarlyText));
 
 /** @returns the new entry's ID, or undefined if the user canceled */
 async function saveNewEntry(project: Project, type: EntryType, values: FieldValues): Promise<string | undefined> {
@@ -76,7 +89,9 @@ export async function replaceEntry(app: App, { source, entry }: SelectedEntry): 
   if (record !== undefined)
     return startDecision(app, owner, { predecessor: record.entry }, new SavedEntry(app.context.workspaceState, id));
   // The replacement of an entry in `.context` goes there too. Its status is shown, so that the user can only propose it.
-  const values = type === 'decision' ? { status: 'Accepted' } : {};
+  const status = type === 'decision' ? 'Accepted' : '';
+  // Without the same files, the code would lose the line above it.
+  const values = { about: getField(local.content, 'about') ?? '', status };
   return startDocument(app, owner, type, { values, replaces: { id, title } });
 }
 
@@ -155,28 +170,26 @@ export const listTypeItems = (): (vscode.QuickPickItem & { readonly type: EntryT
     return { label: name, description: TYPE_DESCRIPTIONS[type], iconPath: new vscode.ThemeIcon(icon), type };
   });
 
-async function pickEntryType(title: string): Promise<EntryType | undefined> {
-  // A page that is still loading takes the focus.
-  const options = { title, placeHolder: 'What do you want to share?', ignoreFocusOut: true };
-  return (await vscode.window.showQuickPick(listTypeItems(), options))?.type;
-}
+export const PICKER_LABELS = { title: 'Share', placeholder: 'What do you want to share?' };
+
+const pickEntryType = (next: (type: EntryType, takeEarlyText: TakeEarlyText) => unknown): Promise<unknown> =>
+  pickAndContinue(listTypeItems(), PICKER_LABELS, ({ type }, takeEarlyText) => next(type, takeEarlyText));
 
 /**
  * Asks for an entry that contains the selected code.
  * @param argument an entry type, which a keybinding can pass to skip the prompt
  */
-export async function shareSelection(app: App, argument: unknown): Promise<void> {
+export async function shareSelection(app: App, argument: unknown, takeEarlyText?: TakeEarlyText): Promise<void> {
   const editor = vscode.window.activeTextEditor;
   const parts = editor === undefined ? [] : readSelectedParts(editor);
   if (editor === undefined || parts.length === 0) return showInfo('Select the text to share first.');
-  const project = await chooseTrustedProject(app);
-  const type =
-    project && (ENTRY_TYPES.find((entryType) => entryType === argument) ?? (await pickEntryType('Share Selection')));
-  if (project === undefined || type === undefined) return;
+  const type = ENTRY_TYPES.find((entryType) => entryType === argument);
+  if (type === undefined) return void (await pickEntryType((picked, take) => shareSelection(app, picked, take)));
+  const project = await chooseProjectAfterPick(app, takeEarlyText);
+  if (project === undefined) return;
   const { languageId, uri } = editor.document;
-  await shareFromPrompts(app, project, type, {
-    code: { language: languageId, file: toProjectPath(project, uri), parts },
-  });
+  const code = { language: languageId, file: toProjectPath(project, uri), parts };
+  await shareFromPrompts(app, project, type, { code, takeEarlyText });
 }
 
 /** Returns the location passed by the CodeLens, or the cursor position if no location was passed. */
@@ -222,11 +235,15 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
   return shareWithPredecessors(app.sharing, project, getLocalId(entry, project.origin));
 }
 
-/** A cursor on the blank lines below an entry still counts as being in it. */
+/** A cursor on the blank lines below an entry still counts as being in it, and so does one in a section that was typed there. */
 export function findEntryAt(type: EntryType, document: vscode.TextDocument, offset: number): ContextEntry | undefined {
   const text = document.getText();
-  const entry = parseContext(type, text).entries.findLast(({ span }) => span.start <= offset);
-  return entry && text.slice(entry.span.end, offset).trim() === '' ? entry : undefined;
+  const { document: context, outline } = parseText(type, text);
+  const tails = findEntryTails(context, text, outline);
+  const getEnd = (entry: ContextEntry): number => tails.get(entry)?.sections.at(-1)?.end ?? entry.span.end;
+  const entriesAbove = context.entries.filter(({ span }) => span.start <= offset);
+  const entry = entriesAbove.find((candidate) => offset <= getEnd(candidate)) ?? entriesAbove.at(-1);
+  return entry && text.slice(getEnd(entry), offset).trim() === '' ? entry : undefined;
 }
 
 const toRange = (document: vscode.TextDocument, { start, end }: Span): vscode.Range =>

@@ -7,6 +7,7 @@ import { getTypeInfo } from '../../core/entry/entry-types';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { isPlaceholder } from '../../core/markdown/fields';
 import { hasHeadingEntries } from '../../core/markdown/parse';
+import type { TakeEarlyText } from '../common/early-text';
 import { FIELD_STEPS, getQuestion } from '../common/field-prompts';
 import { askText, type PromptAnswer } from '../common/text-prompt';
 import { showSuccess } from '../common/vscode-helpers';
@@ -27,6 +28,8 @@ interface PromptOptions {
   readonly code?: CodeSelection | undefined;
   /** Work on the project that runs while the user enters the title. The entry is written even if it fails. */
   readonly setup?: Promise<unknown>;
+  /** Set if the list of types is still open. */
+  readonly takeEarlyText?: TakeEarlyText | undefined;
 }
 
 interface TypedEntry {
@@ -55,7 +58,7 @@ class EntryPrompts {
 
   /** @returns `record` if an ADR was opened instead, or undefined if the user canceled */
   ask(): Promise<TypedEntry | 'record' | undefined> {
-    return hasHeadingEntries(this.type) ? this.askTitleAndReason() : this.askOneLine();
+    return hasHeadingEntries(this.type) ? this.askTitleAndReason(this.options.takeEarlyText) : this.askOneLine();
   }
 
   private get heading(): string {
@@ -65,7 +68,7 @@ class EntryPrompts {
   private async askOneLine(): Promise<TypedEntry | undefined> {
     const question = getQuestion(this.type, 'title');
     // Finding out who gets the entry takes a moment.
-    const typing = new EarlyTyping(question);
+    const typing = new EarlyTyping(question, undefined, this.options.takeEarlyText);
     const answer = await this.askLast(typing, {
       title: `${this.heading}: ${question}`,
       placeholder: FIELD_STEPS[this.type][0]?.[2],
@@ -75,11 +78,11 @@ class EntryPrompts {
     return answer && this.toTypedEntry({ title: answer.text }, answer);
   }
 
-  private async askTitleAndReason(): Promise<TypedEntry | 'record' | undefined> {
+  private async askTitleAndReason(takeEarlyText?: TakeEarlyText): Promise<TypedEntry | 'record' | undefined> {
     const { project, type, saved, options } = this;
     const earlierTitle = saved.title.value;
     const earlierReason = saved.reason.value;
-    const typing = new EarlyTyping(getQuestion(type, 'title'), saved);
+    const typing = new EarlyTyping(getQuestion(type, 'title'), saved, takeEarlyText);
     try {
       const title = await typing.askTitle(this.heading, type !== 'decision' || project.records.all.length === 0);
       if (title === undefined) return undefined;

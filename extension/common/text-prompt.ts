@@ -1,6 +1,7 @@
 /** A prompt for one line of text, which keeps what the user has typed until the caller has stored it. */
 
 import * as vscode from 'vscode';
+import { EarlyText, type TakeEarlyText } from './early-text';
 import { toMessageText } from './safe-text';
 import { setContext } from './vscode-helpers';
 
@@ -31,8 +32,7 @@ interface PromptOptions {
   readonly saved: SavedText;
   /** @returns the problem that keeps a text from being accepted */
   readonly validate?: (text: string) => string | undefined;
-  /** Called once the prompt is open. It returns the start of the text, if that was typed into the previous prompt. */
-  readonly takeEarlyText?: (() => Promise<string>) | undefined;
+  readonly takeEarlyText?: TakeEarlyText | undefined;
 }
 
 export interface PromptAnswer {
@@ -41,8 +41,6 @@ export interface PromptAnswer {
   readonly button?: vscode.QuickInputButton;
 }
 
-/** Setting the text would overwrite a key that is on its way from the window, so that waits for a pause. */
-export const TYPING_PAUSE_MS = 300;
 const MAX_PROMPT_LENGTH = 400;
 
 const shiftEnterEmitter = new vscode.EventEmitter<void>();
@@ -63,46 +61,21 @@ export async function askText(options: PromptOptions): Promise<PromptAnswer | un
   inputBox.value = saved.value;
   inputBox.ignoreFocusOut = true;
 
-  let earlyText = '';
-  let isEdited = false;
-  let pauseTimer: NodeJS.Timeout | undefined;
-  // The saved text starts out selected, so any typing replaces it.
-  const readText = (): string => earlyText + (isEdited || earlyText === '' ? inputBox.value : '');
-  const showEarlyText = (): void => {
-    if (earlyText === '') return;
-    const text = readText();
-    earlyText = '';
-    inputBox.value = text;
-    inputBox.valueSelection = [text.length, text.length];
-  };
-  const saveText = (): void => {
-    saved.value = readText();
-    clearTimeout(pauseTimer);
-    pauseTimer = setTimeout(showEarlyText, TYPING_PAUSE_MS);
-  };
-
   setContext('ctxHub.takesShiftEnter', shiftEnterButton !== undefined);
   inputBox.show();
-  const earlyTextArrived = takeEarlyText?.().then((text) => {
-    earlyText = text;
-    saveText();
-  });
+  const text = new EarlyText(inputBox, takeEarlyText, (value) => (saved.value = value));
   const listeners: vscode.Disposable[] = [];
   const answer = new Promise<PromptAnswer | undefined>((resolve) => {
     const press = async (button: vscode.QuickInputButton): Promise<void> => {
-      await earlyTextArrived;
-      resolve({ text: readText().trim(), button });
+      await text.arrived;
+      resolve({ text: text.read().trim(), button });
     };
-    inputBox.onDidChangeValue(() => {
-      isEdited = true;
-      inputBox.validationMessage = undefined;
-      saveText();
-    });
+    inputBox.onDidChangeValue(() => (inputBox.validationMessage = undefined));
     inputBox.onDidAccept(async () => {
-      await earlyTextArrived;
-      const text = readText().trim();
-      inputBox.validationMessage = validate?.(text);
-      if (inputBox.validationMessage === undefined) resolve({ text });
+      await text.arrived;
+      const value = text.read().trim();
+      inputBox.validationMessage = validate?.(value);
+      if (inputBox.validationMessage === undefined) resolve({ text: value });
     });
     inputBox.onDidTriggerButton(press);
     if (shiftEnterButton !== undefined) listeners.push(shiftEnterEmitter.event(() => press(shiftEnterButton)));
@@ -111,8 +84,8 @@ export async function askText(options: PromptOptions): Promise<PromptAnswer | un
   try {
     return await answer;
   } finally {
-    await earlyTextArrived;
-    clearTimeout(pauseTimer);
+    await text.arrived;
+    text.close();
     setContext('ctxHub.takesShiftEnter', false);
     vscode.Disposable.from(inputBox, ...listeners).dispose();
   }

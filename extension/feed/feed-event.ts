@@ -5,12 +5,12 @@ import { getStageNotes } from '../../core/entry/stage-notes';
 import { capitalize } from '../../core/text/labels';
 import type { EntryView } from '../../core/view/entry-view';
 
-type FeedEntry = LifecycleFields & Pick<EntryView, 'kind' | 'news'>;
+type FeedEntry = LifecycleFields & Pick<EntryView, 'type' | 'content' | 'news'>;
 
 /** @returns a word for the start of a row, if the title alone would mislead */
 export function findCaveat(entry: FeedEntry): string | undefined {
-  const { kind, stage, draft, proposed } = entry;
-  if (stage === 'obsolete') return kind === 'task' ? 'closed' : describeEnding(entry);
+  const { stage, draft, proposed } = entry;
+  if (stage === 'obsolete') return describeEnding(entry);
   if (draft !== undefined && proposed !== undefined) return getStageNotes({ stage, draft, proposed })[0]?.label;
   return stage === 'current' ? undefined : stage;
 }

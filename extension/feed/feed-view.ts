@@ -231,9 +231,11 @@ export class FeedView implements vscode.Disposable {
   private buildNeedsYou(): GroupNode[] {
     const { flaggedRows, proposalRows } = this.model;
     const limit = this.model.getGroupLimit(NEEDS_YOU);
-    // Any row hides the welcome view, which an empty feed needs in order to explain a connection problem.
-    if (this.state !== 'empty' && this.state !== 'filling') return [];
-    const rows = [...this.documentRows, ...flaggedRows, ...proposalRows, ...summarizeRows(this.unsharedRows)];
+    // Any row hides the welcome view, which an empty feed needs in order to explain a connection problem. But an
+    // unfinished document has no other place.
+    const needsWelcome = this.state !== 'empty' && this.state !== 'filling';
+    const sharingRows = needsWelcome ? [] : [...flaggedRows, ...proposalRows, ...summarizeRows(this.unsharedRows)];
+    const rows = [...this.documentRows, ...sharingRows];
     const nodes = rows.length > limit ? [...rows.slice(0, limit), { kind: 'more', group: NEEDS_YOU } as const] : rows;
     return nodes.length === 0 ? [] : [{ kind: 'group', name: NEEDS_YOU, nodes }];
   }

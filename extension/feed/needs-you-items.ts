@@ -169,6 +169,6 @@ export function createSummaryItem({ state, count }: SummaryRow): vscode.TreeItem
     command:
       state === 'pending'
         ? { command: 'ctxHub.feed.retry', title: 'Retry' }
-        : { command: 'ctxHub.shareUnshared', title: 'Share Entries…' },
+        : { command: 'ctxHub.shareUnshared', title: 'Share Existing Entries…' },
   });
 }

@@ -9,6 +9,7 @@ import { type EntryReports, type EntryWarning, getWarnings } from '../../core/en
 import { getShareNote, type ShareFields } from '../../core/entry/share-notes';
 import { getStage, getStateLabel, type RelatedEntry } from '../../core/entry/stage';
 import { formatDraftName, getStageNotes, listCredits } from '../../core/entry/stage-notes';
+import { findFinishedState } from '../../core/entry/status';
 import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
 import { describeLaterVersion, type GuideView } from '../../core/guides/guide';
 import { toDocumentLine } from '../../core/guides/line-map';
@@ -135,6 +136,8 @@ function describeStage(entry: ShownEntry, links: EntryLinks): string | undefined
   if (stage === 'proposed') return "**Proposed.** It doesn't apply until it is accepted.";
   if (stage !== 'obsolete') return undefined;
   if (entry.rejection !== undefined) return `**${capitalize(entry.rejection)}.** It doesn't apply.`;
+  const finishedState = entry.type === 'task' ? findFinishedState(entry.content) : undefined;
+  if (finishedState !== undefined) return `**${finishedState}.**`;
   if (successor === undefined) return '**Retired.** It no longer applies.';
   return `**Replaced.** Use ${renderTitleLink(successor, links)} instead.`;
 }

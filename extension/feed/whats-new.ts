@@ -110,6 +110,9 @@ class WhatsNewPage {
     };
     const listeners = vscode.Disposable.from(
       panel.webview.onDidReceiveMessage((message: PageMessage) => this.receive(message)),
+      panel.onDidChangeViewState(() => {
+        if (!panel.visible) this.isReady = false;
+      }),
       feed.onDidChange(updates.request),
       // A retraction doesn't wait for the feed to load.
       projects.onFeedEvent(([, event]) => {
@@ -170,7 +173,7 @@ class WhatsNewPage {
   private receive({ action, project }: PageMessage): void {
     if (action === 'drawn') return void this.startHighlighter();
     if (action === 'ready') {
-      // A page loads again when its tab moves to another window.
+      // A page loads again whenever it becomes visible.
       this.isReady = true;
       this.shownBlocks = '';
       return this.draw();
@@ -253,7 +256,8 @@ export class WhatsNew implements vscode.Disposable {
   /** @param group one of the feed's groups, which limits the page to its project */
   async show(group?: unknown): Promise<void> {
     const { origin } = (group ?? {}) as { readonly origin?: string };
-    const options = { enableFindWidget: true, retainContextWhenHidden: true };
+    // It isn't retained while it is hidden, for the same reason as an entry's page.
+    const options = { enableFindWidget: true };
     this.page?.panel.reveal();
     const page =
       this.page ??

@@ -5,6 +5,7 @@
 
 import * as vscode from 'vscode';
 import { isPlaceholder } from '../../core/markdown/fields';
+import { EarlyText, type TakeEarlyText } from '../common/early-text';
 import { setContext } from '../common/vscode-helpers';
 import type { SavedEntry } from './saved-entry';
 
@@ -12,7 +13,10 @@ export class EarlyTyping {
   private readonly inputBox = vscode.window.createInputBox();
   private closed: Promise<unknown> | undefined;
   private typedText: Promise<string> | undefined;
-  private title = '';
+  /** All that the box has, until a title is accepted. */
+  private readonly firstText: EarlyText;
+  /** The accepted title, as far as the box shows it. */
+  private title: string | undefined;
   /** A title from an earlier attempt starts out selected, so that typing replaces it. */
   private isTitleSelected: boolean;
   /** Whether the user has closed the box while it was waiting. */
@@ -21,11 +25,12 @@ export class EarlyTyping {
   constructor(
     placeholder: string,
     private readonly saved?: SavedEntry,
+    takeEarlyText?: TakeEarlyText,
   ) {
     Object.assign(this.inputBox, { placeholder, busy: true, ignoreFocusOut: true, value: saved?.title.value ?? '' });
     this.isTitleSelected = this.inputBox.value !== '';
     this.inputBox.onDidChangeValue(() => {
-      if (this.title === '') this.isTitleSelected = false;
+      if (this.title === undefined) this.isTitleSelected = false;
       this.save();
     });
     this.inputBox.onDidHide(() => {
@@ -33,6 +38,9 @@ export class EarlyTyping {
       setContext('ctxHub.isTypingTitle', false);
     });
     this.show();
+    this.firstText = new EarlyText(this.inputBox, takeEarlyText, (text) => {
+      if (saved !== undefined) saved.title.value = text;
+    });
   }
 
   private show(): void {
@@ -41,7 +49,7 @@ export class EarlyTyping {
     // The window reports the last keys before it reports that the box is closed.
     this.closed = new Promise((resolve) => inputBox.onDidHide(resolve));
     // VS Code would select the whole text.
-    if (this.title !== '') inputBox.valueSelection = [inputBox.value.length, inputBox.value.length];
+    if (this.title !== undefined) inputBox.valueSelection = [inputBox.value.length, inputBox.value.length];
     // This binds Tab to accept the title. By default, Tab would move the focus, and the next words would be lost.
     setContext('ctxHub.isTypingTitle', true);
     inputBox.show();
@@ -60,7 +68,8 @@ export class EarlyTyping {
       quickPick.onDidHide(() => resolve(undefined));
       quickPick.show();
     });
-    const isFilter = this.inputBox.value === this.title && items.some(({ label }) => label.includes(quickPick.value));
+    const isFilter =
+      this.inputBox.value === (this.title ?? '') && items.some(({ label }) => label.includes(quickPick.value));
     if (!isFilter) this.inputBox.value += quickPick.value;
     this.save();
     if (picked !== undefined) this.show();
@@ -80,14 +89,22 @@ export class EarlyTyping {
       inputBox.onDidHide(() => resolve(undefined));
       inputBox.onDidChangeValue(() => (inputBox.validationMessage = undefined));
       inputBox.onDidAccept(() => {
-        if (isPlaceholder(inputBox.value)) inputBox.validationMessage = 'Enter a descriptive title.';
-        else if (!inputBox.busy) {
-          this.title = inputBox.value;
-          Object.assign(inputBox, { busy: true, prompt: 'One moment. You can keep typing.' });
-          resolve(inputBox.value.trim());
-        }
+        if (!inputBox.busy) this.acceptTitle(resolve);
       });
     });
+  }
+
+  private acceptTitle(resolve: (title: string) => void): void {
+    const { inputBox, firstText } = this;
+    const title = firstText.read().trim();
+    if (isPlaceholder(title)) {
+      inputBox.validationMessage = 'Enter a descriptive title.';
+      return;
+    }
+    firstText.close();
+    this.title = inputBox.value;
+    Object.assign(inputBox, { busy: true, prompt: 'One moment. You can keep typing.' });
+    resolve(title);
   }
 
   /** @returns what was typed, apart from the title */
@@ -96,24 +113,27 @@ export class EarlyTyping {
   private async close(): Promise<string> {
     this.inputBox.hide();
     await this.closed;
+    await this.firstText.arrived;
+    this.firstText.close();
     const text = this.readLaterText();
     this.inputBox.dispose();
     return text;
   }
 
   private save(): void {
-    if (this.saved === undefined) return;
-    if (this.title === '') this.saved.title.value = this.inputBox.value;
-    else if (this.readLaterText() !== '') this.saved.reason.value = this.readLaterText();
+    if (this.saved === undefined || this.title === undefined) return;
+    if (this.readLaterText() !== '') this.saved.reason.value = this.readLaterText();
   }
 
   private readLaterText(): string {
+    const { title } = this;
+    if (title === undefined) return this.firstText.read();
     const { value } = this.inputBox;
     // The cursor may have been inside the title.
     let start = 0;
-    while (start < this.title.length && value[start] === this.title[start]) start++;
-    const end = start + Math.max(0, value.length - this.title.length);
-    const hasTitle = value.slice(0, start) + value.slice(end) === this.title;
+    while (start < title.length && value[start] === title[start]) start++;
+    const end = start + Math.max(0, value.length - title.length);
+    const hasTitle = value.slice(0, start) + value.slice(end) === title;
     return this.isTitleSelected && !hasTitle ? value : value.slice(start, end);
   }
 }

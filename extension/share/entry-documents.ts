@@ -70,8 +70,7 @@ export class EntryDocuments implements vscode.Disposable {
   /** Finds the document in which the user is already editing an entry. */
   async findEdit(root: string, id: string): Promise<EntryDocument | undefined> {
     const edits = (await this.store.list()).filter((saved) => saved.root === root && saved.original?.id === id);
-    // An unused one may have outlasted its window, and would show an outdated text.
-    for (const { file } of edits) await this.removeIfUnused(file);
+    // An unused one may have outlasted its window, and would show an outdated text. Or another window has it open.
     return edits.find((edit) => hasOwnText(edit, edit.text) || listTabs(edit.file).length > 0);
   }
 

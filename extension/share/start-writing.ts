@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { HubError } from '../../core/base/errors';
-import { TYPING_PAUSE_MS } from '../common/text-prompt';
+import { TYPING_PAUSE_MS } from '../common/early-text';
 import type { EarlyTyping } from './early-typing';
 
 /** VS Code rejects an edit if the user has typed since it was computed. */

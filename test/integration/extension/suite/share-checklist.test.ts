@@ -253,9 +253,11 @@ story('capturing and sharing entries', () => {
       const listed = vscode.window.activeTextEditor?.document.getText();
       return listed?.includes('ctxHub.searchSelection') === true && listed;
     });
-    for (const command of ['searchSelection', 'shareEntry']) {
-      const [, key] = new RegExp(`"key": ("[^"]+"),\\s*"command": "ctxHub\\.${command}"`).exec(text) ?? [];
-      assert.equal(text.split(`"key": ${key?.slice(0, -1) ?? ''}`).length, 2, key);
+    for (const command of ['searchSelection', 'share']) {
+      const [, key = ''] = new RegExp(`"key": "([^"]+)",\\s*"command": "ctxHub\\.${command}"`).exec(text) ?? [];
+      const bindings = text.split(`"key": "${key}`).slice(1);
+      const commands = bindings.map((binding) => /"command": "(.+?)"/.exec(binding)?.[1]);
+      assert.deepEqual([...new Set(commands)], [`ctxHub.${command}`], key);
     }
   });
 });

@@ -36,7 +36,11 @@ story('the life of a decision', function () {
   }
 
   const entryRow = ({ page }: Driver, title: string): Locator =>
-    page.locator(`.sidebar .monaco-list-row[aria-label^="decision from"][aria-label*="${title}"]`).first();
+    page
+      .locator(`.sidebar .monaco-list-row[aria-label^="decision from"][aria-label*="${title}"]`, {
+        hasNotText: 'Replaced',
+      })
+      .first();
   const diffLine = ({ page }: Driver, side: 'original' | 'modified', text: RegExp): Locator =>
     page.locator(`.monaco-diff-editor:visible .editor.${side} .view-line`, { hasText: text }).first();
 

@@ -132,6 +132,13 @@ story("Share and an entry's own document", function () {
     await ada.palette('Close All Editors', 'View');
     await ada.newEntry(TITLE);
     await ada.writesIn('New Decision.md');
+    // Outside the document, the shortcut may be meant for another entry.
+    await ada.palette('Focus on Feed View');
+    await ada.page.locator('.sidebar .monaco-list:focus').waitFor();
+    await ada.page.keyboard.press('Shift+Alt+S');
+    await ada.page.locator('.quick-input-list .focused', { hasText: 'This Document' }).waitFor();
+    for (const key of ['Escape', 'Control+1']) await ada.page.keyboard.press(key);
+    await ada.writesIn('New Decision.md');
     await ada.page.keyboard.press('Shift+Alt+S');
     await ada.toasts(`Shared as #3: ${TITLE}`).waitFor();
     // The feed holds new entries back until its reader opens a file.
@@ -176,7 +183,7 @@ story("Share and an entry's own document", function () {
     await ada.dialog('has changed in its file since you opened it').waitFor();
     await ada.page.keyboard.press('Enter');
     const diff = ada.page.locator('.monaco-diff-editor:visible');
-    for (const text of [/forty\sseconds/, /retry\sonce/])
+    for (const text of [/forty\sseconds/, /Then\sretry/])
       await diff.locator('.view-line', { hasText: text }).first().waitFor();
     await ada.screenshot('share-document-changed');
     assert.doesNotMatch(readDecisions(), /retry once/);
@@ -209,25 +216,41 @@ story("Share and an entry's own document", function () {
     assert.equal(readDecisions(), before);
   });
 
-  it('only offers the entry at the cursor, and starts an entry about selected code', async () => {
+  it('only offers the entry at the cursor, also from a section that was typed into it, and starts an entry about selected code', async () => {
     const count = logOf(hub).length;
     await output(team.ada, 'add', 'learning', 'Bounces arrive late', '-m', 'Some take a day.');
     await ada.openFile('LEARNINGS.md');
     await line(/Some\stake\sa\sday/).click();
+    await ada.page.keyboard.press('End');
+    await ada.page.keyboard.insertText('\n\n## Remedy\n\nWait before you count.');
     await ada.page.keyboard.press('Shift+Alt+S');
     await ada.page.locator('.quick-input-list .focused', { hasText: /This Learning.*Bounces arrive late/ }).waitFor();
     await ada.screenshotThemes('share-picker');
     assert.equal(logOf(hub).length, count);
     await ada.page.keyboard.press('Enter');
-    await until('it is shared', () => logOf(hub).at(-1)?.content.startsWith('Bounces arrive late'), 60_000);
+    await ada.clickDialog('Join and Share');
+    await until('it is shared', () => /^Bounces[^]*Wait before/.test(logOf(hub).at(-1)?.content ?? ''), 60_000);
     await ada.openFile('mail.go');
     await ada.page.keyboard.press('Control+A');
     await ada.newEntry('Convention');
+    // No key may reach the selected code on the way to the next prompt.
+    await ada.page.keyboard.type('Name packages after their job', { delay: 10 });
     await lastPrompt(ada).getByText('The selected code goes with it: mail.go, line 1.').waitFor();
-    await ada.page.keyboard.insertText('Name packages after their job');
     await continueInEditor(ada);
     await ada.page.keyboard.press('Shift+Alt+S');
     await until('it is shared', () => logOf(hub).at(-1)?.type === 'convention', 60_000);
     assert.match(logOf(hub).at(-1)?.content ?? '', /^Name packages after their job\n[^]*```go\npackage mail\n```/);
+    await ada.openFile('mail.go');
+    await ada.page.keyboard.press('Control+A');
+    await ada.newEntry('Learning');
+    await ada.page.keyboard.type('Short names are easier to read\nNobody finds the long ones.', { delay: 30 });
+    await lastPrompt(ada).waitFor();
+    await ada.page.keyboard.press('Enter');
+    await until('it is shared', () => logOf(hub).at(-1)?.type === 'learning', 60_000);
+    assert.match(
+      logOf(hub).at(-1)?.content ?? '',
+      /^Short names are easier to read\n\n\S+ Nobody finds the long ones\./,
+    );
+    assert.equal(fs.readFileSync(path.join(team.ada.dir, 'mail.go'), 'utf8'), 'package mail\n');
   });
 });

@@ -260,7 +260,7 @@ story("What's New", function () {
     const row = window.row('Answer the auditors').and(window.page.locator('[aria-label*="from shop"]'));
     await row.waitFor();
     await window.contextMenu(row, 'Done');
-    await window.row('Closed · Answer the auditors').waitFor();
+    await window.row('Done · Answer the auditors').waitFor();
     assert.match(shop.read('TASKS.md'), /- \[x] Answer the auditors/);
     assert.match(
       await output(kiosk, 'feed'),

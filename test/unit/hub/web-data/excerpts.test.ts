@@ -28,6 +28,17 @@ describe("an entry's excerpts", () => {
     });
   });
 
+  it('sum a text with sections up by its decision, or else by its first words, and never run sections together', () => {
+    const [first, second] = ['### Options\n\n- An array\n\n```sh\n# no heading\n```', '### Rollout\n\nStaging first.'];
+    for (const [body, expected] of [
+      [`Shifting is slow.\n\n${first}\n\n### Decision\n\nUse a queue.\n\n${second}`, 'Use a queue.'],
+      [`Shifting is slow.\n\n${first}`, 'Shifting is slow.'],
+      [`**Context**: Shifting is slow.\n\n${second}`, 'Shifting is slow.'],
+      [`${second}\n\n${first}`, 'Staging first.'],
+    ] as const)
+      assert.equal(extractSummary(`Pick\n\n${body}`), expected);
+  });
+
   it('show only the text of a reference link', () => {
     assert.equal(extractSummary('Pick\n\nSee [the bench][b] and rows[0][1].'), 'See the bench and rows[0][1].');
   });

@@ -1,0 +1,96 @@
+/** Carries the keys that were meant for a prompt over from the one that was still open before it. */
+
+import * as vscode from 'vscode';
+
+/** Setting the text would overwrite a key that is on its way from the window, so that waits for a pause. */
+export const TYPING_PAUSE_MS = 300;
+
+/** Closes the previous prompt, and returns what was typed into it after it was answered. */
+export type TakeEarlyText = () => Promise<string>;
+
+/** The text of an input box, which starts with the early text even before the box shows that. */
+export class EarlyText {
+  readonly arrived: Promise<void> | undefined;
+  private unshownText = '';
+  private isEdited = false;
+  private pauseTimer: NodeJS.Timeout | undefined;
+  private readonly listener: vscode.Disposable;
+
+  /** Create it once the box is open. */
+  constructor(
+    private readonly inputBox: vscode.InputBox,
+    take: TakeEarlyText | undefined,
+    private readonly onChange: (text: string) => void,
+  ) {
+    this.listener = inputBox.onDidChangeValue(() => {
+      this.isEdited = true;
+      this.changed();
+    });
+    this.arrived = take?.().then((text) => {
+      this.unshownText = text;
+      this.changed();
+    });
+  }
+
+  read(): string {
+    // The box's first text starts out selected, so any typing replaces it.
+    const isReplaced = !this.isEdited && this.unshownText !== '';
+    return this.unshownText + (isReplaced ? '' : this.inputBox.value);
+  }
+
+  /** Leaves the box alone from now on. */
+  close(): void {
+    clearTimeout(this.pauseTimer);
+    this.listener.dispose();
+  }
+
+  private changed(): void {
+    this.onChange(this.read());
+    clearTimeout(this.pauseTimer);
+    this.pauseTimer = setTimeout(() => this.show(), TYPING_PAUSE_MS);
+  }
+
+  private show(): void {
+    if (this.unshownText === '') return;
+    const text = this.read();
+    this.unshownText = '';
+    this.inputBox.value = text;
+    this.inputBox.valueSelection = [text.length, text.length];
+  }
+}
+
+/**
+ * Shows a list that stays open until the next prompt replaces it. If it closed first, the next keys would go to the
+ * editor, and overwrite the code that is selected.
+ * @param next gets the item. It either opens a prompt and takes the early text, or takes that at once to close the list.
+ * @returns undefined if the user canceled
+ */
+export async function pickAndContinue<Item extends vscode.QuickPickItem>(
+  items: readonly Item[],
+  labels: Pick<vscode.QuickPick<Item>, 'title' | 'placeholder'>,
+  next: (item: Item, takeEarlyText: TakeEarlyText) => unknown,
+): Promise<unknown> {
+  const quickPick = vscode.window.createQuickPick<Item>();
+  // A page that is still loading takes the focus.
+  Object.assign(quickPick, labels, { items, ignoreFocusOut: true });
+  // The window reports the last keys before it reports that the list is closed.
+  const closed = new Promise<undefined>((resolve) => quickPick.onDidHide(() => resolve(undefined)));
+  const accepted = new Promise<{ readonly item: Item; readonly filter: string }>((resolve) =>
+    quickPick.onDidAccept(() => {
+      const [item] = quickPick.selectedItems;
+      if (item !== undefined) resolve({ item, filter: quickPick.value });
+    }),
+  );
+  quickPick.show();
+  try {
+    const answer = await Promise.race([accepted, closed]);
+    if (answer === undefined) return undefined;
+    return await next(answer.item, async () => {
+      quickPick.hide();
+      await closed;
+      return quickPick.value.slice(answer.filter.length);
+    });
+  } finally {
+    quickPick.dispose();
+  }
+}
