@@ -72,6 +72,9 @@ const quote = ({ title }: ProjectItem): string => `"${toSingleLine(title)}"`;
 const lacksNewestVersion = ({ newerVersion, hasUnsharedEdit }: ProjectItem): boolean =>
   newerVersion !== undefined && !hasUnsharedEdit;
 
+/** A clone that never received the retracted version has no hash of it, so there only Git shows this. */
+const isRevertedToRetracted = ({ newerVersion }: ProjectItem): boolean => newerVersion?.revertedTo === 'retracted';
+
 /** Returns the last text that counts and the drafts that follow it, if a change to any of them may be sent. */
 async function readTextsSinceCounted(loaded: LoadedProject, { versions }: ProjectItem): Promise<readonly string[]> {
   const texts = await SharedTexts.load(loaded.getFolder(), versions);
@@ -133,7 +136,7 @@ export async function planWholeText(
     return { ...toStep(item), refusal: { code: 'bad_data', problem: blocker } };
   const step = sendText(item);
   if (state !== 'retracted' && step.version?.id === versions.at(-1)?.id) return step;
-  if (isWithheldText(item, await loaded.readVersions())) {
+  if (isRevertedToRetracted(item) || isWithheldText(item, await loaded.readVersions())) {
     const advice = `Remove what had to be erased, and then share the ${isRuleEntryId(item.id) ? 'rule' : 'entry'} again.`;
     return { ...toStep(item), refusal: { code: 'invalid', problem: 'This text was retracted.', advice } };
   }
@@ -186,7 +189,7 @@ export async function planOwnChange(
   // The change has undone one that readers never got.
   if (sendingStep.version?.id === versions.at(-1)?.id) return step;
   const knownVersions = recognizeUnseenVersion(item, after.content, await loaded.readUnseenIds());
-  if (wasRetracted(knownVersions, sha256Hex(after.content)))
+  if (isRevertedToRetracted(item) || wasRetracted(knownVersions, sha256Hex(after.content)))
     return { ...step, held: `This text of ${quote(item)} was retracted, so this change wasn't shared.` };
   if (state === 'shared' || state === 'pending') return sendingStep;
 

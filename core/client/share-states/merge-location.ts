@@ -115,6 +115,13 @@ export class MergeLocator {
     return newestIndex !== -1 && newestIndex < texts.findLastIndex(isFileText);
   }
 
+  /** Lists the texts that this branch has committed since it last had the newest version, if it ever had that. */
+  async listTextsAfterNewest(item: ItemFacts): Promise<ReadonlySet<string>> {
+    const texts = (await this.history.listTexts(item, [])) ?? [];
+    const newestIndex = texts.findIndex(this.createMatchers(item).isNewest);
+    return new Set(newestIndex === -1 ? [] : texts.slice(0, newestIndex));
+  }
+
   /** Whether this branch had the file's text before it had any version that readers can see. */
   async precedesReadableVersions(item: ItemFacts & { readonly content: string }): Promise<boolean> {
     const { isNewest, isOlder } = this.createMatchers(item);

@@ -182,6 +182,7 @@ export class StateResolver {
     if (!isOlderVersion && (await this.hasUnseenBase(item))) return { match: 'withheld', isBasedOnNewest: false };
     if (!isOlderVersion && (await this.isUnseenFirstVersion({ ...item, content })))
       return { match: 'older', isBasedOnNewest: false, revertedTo: 'retracted' };
+    if (!isOlderVersion && (await this.hasRetractedBase(item))) return { match: 'withheld', isBasedOnNewest: false };
     const mayBeReviewed = !isOlderVersion && this.texts.getDraft(versions.at(-1)) === undefined;
     const isBasedOnNewest =
       (await this.comparer.isBasedOnNewest(item, isOlderVersion)) ||
@@ -205,6 +206,17 @@ export class StateResolver {
     if (first === undefined) return false;
     const isUnseen = isPlaceholder(first) || this.comparer.unseenIds.has(first.supersedes ?? '');
     return isUnseen && this.locator.precedesReadableVersions(item);
+  }
+
+  /** Whether this branch has gone back from the newest version to retracted text, which an edit may then repeat. */
+  private async hasRetractedBase(item: ItemFacts): Promise<boolean> {
+    const { unseenIds } = this.comparer;
+    if (unseenIds.size === 0 && !item.versions.some(({ redacted }) => redacted === true)) return false;
+    for (const content of await this.locator.listTextsAfterNewest(item)) {
+      if (wasRetracted(recognizeUnseenVersion(item, content, unseenIds), sha256Hex(content))) return true;
+      if (await this.isUnseenFirstVersion({ ...item, content })) return true;
+    }
+    return false;
   }
 
   /**
