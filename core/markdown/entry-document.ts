@@ -25,6 +25,7 @@ import type { Draft } from './model';
 import { nestBody } from './nest-body';
 import { hasHeadingEntries } from './parse';
 import { escapeTitle, unescapeTitle } from './render';
+import { separateStatus } from './separate-status';
 
 /** The text of an entry that is being started. */
 export type NewText = Pick<Draft, 'type' | 'title' | 'fields' | 'body' | 'isWholeText'>;
@@ -152,6 +153,6 @@ export function fromEntryDocument(type: EntryType, entryText: string, documentTe
   // `replaceEntry` knows the ID of an entry that has no comment, and checks this one.
   const addedId = entry.id === undefined && document.id !== undefined ? renderIdComment(document.id) : '';
   const head = joinParagraphs(prefix + document.title + entry.suffix, addedId);
-  const body = nestBody(document.body, datedLevel ?? entry.heading.level);
+  const body = separateStatus(nestBody(document.body, datedLevel ?? entry.heading.level), entry.body);
   return body === '' ? head : head + entry.gap + body;
 }

@@ -5,10 +5,17 @@ import { detectLineEnding } from './insert';
 import type { EntryTail } from './loose-sections';
 import type { Splice } from './model';
 import { nestBody } from './nest-body';
+import { separateStatus } from './separate-status';
 
 /** Moves the sections' headings below the entry's level, with their subheadings. */
-export function joinSections(text: string, { level, sections }: Pick<EntryTail, 'level' | 'sections'>): Splice {
-  const span = { start: sections[0]?.heading.start ?? 0, end: sections.at(-1)?.end ?? 0 };
-  const sectionText = text.slice(span.start, span.end);
-  return { span, text: nestBody(toLf(sectionText), level).replaceAll('\n', detectLineEnding(sectionText)) };
+export function joinSections(text: string, { level, bodyStart, sections }: EntryTail): Splice {
+  const { start = bodyStart } = sections[0]?.heading ?? {};
+  const end = sections.at(-1)?.end ?? start;
+  const oldBody = text.slice(bodyStart, start);
+  const sectionText = text.slice(start, end);
+  const nestedText = nestBody(toLf(sectionText), level).replaceAll('\n', detectLineEnding(sectionText));
+  const body = separateStatus(oldBody + nestedText, oldBody);
+  return body.startsWith(oldBody)
+    ? { span: { start, end }, text: body.slice(oldBody.length) }
+    : { span: { start: bodyStart, end }, text: body };
 }

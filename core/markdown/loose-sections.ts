@@ -9,7 +9,7 @@ import { getTypeInfo } from '../entry/entry-types';
 import type { Span } from '../text/fields';
 import { findDate } from './dates';
 import { findContentEnd, findSeparator, isSeparator, subtractBlocks } from './entry-bounds';
-import { type EntryHeading, findEntryHeadings } from './entry-headings';
+import { type EntryHeading, findEntryHeadings, hasBracketedDate } from './entry-headings';
 import type { ContextDocument, ContextEntry } from './model';
 import {
   filterWithinSpan,
@@ -20,6 +20,7 @@ import {
   type Outline,
 } from './outline';
 import { findHeadingEntryId, hasHeadingEntries } from './parse';
+import type { SplitOffTitle } from './section-notes';
 
 export interface LooseSection {
   readonly title: string;
@@ -34,16 +35,18 @@ export interface LooseSection {
 export interface EntryTail {
   /** The level of the entry's heading. */
   readonly level: number;
+  /** The end of the entry's heading. */
+  readonly bodyStart: number;
   readonly sections: readonly LooseSection[];
-  /** An entry that looks like one more section, but has fields of its own. */
-  readonly undatedEntry: ContextEntry | undefined;
+  /** What looks like one more section, but may be meant to stand alone. */
+  readonly splitOff: (SplitOffTitle & { readonly entry?: ContextEntry }) | undefined;
 }
 
 /** Nothing can be nested below a heading of this level. */
 const MAX_LEVEL = 6;
 
 /** Matches a heading that is meant to start an entry, or a group of entries. */
-const OWN_HEADING = /^(?:\[?\d{4}-\d|\[YYYY|group:)/i;
+const OWN_HEADING = /^(?:\[\d{4}-\d|\d{4}-\d\d?-\d|\[YYYY|group:)/i;
 
 function startsWithDate(title: string): boolean {
   const date = findDate(title);
@@ -78,8 +81,21 @@ function standsAlone(text: string, heading: HeadingBlock, end: number, outline: 
   );
 }
 
-/** @returns the sections between two entries that belong to the first, and whether they reach the second */
-function readSections(text: string, own: EntryHeading, next: EntryHeading | undefined, outline: Outline) {
+interface TextBetweenEntries {
+  /** Those that belong to the first entry. */
+  readonly sections: readonly Omit<LooseSection, 'entries'>[];
+  /** Whether nothing but the sections comes before the second entry. */
+  readonly reachesNext: boolean;
+  /** The title of text that follows the sections, and belongs to no entry. */
+  readonly unreadTitle?: string | undefined;
+}
+
+function readSections(
+  text: string,
+  own: EntryHeading,
+  next: EntryHeading | undefined,
+  outline: Outline,
+): TextBetweenEntries {
   const limit = next?.heading.start ?? text.length;
   const headings = filterWithinSpan(outline.headings, { start: own.end, end: limit }).filter(
     ({ level }) => level <= own.heading.level,
@@ -91,10 +107,12 @@ function readSections(text: string, own: EntryHeading, next: EntryHeading | unde
     // Its heading groups the entries below it, or joining it would swallow them.
     const groupLevel = separator === undefined ? heading.level : own.heading.level;
     const isGroup = range.end === limit && next !== undefined && next.heading.level > groupLevel;
-    if (standsAlone(text, heading, range.end, outline)) return { sections, reachesNext: false };
-    if (isGroup) return { sections, reachesNext: separator === undefined };
+    const title = getHeadingText(text, heading);
     const end = findContentEnd(text, heading.end, separator ?? range.end);
-    sections.push({ title: getHeadingText(text, heading), heading, end });
+    const unreadTitle = end > heading.end && !isInside(heading.start, outline.managedRegions) ? title : undefined;
+    if (standsAlone(text, heading, range.end, outline)) return { sections, reachesNext: false, unreadTitle };
+    if (isGroup) return { sections, reachesNext: separator === undefined, unreadTitle };
+    sections.push({ title, heading, end });
     if (separator !== undefined) return { sections, reachesNext: false };
   }
   return { sections, reachesNext: true };
@@ -120,6 +138,23 @@ function continuesFields(earlierPositions: readonly number[], entry: ContextEntr
   return !hasOnlyStatus && positions.every((position) => position > lastPosition);
 }
 
+/**
+ * Says why the next entry may have been typed as a section.
+ * @param isMarked whether the first entry has a date or an ID
+ */
+function findSplitCause(
+  text: string,
+  own: EntryHeading,
+  next: EntryHeading,
+  isMarked: boolean,
+): SplitOffTitle['cause'] {
+  if (next.writtenDate === undefined) return isMarked ? 'fields' : undefined;
+  const [ownTitle, nextTitle] = [getHeadingText(text, own.heading), getHeadingText(text, next.heading)];
+  // ctx puts an entry's date in brackets, but some files have a style of their own.
+  const hasBareDate = (title: string): boolean => startsWithDate(title) && !hasBracketedDate(title);
+  return hasBareDate(nextTitle) && !hasBareDate(ownTitle) ? 'date' : undefined;
+}
+
 function readTail(
   text: string,
   entries: readonly ContextEntry[],
@@ -130,24 +165,41 @@ function readTail(
   const own = getAt(entryHeadings, index);
   const isUndated = (position: number): boolean =>
     position < entries.length && getAt(entryHeadings, position).writtenDate === undefined;
-  const parts = [getAt(entries, index)];
+  const entry = getAt(entries, index);
+  // Among headings that have neither a date nor an ID, no section stands out.
+  const isMarked = own.writtenDate !== undefined || entry.id !== undefined;
+  const canJoin = isMarked && own.heading.level < MAX_LEVEL;
+  const parts = [entry];
   let nextIndex = index + 1;
-  while (isUndated(nextIndex) && continuesFields(parts.flatMap(listFieldPositions), getAt(entries, nextIndex), text))
+  while (
+    canJoin &&
+    isUndated(nextIndex) &&
+    continuesFields(parts.flatMap(listFieldPositions), getAt(entries, nextIndex), text)
+  )
     parts.push(getAt(entries, nextIndex++));
-  const { sections, reachesNext } = readSections(text, own, entryHeadings[nextIndex], outline);
-  const hasText = sections.some(({ heading, end }) => end > heading.end);
+  const [next, nextEntry] = [entryHeadings[nextIndex], entries[nextIndex]];
+  const { sections, reachesNext, unreadTitle } = readSections(text, own, next, outline);
+  const firstWithText = sections.find(({ heading, end }) => end > heading.end);
+  const findSplitOff = (): EntryTail['splitOff'] => {
+    const title = (canJoin ? undefined : firstWithText?.title) ?? unreadTitle;
+    if (title !== undefined) return { text: title };
+    if (!reachesNext || next === undefined || nextEntry === undefined) return undefined;
+    const cause = findSplitCause(text, own, next, isMarked);
+    return cause && { text: getHeadingText(text, next.heading), cause, entry: nextEntry };
+  };
   const addEntries = (section: Omit<LooseSection, 'entries'>): LooseSection => ({
     ...section,
     entries: parts.filter(({ span }) => section.heading.start <= span.start && span.start < section.end),
   });
   return {
     level: own.heading.level,
-    sections: hasText ? sections.map(addEntries) : [],
-    undatedEntry: reachesNext && isUndated(nextIndex) ? entries[nextIndex] : undefined,
+    bodyStart: own.heading.end,
+    sections: canJoin && firstWithText !== undefined ? sections.map(addEntries) : [],
+    splitOff: findSplitOff(),
   };
 }
 
-/** Leaves out the entries that have no tail, and those with undated headings, among which no section stands out. */
+/** Leaves out the entries that have no tail. */
 export function findEntryTails(
   { type, entries }: ContextDocument,
   text: string,
@@ -157,13 +209,13 @@ export function findEntryTails(
   const entryHeadings = hasHeadingEntries(type) ? findEntryHeadings(text, type, outline) : [];
   for (const [index, own] of entryHeadings.entries()) {
     const entry = entries[index];
-    if (entry === undefined || own.writtenDate === undefined || own.heading.level === MAX_LEVEL) continue;
+    if (entry === undefined) continue;
     const gap = { start: entry.span.end, end: own.end };
     const gapBlocks = filterWithinSpan(outline.blocks, gap).filter(isComment);
     const isClosed = subtractBlocks(text, gap, gapBlocks).some((part) => listLines(text, part).some(isSeparator));
     if (isClosed || entry.footer !== undefined) continue;
     const tail = readTail(text, entries, entryHeadings, index, outline);
-    if (tail.sections.length > 0 || tail.undatedEntry !== undefined) tails.set(entry, tail);
+    if (tail.sections.length > 0 || tail.splitOff !== undefined) tails.set(entry, tail);
   }
   return tails;
 }

@@ -11,6 +11,7 @@ import type { Draft, Splice } from './model';
 import { buildOutline, getHeadingText, isInside, type Outline } from './outline';
 import { hasHeadingEntries } from './parse';
 import { escapeTitle } from './render';
+import { separateStatus } from './separate-status';
 
 /** The level of the headings that ctx gives to entries. */
 const ENTRY_LEVEL = 2;
@@ -97,6 +98,6 @@ export const nestBody = (body: string, entryLevel = ENTRY_LEVEL): string =>
 export function nestDraft(draft: Draft): Draft {
   if (!hasHeadingEntries(draft.type)) return draft;
   const fields = Object.entries(draft.fields).map(([name, value]) => [name, nestBody(value)] as const);
-  const body = nestBody(draft.body ?? '');
+  const body = separateStatus(nestBody(draft.body ?? ''));
   return { ...draft, body: body === '' ? undefined : body, fields: Object.fromEntries(fields) };
 }

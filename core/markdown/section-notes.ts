@@ -15,6 +15,13 @@ export interface LeftOutSections {
   readonly text: string;
 }
 
+/** The heading of text that follows an entry like a section, but that ctx doesn't offer to join. */
+export interface SplitOffTitle {
+  readonly text: string;
+  /** What makes the text an entry of its own. Undefined if it is part of no entry. */
+  readonly cause?: 'fields' | 'date' | undefined;
+}
+
 const MAX_NAMED_SECTIONS = 3;
 
 /** Says how to fix one section or several by hand. */
@@ -43,6 +50,11 @@ export const formatSectionAdvice = ({ titles, file, line, level }: LeftOutSectio
 export const formatLeftOutNotice = (entryTitle: string, sections: LeftOutSections): string =>
   `${describeLeftOutSections(entryTitle, sections)} ${formatSectionAdvice(sections)}`;
 
-export const describeSplitOffEntry = (entryTitle: string, splitOffTitle: string): string =>
-  `"${toSingleLine(splitOffTitle)}" has an entry's fields, so it is an entry of its own, and not a section of ` +
-  `"${toSingleLine(entryTitle)}". To make it a section, move its heading down a level, and share again.`;
+export function describeSplitOffEntry(entryTitle: string, { text, cause }: SplitOffTitle): string {
+  const [name, entryName] = [text, entryTitle].map((title) => `"${toSingleLine(title)}"`);
+  const advice = 'To make it a section, move its heading down a level, and share again.';
+  if (cause === undefined)
+    return `${name} isn't part of ${entryName}, so readers don't get it. ${advice} To leave it out, add a "---" line above it.`;
+  const reason = cause === 'date' ? 'starts with a date' : "has an entry's fields";
+  return `${name} ${reason}, so it is an entry of its own, and not a section of ${entryName}. ${advice}`;
+}

@@ -10,6 +10,7 @@ import type { ContextEntry, TaskState } from './model';
 import { moveHeadingsDown } from './nest-body';
 import { hasHeadingEntries } from './parse';
 import { removeOldTitleCopy } from './replace-entry';
+import { separateStatus } from './separate-status';
 
 export interface Correction {
   readonly oldText: string;
@@ -60,11 +61,12 @@ function reparse({ source, entry }: EntryInText, text: string): EntryInText {
   return { source: newSource, entry: newEntry };
 }
 
-/** Keeps a heading or a rule in the corrected text from ending the entry. */
+/** Keeps a heading or a rule in the corrected text from ending the entry, and a section from changing its stage. */
 function keepTogether({ source: { text }, entry: { type, span } }: EntryInText, markdown: string): string {
   const [heading, marker] = /^(#+).*/.exec(markdown) ?? [];
   if (!hasHeadingEntries(type) || heading === undefined || marker === undefined) return markdown;
-  const nested = heading + moveHeadingsDown(markdown.slice(heading.length), marker.length);
+  const body = moveHeadingsDown(markdown.slice(heading.length), marker.length);
+  const nested = heading + separateStatus(body, text.slice(span.start, span.end).replace(/.*/, ''));
   const closed = closeEntry(type, nested, text.slice(0, span.start), text.slice(span.end));
   return nested + closed.slice(nested.length).replaceAll('\n', detectLineEnding(text));
 }

@@ -25,7 +25,8 @@ export async function writeJoinedEntry(
     if (match === undefined || tail === undefined) throw createChangedError(file);
     const fileText = match.source.text;
     const splice = joinSections(fileText, tail);
-    const [entryText, sectionText] = [match.entry.span, splice.span].map(({ start, end }) =>
+    const sectionSpan = { start: tail.sections[0]?.heading.start ?? 0, end: splice.span.end };
+    const [entryText, sectionText] = [match.entry.span, sectionSpan].map(({ start, end }) =>
       fileText.slice(start, end),
     );
     if (entryText !== location?.text || sectionText !== text) throw createChangedError(file);

@@ -3,15 +3,14 @@
 import { createLineCounter } from '../../base/blocks';
 import { type EntryTail, findEntryTails } from '../../markdown/loose-sections';
 import type { ContextEntry } from '../../markdown/model';
-import type { LeftOutSections } from '../../markdown/section-notes';
+import type { LeftOutSections, SplitOffTitle } from '../../markdown/section-notes';
 import type { VersionIndex } from '../outbox/entry-versions';
 import type { ContextFile } from '../project/context-file';
 import { getLocalId, type LocalEntry } from '../project/local-entries';
 
 export interface LeftOutText {
   readonly leftOutSections?: LeftOutSections | undefined;
-  /** The title of a new entry that follows it like a section, but has an entry's fields. */
-  readonly splitOffTitle?: string | undefined;
+  readonly splitOffTitle?: SplitOffTitle | undefined;
   /** Set if the entry is only one of another entry's `leftOutSections`. It is never shared by itself. */
   readonly ownerId?: string | undefined;
 }
@@ -54,14 +53,14 @@ export function findUnsharedTail(
 ): LocatedTail | undefined {
   const tail = getFileTails(source).tails.get(entry);
   if (tail === undefined) return undefined;
-  const { sections, undatedEntry } = tail;
+  const { sections, splitOff } = tail;
   const isShared = (other: Parameters<typeof getLocalId>[0]): boolean => versions.has(getLocalId(other, project));
   const sharedIndex = sections.findIndex(({ title, entries }) =>
     [...entries, { type: entry.type, title, id: undefined, date: undefined }].some(isShared),
   );
-  if (sharedIndex !== -1) return { ...tail, sections: sections.slice(0, sharedIndex), undatedEntry: undefined };
-  const isMeantAsEntry = undatedEntry !== undefined && (undatedEntry.id !== undefined || isShared(undatedEntry));
-  return isMeantAsEntry ? { ...tail, undatedEntry: undefined } : tail;
+  if (sharedIndex !== -1) return { ...tail, sections: sections.slice(0, sharedIndex), splitOff: undefined };
+  const isMeantAsEntry = splitOff?.entry !== undefined && (splitOff.entry.id !== undefined || isShared(splitOff.entry));
+  return isMeantAsEntry ? { ...tail, splitOff: undefined } : tail;
 }
 
 function findOwnerId({ entry, source }: EntryInFile, project: string, versions: VersionIndex): string | undefined {
@@ -75,12 +74,12 @@ function findOwnerId({ entry, source }: EntryInFile, project: string, versions: 
 export function findLeftOutText(localEntry: EntryInFile, project: string, versions: VersionIndex): LeftOutText {
   const ownerId = findOwnerId(localEntry, project, versions);
   if (ownerId !== undefined) return { ownerId };
-  const { level = 0, line = 0, sections = [], undatedEntry } = findUnsharedTail(localEntry, project, versions) ?? {};
+  const { level = 0, line = 0, sections = [], splitOff } = findUnsharedTail(localEntry, project, versions) ?? {};
   const { file, text } = localEntry.source;
   const start = sections[0]?.heading.start;
   const titles = sections.map(({ title }) => title);
   return {
-    ...(undatedEntry !== undefined && { splitOffTitle: undatedEntry.title }),
+    ...(splitOff !== undefined && { splitOffTitle: { text: splitOff.text, cause: splitOff.cause } }),
     ...(start !== undefined && {
       leftOutSections: {
         titles,

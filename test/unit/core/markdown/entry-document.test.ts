@@ -126,6 +126,63 @@ describe("an entry's document", () => {
     assert.equal(readAdded(document, { status: '', context: '' }), 'Title\n\nProse.\n\n### Rollout\n\nSoon.');
   });
 
+  describe('with text below its status', () => {
+    const readStage = (content: string): string => getDeclaredStage({ type: 'decision', content });
+    const append = (body: string, text: string): string =>
+      findEntry(editDocument(`${HEAD}\n\n${body}`, (document) => `${document}\n${text}`)).content;
+
+    it('keeps the stage that the status gives it, in a new entry and in an edit', () => {
+      const statuses = { Accepted: 'current', Proposed: 'proposed', 'Superseded by 12': 'obsolete' };
+      for (const text of [
+        '## Rejected\n\nA cron job.',
+        '## Rollout\n\nStaging first. Deprecated later.',
+        '## Rollout\n\n1. Staging: done',
+        '## Rollout\n\n- [x] Staging',
+        '## Rejected\n\nCron.\n\n## Option A\n\n**Status**: Rejected\n\n## Option B\n\nA queue.',
+        '## Rejected\n\nCron.\n\n## Rollout\n\n**Status**: Done',
+        'Staging first. Deprecated later.',
+        'Rejected: a cron job.',
+        '1. Staging: done',
+      ])
+        for (const [status, stage] of Object.entries(statuses))
+          for (const body of [`Why.\n\n**Status**: ${status}`, `**Status**: ${status}`])
+            for (const content of [append(body, text), readAdded(`# Title\n\n${body}\n\n${text}`)]) {
+              assert.equal(readStage(content), stage, content);
+              assert.ok(content.includes(text.replaceAll('## ', '### ')), content);
+            }
+    });
+
+    it('moves the status down with its history, and only if that text could be misread', () => {
+      const status = '**Status**: Proposed\n\n- 2026-01-01: Proposed\n- 2026-02-01: Accepted';
+      assert.equal(append(`Why.\n\n${status}`, '## Rejected'), `Title\n\nWhy.\n\n### Rejected\n\n${status}`);
+      assert.equal(append(`Why.\n\n${status}`, '## Cost'), `Title\n\nWhy.\n\n${status}\n\n### Cost`);
+      assert.equal(append(status, '## Rejected'), `Title\n\n${status}\n\n**Details**:\n\n### Rejected`);
+    });
+
+    it('leaves a status history, and what the status already had, where it is', () => {
+      const body = 'Why.\n\n**Status**: Accepted';
+      for (const text of [
+        'Superseded by the queue.',
+        'Deprecated',
+        'Update 2027-01-01: deprecated',
+        '| Date | Status |\n|---|---|\n| 2027-01-01 | Deprecated |',
+        '### History\n\n- 2027-01-01: Deprecated',
+      ])
+        assert.equal(append(body, text), `Title\n\n${body}\n\n${text}`);
+      const oldBody = `${body}\n\nToo slow. Deprecated now.`;
+      assert.equal(append(oldBody, '**Context**: Slow.'), `Title\n\n${oldBody}\n\n**Context**: Slow.`);
+      assert.equal(readStage(append(oldBody, '## Rollout\n\nDone.')), 'obsolete');
+    });
+
+    it('keeps the stage in a correction', () => {
+      const source = parseText('decision', `${HEAD}\n\nWhy.\n\n**Status**: Accepted\n\n### Cost\n\nLow.\n`);
+      const [entry] = source.document.entries;
+      assert.ok(entry);
+      const correction = { oldText: 'Low.', newText: 'Low.\n\n## Rejected\n\nCron.' };
+      assert.equal(readStage(updateEntry({ source, entry }, { fields: {}, correction }).entry.content), 'current');
+    });
+  });
+
   /** `@` is the title, and `%` the body. */
   const STYLES: readonly (readonly [name: string, file: string, marker?: string, retitledFile?: string])[] = [
     ['an ID comment', `# D\n\n## [${DATE}] @\n\n${ID}\n\n%\n\n---\n\n${OLDER}\n`],

@@ -7,6 +7,7 @@ import { type EntryTail, findEntryTails } from '../../../../core/markdown/loose-
 
 const ENTRY = '## [2026-01-02] Queue emails\n\nCheckout waited.\n\n';
 const NEXT = '## [2026-01-01] Use UTC\n\nIt has no summer time.\n';
+const UNDATED_ENTRY = '## Queue emails\n\n<!-- ctx:id=queue -->\n\n**Context**: Slow.\n\n';
 const FILE = `# Decisions\n\n${ENTRY}`;
 
 function listTails(text: string): EntryTail[] {
@@ -32,6 +33,8 @@ describe('the sections that follow an entry', () => {
     ['with code', FILE, '## A\n\n```sh\n# x\n---\n```', '### A\n\n```sh\n# x\n---\n```', `\n\n${NEXT}`],
     ['with a rule', FILE, '## A\n\nx\n\n---\n\ny\n\n## B\n\nz', '### A\n\nx\n\n---\n\ny\n\n### B\n\nz', `\n\n${NEXT}`],
     ["in an entry's own file", `\uFEFF${ENTRY}`, '## Rollout\n\nStaging.', '### Rollout\n\nStaging.', '\n'],
+    ['below an undated entry with an ID', UNDATED_ENTRY, '## A\n\nx', '### A\n\nx', '\n'],
+    ['if a heading resembles a date', FILE, '## 2027-28 plan\n\nx', '### 2027-28 plan\n\nx', '\n'],
     ['below a level 1 entry', ENTRY.slice(1), '# Rollout\n\nStaging.', '## Rollout\n\nStaging.', '\n'],
     ['below a level 3 entry', `## Mail\n\n#${ENTRY}`, '## A\n\nx', '#### A\n\nx', `\n\n---\n\n#${NEXT}`],
   ];
@@ -51,6 +54,16 @@ describe('the sections that follow an entry', () => {
         assert.deepEqual(otherContents, listContents(text).slice(1));
       }
     });
+
+  it('are joined above the status, if readers would take them for a part of it', () => {
+    for (const lineEnding of ['\n', '\r\n']) {
+      const build = (middle: string): string => `${FILE}${middle}\n\n---\n\n${NEXT}`.replaceAll('\n', lineEnding);
+      const text = build('**Status**: Accepted\n\n## Rejected\n\nCron.');
+      const [tail] = listTails(text);
+      assert.ok(tail);
+      assert.equal(applySplice(text, joinSections(text, tail)), build('### Rejected\n\nCron.\n\n**Status**: Accepted'));
+    }
+  });
 
   it("include one that was typed above the entry's own fields, which the parser takes for an entry", () => {
     for (const [head, rest] of [
