@@ -67,8 +67,10 @@ function parseEntryFile(type: EntryType, bytes: Buffer, report: (message: string
     throw new HubError('bad_data', `Line ${getLine(conflict.start)}: Unresolved merge conflict.`);
   const problems = findHiddenTextProblems(document, text, outline);
   const problem = problems.find(({ code }) => code !== 'loose-section');
-  // Nobody can be asked about a section, so its entry is published without it. Most could be an entry that lost its date.
+  // Nobody can be asked about a section, so its entry is published without it.
   const sections = problems.filter(({ code }) => code === 'loose-section').slice(0, MAX_REPORTED_SECTIONS);
+  // Ignored text may be an entry whose heading was damaged, and mustn't count as deleted. So if the file has any, the
+  // sections go to `report`. Otherwise, as when each is about the file, no entry is hidden, and they go to `note`.
   const reportSection = sections.length > 0 && findUnparsedText(document, text, outline).length > 0 ? report : note;
   for (const { span, message } of sections) reportSection(`Line ${getLine(span.start)}: ${message}`);
   if (problem !== undefined) report(`Line ${getLineNumberAt(text, problem.span.start)}: ${problem.message}`);
