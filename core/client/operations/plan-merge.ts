@@ -10,7 +10,6 @@ import { JOB_TOOL } from '../../entry/stage';
 import { isBehindDefaultBranch } from '../../git/default-branch';
 import { REMOVED_STATUS } from '../../lifecycle/verdicts';
 import { sha256Hex } from '../../machine/files/sha256';
-import { formatLeftOutNotice } from '../../markdown/section-notes';
 import { setStatusField } from '../../text/edit';
 import { buildVersion } from '../outbox/build-version';
 import { wasRetracted } from '../outbox/share-ledger';
@@ -26,10 +25,11 @@ import {
 } from '../share-states/project-states';
 import { SharedTexts } from '../share-states/shared-texts';
 import { isCommittedAfter } from '../share-states/version-base';
+import { toBulkStep } from './bulk-step';
 import type { Change, ImportEvidence, Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 import { planPromotions } from './plan-promotion';
-import { requireWholeEntry, toSendingStep, toVersionStep } from './share-rules';
+import { toVersionStep } from './share-rules';
 
 export interface MergePlan extends Plan {
   /** What won't be shared and needs a person's attention. */
@@ -129,10 +129,8 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
     )
       continue;
     const version = await planVersion(item);
-    const step = version && requireWholeEntry(item, { ...toSendingStep(item, version), awaitedId: item.awaitedId });
-    // A section below an entry that readers already have holds nothing back, so it mustn't fail every later job.
-    if (step?.leftOutSections !== undefined && version?.id === item.versions.at(-1)?.id)
-      sectionNotices.push(formatLeftOutNotice(item.title, step.leftOutSections));
+    const step = version && toBulkStep(item, version);
+    if (step?.held !== undefined) sectionNotices.push(step.held);
     else if (step !== undefined) steps.push(step);
     else if (needsAttention(item)) skippedItems.push(item);
     else if (item.versions.length === 0) leftOutItems.push(item);

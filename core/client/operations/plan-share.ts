@@ -14,16 +14,10 @@ import { buildVersion } from '../outbox/build-version';
 import { viewOutbox } from '../outbox/outbox-view';
 import type { ProjectItem } from '../share-states/project-item';
 import { isNewAndCurrent, type ProjectStates } from '../share-states/project-states';
+import { toBulkStep } from './bulk-step';
 import type { Change, Plan, Policy, Step } from './change';
 import type { LoadedProject } from './loaded-project';
-import {
-  type ItemWithText,
-  planOwnChange,
-  planWholeText,
-  requireWholeEntry,
-  toSendingStep,
-  toVersionStep,
-} from './share-rules';
+import { type ItemWithText, planOwnChange, planWholeText, requireWholeEntry, toVersionStep } from './share-rules';
 import { listReplacedIds, listRetirements, type Replacement } from './superseded-entries';
 
 /** A rule without a file sends its deletion. */
@@ -171,10 +165,7 @@ export async function planEditShare(
   const retirements = candidates.filter(({ awaitedId = '', newerVersion }) => newIds.has(awaitedId) && !newerVersion);
   const items = [...edits, ...additions, ...retirements];
   const steps: Step[] = [];
-  for (const item of items) {
-    const step = toSendingStep(item, buildVersion(await addText(item), new Date()));
-    steps.push(requireWholeEntry(item, { ...step, awaitedId: item.awaitedId }));
-  }
+  for (const item of items) steps.push(toBulkStep(item, buildVersion(await addText(item), new Date())));
   const sentIds = new Set(items.map(({ id }) => id));
   const leftOutItems = candidates.filter(
     ({ id, state }) => kinds !== undefined && state === 'local' && !sentIds.has(id),

@@ -156,13 +156,31 @@ describe('local changes to shared entries (needs Git)', () => {
       const { stdout } = succeeded(await shop.ctx(['status', '--json']));
       assert.match(stdout, /"left_out_sections":\[\{"id":"Kafka",.*"sections":\["Notes"\]/);
       assert.match(succeeded(await shop.ctx(['share'])).stdout, /1 edit is not shared/);
-      assert.equal((await shop.ctx(['share', '--changed'])).code, 65);
-      // The CI job has nothing to hold back.
-      assert.match(succeeded(await shop.ctx(['share', '--merged'])).stderr, /isn't part of/);
+      // A bulk share has nothing to hold back.
+      for (const args of [['--changed'], ['--type', 'decision'], ['--merged']]) {
+        const result = succeeded(await shop.ctx(['share', ...args]));
+        assert.match(result.stderr, /isn't part of/);
+        assert.doesNotMatch(result.stdout, /Shared as/);
+      }
+      const byId = await shop.ctx(['share', '--id', 'Kafka']);
+      assert.deepEqual([byId.code, byId.stdout], [65, '']);
       // A verdict sends only itself, so it goes through.
       assert.match(succeeded(await shop.ctx(['review', 'confirm', 'Kafka'])).stderr, /The section "Notes"/);
       edit(shop, 'DECISIONS.md', '## Notes', '---\n\n## Notes');
       assert.match(await status(shop), /: up to date$/m);
+    });
+
+    it("names it even if it can't be joined", async () => {
+      const dated = '## [2026-01-02] Kafka\n\nIt is best.';
+      for (const [entry, section, notice] of [
+        [dated, '## 2027-01-15 rollout', /"2027-01-15 rollout" starts with a date, so it is an entry of its own/],
+        [dated, '## 15 January 2027: rollout', /"15 January 2027: rollout" isn't part of "Kafka"/],
+        ['## Kafka\n\n**Context**: Slow.', '## Rollout', /"Rollout" isn't part of "Kafka"/],
+      ] as const) {
+        fs.writeFileSync(shop.file('DECISIONS.md'), `# Decisions\n\n${entry}\n\n${section}\n\nStaging first.\n`);
+        const [, id = ''] = /(h1-\w+).*Kafka/.exec(succeeded(await shop.ctx(['list', '--local'])).stdout) ?? [];
+        assert.match(succeeded(await shop.ctx(['share', '--id', id])).stderr, notice);
+      }
     });
 
     it("keeps it an entry of its own if it has an entry's fields, and says so, or if it was shared", async () => {

@@ -143,6 +143,11 @@ describe('writing in a terminal (needs a pseudoterminal)', () => {
     const editing = start(['edit', 'queue', '--share'], replacingEditor('Delays', 'Waits'));
     succeeded(await answer(editing, [/"Costs" isn't.*Join it/s, 'y\r']));
     assert.match(getNewest(), /Waits.*### Costs/s);
+
+    // The entry's own text is unchanged, and the section is below its status.
+    type('None.\n\n**Status**: Accepted', '## Rejected\n\nA cron job.');
+    succeeded(await answer(start(['share', '--changed']), [/"Rejected" isn't.*Join it/s, 'y\r']));
+    assert.match(getNewest(), /### Rejected\n\nA cron job\.\n\n\*\*Status\*\*: Accepted$/);
   });
 
   it('offers to share an edit, and asks before deleting and retiring', async () => {
