@@ -261,7 +261,9 @@ const toNames = (items: readonly ProjectItem[]): object[] => items.map(({ id, ty
  */
 export function changesToJson(
   items: readonly ProjectItem[],
-  sentItems: readonly ProjectItem[] = items.filter(({ hasUnsharedEdit }) => hasUnsharedEdit),
+  sentItems: readonly ProjectItem[] = items.filter(
+    ({ hasUnsharedEdit, leftOutSections }) => hasUnsharedEdit && leftOutSections === undefined,
+  ),
 ): object {
   const otherItems = items.filter(({ hasUnsharedEdit }) => !hasUnsharedEdit);
   const behind = otherItems.filter(({ state, newerVersion }) => newerVersion !== undefined && state !== 'diverged');

@@ -181,9 +181,11 @@ function explainLeftOut(items: readonly ProjectItem[], io: ProgramIo): void {
 }
 
 function previewHeldEntries({ steps }: Plan, io: ProgramIo): void {
-  for (const { refusal, leftOutSections } of steps)
-    if (refusal !== undefined && leftOutSections !== undefined)
-      io.stderr(`Would hold back an entry: ${sanitizeLine(toError(refusal).message)}\n`);
+  for (const { refusal, held, leftOutSections } of steps) {
+    if (leftOutSections === undefined) continue;
+    if (refusal !== undefined) io.stderr(`Would hold back an entry: ${sanitizeLine(toError(refusal).message)}\n`);
+    if (held !== undefined) createNoticePrinter(io)(held);
+  }
 }
 
 /**
@@ -213,7 +215,8 @@ async function sendEdits(context: ShareContext, kinds: readonly EntryKind[] | un
   const entryList = `${formatEntryList(sentItems.map(toEditRow)).join('\n')}\n`;
   const reportedItems = states.items.filter(({ versions }) => kinds === undefined || versions.length > 0);
   const jsonFields = { changes: changesToJson(reportedItems, sentItems) };
-  const shouldSend = flags.dryRun !== true && editsPlan.items.length > 0;
+  const hasEdits = sentItems.length > 0 || plan.steps.some(({ refusal }) => refusal !== undefined);
+  const shouldSend = flags.dryRun !== true && hasEdits;
   if (!shouldSend) {
     const emptyMessage = `No ${kinds?.map((kind) => `${kind}s`).join(' or ') ?? 'changes'} to share\n`;
     const text = sentItems.length === 0 ? emptyMessage : `Would share:\n${entryList}`;
@@ -225,7 +228,7 @@ async function sendEdits(context: ShareContext, kinds: readonly EntryKind[] | un
       : !plan.steps.some((step) => step.id === id);
   printSkipped({ conflicts: states.conflicts, items: states.items.filter(isSkippedChange) }, io);
   explainLeftOut(leftOutItems, io);
-  if (flags.dryRun === true) previewHeldEntries(plan, io);
+  if (!shouldSend) previewHeldEntries(plan, io);
   describeHiddenEntries(states).forEach(createNoticePrinter(io));
   if (!shouldSend && flags.dryRun !== true && (await viewOutbox(context.folder).count()) > 0)
     await trySync(checkout.paths.root, io);

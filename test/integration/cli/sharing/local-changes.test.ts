@@ -162,6 +162,11 @@ describe('local changes to shared entries (needs Git)', () => {
         assert.match(result.stderr, /isn't part of/);
         assert.doesNotMatch(result.stdout, /Shared as/);
       }
+      assert.match(stdout, /"changed":\[\]/);
+      const preview = succeeded(await shop.ctx(['share', '--changed', '--dry-run', '--json']));
+      assert.match(preview.stdout, /"changed":\[\]/);
+      assert.match(preview.stderr, /isn't part of/);
+      assert.match(await publishChanged(shop), /^No changes to share/);
       const byId = await shop.ctx(['share', '--id', 'Kafka']);
       assert.deepEqual([byId.code, byId.stdout], [65, '']);
       // A verdict sends only itself, so it goes through.
