@@ -58,6 +58,7 @@ const RULES: readonly Rule[] = [
   { folder: 'extension/language', packages: /^(node:|vscode$|vscode-languageclient|vscode-languageserver|uuid$)/ },
   { folder: 'extension/feed', packages: /^(node:|vscode$|marked$)/ },
   { folder: 'extension/rules', packages: /^(node:|vscode$|marked$|vscode-languageserver$)/ },
+  { folder: 'extension/share', packages: /^(node:|vscode$|uuid$|zod$)/ },
   { folder: 'extension', packages: /^(node:|vscode$|vscode-languageclient|vscode-languageserver|uuid$)/ },
 ];
 

@@ -122,8 +122,7 @@ story("Share and an entry's own document", function () {
     assert.equal(await ada.page.evaluate('clicks'), 0);
     await ada.page.reload();
     await ada.ready();
-    await line(/queuectl\sdrain/).waitFor();
-    await ada.lens('Share with everyone on the hub').waitFor();
+    await ada.viewRow('Feed', TITLE).filter({ hasText: 'unfinished' }).waitFor();
     assert.deepEqual([readDecisions(), logOf(hub).length], before);
     assert.deepEqual(filesWith(team.ada.dir, 'staging warehouse'), []);
   });
@@ -131,6 +130,7 @@ story("Share and an entry's own document", function () {
   it('offers the unfinished document again, shares it whole with the shortcut, and then deletes it', async () => {
     await ada.palette('Close All Editors', 'View');
     await ada.newEntry(TITLE);
+    await line(/queuectl\sdrain/).waitFor();
     await ada.writesIn('New Decision.md');
     // Outside the document, the shortcut may be meant for another entry.
     await ada.palette('Focus on Feed View');

@@ -301,6 +301,7 @@ story('the first share', function () {
     await shop.clickDialog('Stop');
     await shop.status(/stopped/);
     await shop.newEntry('Learning');
+    await shop.page.locator('.quick-input-widget:visible', { hasText: 'Enter a title' }).waitFor();
     assert.equal(await shop.input.inputValue(), '');
     await shareEntry(shop, 'Hubs can stop', 'This one has.');
     await shop.clickToast('queued until the hub is back', 'Start Hub');
