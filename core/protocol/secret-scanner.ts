@@ -162,6 +162,19 @@ const LOOKUP_KEY_LABEL = new RegExp(
   `(?<![a-z])(?:cache|idempotency|dedupe?|partition|sort|shard|foreign|row|object|lookup|lock|translation|sec-websocket|pub|public)[ _-]?key${ASSIGNMENT}`,
   'i',
 );
+const REQUEST_ID_END = String.raw`(?:${ASSIGNMENT}|\s["']?$)`;
+/** Match the tokens and keys that tell one request from another. Only a UUID counts, because few of the names are sure. */
+const REQUEST_ID_LABELS = [
+  new RegExp(
+    `(?:client[ _-]?request|idempoten(?:cy|ce|t)|dedup(?:e|lication)?|correlation)[ _-]?(?:token|key)${REQUEST_ID_END}`,
+    'i',
+  ),
+  new RegExp(`(?<![\\w-])(?:(?:request|creation|change|lock)[_-]?token|request[_-]?key)${ASSIGNMENT}`, 'i'),
+  // Only as AWS spells it. Vault's `client_token` is a credential, and used to be a UUID.
+  new RegExp(`(?:(?<![\\w-])[Cc]lientToken|[Aa]mzn-[Cc]lient-[Tt]oken|\\baws .* --client-token)${REQUEST_ID_END}`),
+];
+/** A sentence's period or the next parameter's name may follow. */
+const UUID_VALUE = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}(?:\.|&[a-z_.]{1,30})?$/i;
 /** Matches the name of a field that identifies something: `"id"`, `request_id`, `secretName`. */
 const ID_LABEL = new RegExp(
   `(?:(?:^[\\s>]*|[_"'\`?&-])(?:id|uuid|kid|etag|name|ID|NAME)|[a-z](?:Id|ID|Name)|-Id|\\bnonce)${ASSIGNMENT}`,
@@ -220,6 +233,7 @@ function isShortened({ text, offset }: Candidate, fullText: string): boolean {
 /** Whether the text before a value says that it only identifies something. */
 function isIdentifier(text: string, precedingText: string): boolean {
   if (IMAGE_START.test(precedingText)) return true;
+  if (UUID_VALUE.test(text) && REQUEST_ID_LABELS.some((label) => label.test(precedingText))) return true;
   if (LOOKUP_KEY_LABEL.test(precedingText)) return !/secret|private/i.test(precedingText);
   if (PLAIN_KEY_LABEL.test(precedingText)) return !SECRET_MENTION.test(precedingText) && isKeyName(text);
   if (SIP_ID_LABEL.test(precedingText)) return true;

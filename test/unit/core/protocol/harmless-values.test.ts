@@ -126,6 +126,38 @@ const KINDS = {
       `{\\"call_id\\":\\"1\\",\\"token\\":\\"${RANDOM}\\"}`,
     ],
   },
+  "a request's UUID": {
+    harmless: [
+      `{ "SecretId": "db", "ClientRequestToken": "${UUID}" }`,
+      `client_request_token = "${UUID.toUpperCase()}"`,
+      `aws secretsmanager rotate-secret --client-request-token ${UUID}`,
+      `aws ec2 run-instances --client-token "${UUID}"`,
+      `https://ec2.example.org/?Action=RunInstances&ClientToken=${UUID}&Version=2016-11-15`,
+      `<clientToken>${UUID}</clientToken>`,
+      `X-Amzn-Client-Token: ${UUID}`,
+      `The **idempotency token** is ${UUID}.`,
+      ...['RequestToken', 'IdempotencyToken', 'CreationToken', 'ChangeToken', 'LockToken', 'correlation_token'].map(
+        (name) => `${name}: ${UUID}`,
+      ),
+      ...['paymentIdempotencyKey', 'requestKey', 'DEDUPLICATION_KEY'].map((name) => `${name}=${UUID}`),
+    ],
+    secret: [
+      ...['HEROKU_API_KEY', 'token', 'X-Postmark-Server-Token', 'client_secret', 'transactionKey'].map(
+        (name) => `${name}: ${UUID}`,
+      ),
+      // Vault's tokens were UUIDs.
+      ...['client_token', 'VAULT_CLIENT_TOKEN', 'vaultClientToken'].map((name) => `"${name}": "${UUID}"`),
+      ...['oauth_request_token', 'authRequestToken', 'exchangeToken', 'unlockToken', 'API_REQUEST_KEY'].map(
+        (name) => `${name}=${UUID}`,
+      ),
+      `vault-login --client-token ${UUID}`,
+      `ClientRequestToken: ${RANDOM}`,
+      `ClientRequestToken: ${UUID}-${RANDOM}`,
+      `ClientRequestToken=${UUID}&${RANDOM}`,
+      `ClientRequestToken=${UUID}&token=${UUID}`,
+      `{ "ClientRequestToken": "${UUID}", "ApiKey": "${UUID}" }`,
+    ],
+  },
   'a jq filter or a name in code': {
     harmless: [
       "store read signing | jq -r '.items.private_key|@base64d' > signing.pem",
