@@ -14,6 +14,7 @@ const QUERY_TIMEOUT_MS = 3_000;
 const READ_ONLY = '25006';
 const DISK_FULL = '53100';
 const UNIQUE_VIOLATION = '23505';
+const INSUFFICIENT_PRIVILEGE = '42501';
 /**
  * Transient SQLSTATE classes: connection, resource, operator intervention, rollback, and transaction or lock timeouts.
  */
@@ -25,6 +26,9 @@ const ACCESS_DENIED = /^(?:28|3D)/;
 /** Whether the error is a unique constraint violation. */
 export const isUniqueViolation = (error: unknown): boolean =>
   error instanceof DatabaseError && error.code === UNIQUE_VIOLATION;
+
+export const lacksPrivilege = ({ cause }: HubError): boolean =>
+  cause instanceof DatabaseError && cause.code === INSUFFICIENT_PRIVILEGE;
 
 /**
  * Terminates this process's stale connections. A backend that is waiting for a standby doesn't notice when its client

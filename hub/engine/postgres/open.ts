@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { HubError, getErrorMessage } from '../../../core/base/errors';
+import { HubError, getErrorMessage, onHubError } from '../../../core/base/errors';
 import type { DatabaseUrl } from '../../config/database-url';
 import type { LogEngine } from '../log-engine';
 import { openSharedEngine } from '../shared-log/shared-engine';
@@ -10,7 +10,7 @@ import { LogUnreachableError } from '../shared-log/shared-log';
 import { PgConnection } from './connection';
 import { NodeRegistry, type LocalNode } from './node-registry';
 import { PostgresLog } from './postgres-log';
-import { openSchema } from './schema';
+import { addMissingTables, openSchema } from './schema';
 
 export interface PostgresEngineOptions {
   readonly url: DatabaseUrl;
@@ -35,6 +35,9 @@ async function connectFirstTime({ url, localNode, warn, signal }: PostgresEngine
   let hubId = '';
   const initialize = async (connection: PgConnection): Promise<void> => {
     hubId = await openSchema(connection, url.schema, localNode !== undefined);
+    // Until it needs one of them, the hub works without.
+    if (localNode !== undefined)
+      await addMissingTables(connection, url.schema).catch(onHubError(({ message }) => warn(message)));
   };
   for (let attempt = 0; ; attempt++) {
     try {

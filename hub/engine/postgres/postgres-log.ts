@@ -196,7 +196,8 @@ class Statements implements LogStatements {
 
 const READ_CONNECTIONS = 3;
 /** The number of rows written to test for free space, about 300 KiB in total. */
-const PROBE_ROWS = 5_000;
+const PROBE_ROWS = 300;
+const PROBE_ROW_BYTES = 1_000;
 /** The polling interval for new entries. Polling is needed because some proxies don't forward notifications. */
 const POLL_MS = 1_000;
 
@@ -269,10 +270,13 @@ export class PostgresLog implements SharedLog {
   }
 
   readonly tryWriting = async (): Promise<void> => {
-    const probeTable = `${this.schema}."trial of ${this.nodes.id}"`;
-    // A multi-statement query is one transaction, so an error leaves nothing behind.
-    const createQuery = `create table ${probeTable} as select n, md5(n::text) from generate_series(1, ${PROBE_ROWS}) n`;
-    await this.readPool.read((connection) => connection.run(`${createQuery}; drop table ${probeTable}`));
+    // The exception undoes the insert, so no reader sees these rows. A table of their own would need a privilege.
+    const probeQuery = `do $$ begin
+      insert into ${this.schema}.entries (${ENTRY_COLUMNS})
+        select -n, '', n::text, '', '', repeat(' ', ${PROBE_ROW_BYTES}) from generate_series(1, ${PROBE_ROWS}) n;
+      raise sqlstate 'CTX01';
+    exception when sqlstate 'CTX01' then null; end $$`;
+    await this.readPool.read((connection) => connection.run(probeQuery));
   };
 
   readonly onWake = (listener: () => void): void => void (this.wakeListener = listener);

@@ -1,26 +1,35 @@
 /** The PostgreSQL tables. Each hub has its own schema, which is created on first start. */
 
 import { randomUUID } from 'node:crypto';
-import { HubError } from '../../../core/base/errors';
+import { HubError, onHubError } from '../../../core/base/errors';
 import { sha256 } from '../../../core/machine/files/sha256';
 import { computeEmptyLogDigest } from '../../../core/protocol/log-line';
 import { COMMAND_VERSION } from '../../state/commands';
 import type { LogLine } from '../../state/hub-state';
 import { concatLines } from '../../store/log-reader';
 import { type ClientChange, ENDED_SESSIONS_ID } from '../shared-log/shared-log';
-import type { PgConnection } from './connection';
+import { lacksPrivilege, type PgConnection } from './connection';
 
 const FORMAT = 1;
+
+/** Earlier versions take every row of `clients` for a client or a user, so other rows have their own tables. */
+export const EXTRA_TABLES = ['erased_lines', 'ended_sessions', 'shared_items'] as const;
+
+/** Serializes hubs that create tables at the same time. */
+const buildLockSql = (schema: string): string => `select pg_advisory_xact_lock(hashtext('${schema}'))`;
+
+const buildExtraTableSql = (schema: string, table: string): string =>
+  `create table if not exists ${schema}.${table} (like ${schema}.clients including all)`;
 
 /**
  * Builds the DDL. The `line` column has type text because it must hold the exact bytes defined in
  * docs/reference/protocol/entries.md#line. A jsonb column would reorder the fields.
+ * @param hasSchema PostgreSQL checks the privilege to create something even if it exists
  */
-const buildSchemaSql = (schema: string, hubId: string): string => `
+const buildSchemaSql = (schema: string, hubId: string, hasSchema: boolean): string => `
   begin;
--- Serialize concurrent first starts.
-  select pg_advisory_xact_lock(hashtext('${schema}'));
-  create schema if not exists ${schema};
+  ${buildLockSql(schema)};
+  ${hasSchema ? '' : `create schema if not exists ${schema};`}
   create table if not exists ${schema}.hub (
     one bool primary key default true check (one),
     format int not null, id text not null, sequence bigint not null, digest text not null, clients bigint not null,
@@ -35,6 +44,7 @@ const buildSchemaSql = (schema: string, hubId: string): string => `
   create index if not exists clients_version on ${schema}.clients (version);
   create table if not exists ${schema}.nodes (
     id text primary key, version text not null, command_version int not null, address text, seen timestamptz not null);
+  ${EXTRA_TABLES.map((table) => buildExtraTableSql(schema, table)).join(';')};
   insert into ${schema}.hub (format, id, sequence, digest, clients, command_version)
     values (${FORMAT}, '${hubId}', 0, '${computeEmptyLogDigest(hubId, sha256)}', 0, 1) on conflict do nothing;
   commit`;
@@ -52,7 +62,8 @@ export async function hasTable(connection: PgConnection, table: string): Promise
 export async function openSchema(connection: PgConnection, schema: string, canCreate: boolean): Promise<string> {
   if (!(await hasTable(connection, `${schema}.hub`))) {
     if (!canCreate) throw new HubError('config', `No hub found in schema ${schema}. Check the database URL.`);
-    await connection.run(buildSchemaSql(schema, randomUUID()));
+    const schemas = await connection.query('select where to_regnamespace($1) is not null', [schema]);
+    await connection.run(buildSchemaSql(schema, randomUUID(), schemas.length > 0));
   }
   const [hub] = await connection.query<{ format: number; id: string; commands: number }>(
     `select format, id, command_version as commands from ${schema}.hub`,
@@ -66,10 +77,29 @@ export async function openSchema(connection: PgConnection, schema: string, canCr
   throw new HubError('unsupported_version', message);
 }
 
-// Conversion from the client table to rows.
+/**
+ * Earlier versions created an extra table only when they first needed it.
+ * @throws HubError if a table is missing, and can't be created
+ */
+export async function addMissingTables(
+  connection: PgConnection,
+  schema: string,
+  tables: readonly string[] = EXTRA_TABLES,
+): Promise<void> {
+  for (const table of tables) {
+    if (await hasTable(connection, `${schema}.${table}`)) continue;
+    await connection.run(`${buildLockSql(schema)}; ${buildExtraTableSql(schema, table)}`).catch(
+      onHubError((error) => {
+        if (!lacksPrivilege(error)) throw error;
+        const problem = `The table ${schema}.${table} is missing, and the database user may not create it.`;
+        const advice = `Run "grant create on schema ${schema} to <user>", and restart the hub. You can then revoke it again.`;
+        throw new HubError(error.code, problem, { advice, cause: error });
+      }),
+    );
+  }
+}
 
-/** Earlier versions take every row of `clients` for a client or a user, so other rows get a table when there are any. */
-export const EXTRA_TABLES = ['erased_lines', 'ended_sessions', 'shared_items'] as const;
+// Conversion from the client table to rows.
 
 function chooseTable({ id, record }: ClientChange): 'clients' | (typeof EXTRA_TABLES)[number] {
   if (id === ENDED_SESSIONS_ID) return 'ended_sessions';
@@ -97,8 +127,7 @@ export async function prepareClientChanges(
     from moved, json_array_elements(${parameters.changes}::json) as change where change->>'table' = '${table}'
     on conflict (id) do update set version = excluded.version, record = excluded.record)`;
   const extraTables = EXTRA_TABLES.filter((table) => changes.some((change) => chooseTable(change) === table));
-  for (const table of extraTables)
-    await connection.run(`create table if not exists ${schema}.${table} (like ${schema}.clients including all)`);
+  await addMissingTables(connection, schema, extraTables);
   return ['clients', ...extraTables].map(put).join(', ');
 }
 

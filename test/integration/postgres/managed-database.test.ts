@@ -1,6 +1,6 @@
 /**
- * Tests a typical corporate PostgreSQL setup: TLS with a private certificate authority (CA), a lock timeout, and hidden
- * settings.
+ * Tests a typical corporate PostgreSQL setup: TLS with a private certificate authority (CA), a lock timeout, hidden
+ * settings, and a user with few privileges.
  */
 
 import assert from 'node:assert/strict';
@@ -8,11 +8,15 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { Client } from 'pg';
 import { openSession } from '../../../core/client/transport/hub-session';
+import { parseDatabaseUrl } from '../../../hub/config/database-url';
+import { NodeRegistry } from '../../../hub/engine/postgres/node-registry';
+import { PostgresLog } from '../../../hub/engine/postgres/postgres-log';
 import { makeAuthority, makePair, type Authority } from '../../support/certificates';
-import { published } from '../../support/hub-log';
+import { hubCommand, published } from '../../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { removeTempDirs, start as startProcess, tempDir, until, userEnv } from '../../support/processes';
+import { succeeded } from '../../support/projects';
 
 describe('managed PostgreSQL (not run where there is none: install the package postgresql)', () => {
   let server: PostgresServer;
@@ -90,5 +94,53 @@ describe('managed PostgreSQL (not run where there is none: install the package p
     assert.ok(result !== undefined && 'sequence' in result, JSON.stringify(result));
     await session.close();
     await hub.stop();
+  });
+
+  /** Creates a user who may create tables in one schema, and nothing else. */
+  async function createUser(name: string): Promise<string> {
+    await server.ask(`create role ${name} login; create schema ${name}; grant usage, create on schema ${name} to ${name};
+      revoke temporary on database postgres from public`);
+    return server.url(name).replace('ctx@', `${name}@`);
+  }
+  const startAs = (url: string): Promise<HubProcess> =>
+    startHub({ env: { CTX_HUB_ENGINE: 'postgres', CTX_HUB_ENGINE_URL: url } });
+
+  it('needs no CREATE privilege once its tables exist', async () => {
+    const url = await createUser('limited');
+    await (await startAs(url)).stop();
+    await server.ask(`revoke create on schema limited from limited; reassign owned by limited to ctx;
+      grant select, insert, update on all tables in schema limited to limited; grant delete on limited.nodes to limited`);
+    const hub = await startAs(url);
+    const { token } = await registerClient(hub, 'alpha');
+    const session = await openSession({ address: hub.address, token });
+    await session.publish([
+      { ...published('e-1'), content: 'Our largest customer is leaving at the end of the year.' },
+    ]);
+    await session.close();
+    succeeded(await hubCommand(hub.dataDir, 'redact', 'alpha/e-1'));
+    succeeded(await hubCommand(hub.dataDir, 'prepare-rollback'));
+    await hub.stop();
+    for (const table of ['erased_lines', 'shared_items'])
+      assert.notDeepEqual(await server.ask(`table limited.${table}`), [], table);
+
+    // This is how a hub finds out that a full database has space again.
+    const entries = await server.ask('table limited.entries');
+    const log = new PostgresLog(parseDatabaseUrl(url), '', new NodeRegistry('limited', undefined));
+    await log.tryWriting().finally(log.close);
+    assert.deepEqual(await server.ask('table limited.entries'), entries);
+  });
+
+  it('adds the tables that an earlier version left out, or says how to', async () => {
+    const url = await createUser('upgraded');
+    await (await startAs(url)).stop();
+    await server.ask('drop table upgraded.shared_items; revoke create on schema upgraded from upgraded');
+    const hub = await startAs(url);
+    const advice = /grant create on schema upgraded to/;
+    assert.match(hub.process.stdout() + hub.process.stderr(), advice);
+    assert.match((await hubCommand(hub.dataDir, 'prepare-rollback')).stderr, advice);
+    await hub.stop();
+    await server.ask('grant create on schema upgraded to upgraded');
+    await (await startAs(url)).stop();
+    assert.deepEqual(await server.ask('table upgraded.shared_items'), []);
   });
 });
