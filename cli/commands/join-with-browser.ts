@@ -18,21 +18,42 @@ export interface BrowserFlags {
   readonly input: boolean;
 }
 
-async function showBrowser(request: BrowserRequest, flags: BrowserFlags, io: ProgramIo): Promise<void> {
-  const { url, redirectUri, acceptPasted, signal } = request;
-  const isOpened = flags.browser && hasDesktop(io.env) && (await openLink(url, io.env));
-  io.stderr(`\n${isOpened ? "If your browser doesn't open, go to" : 'Open this address in a browser'}:\n\n${url}\n\n`);
-  if (!flags.input) return;
-  io.stderr(
-    "If the browser is on another machine, it ends at a page that can't be loaded. Paste that page's address here.\n",
-  );
+async function readPastedAddresses(
+  getRequest: () => BrowserRequest,
+  io: ProgramIo,
+  signal: AbortSignal,
+): Promise<void> {
   for await (const line of readInputLines(signal)) {
-    if (acceptPasted(line)) return;
-    if (line.trim() !== '')
+    const { redirectUri, acceptPasted } = getRequest();
+    if (!acceptPasted(line) && line.trim() !== '')
       io.stderr(
         `That isn't where this sign-in ended. Copy the whole address, which starts with ${redirectUri}, and paste it again.\n`,
       );
   }
+}
+
+/** A sign-in may need the browser twice, but standard input can be read only once: until `signal` is aborted. */
+function createBrowserPrompt(
+  flags: BrowserFlags,
+  io: ProgramIo,
+  signal: AbortSignal,
+): (request: BrowserRequest) => Promise<void> {
+  let latestRequest: BrowserRequest;
+  let reading: Promise<void> | undefined;
+  return async (request) => {
+    latestRequest = request;
+    const { url } = request;
+    const isOpened = flags.browser && hasDesktop(io.env) && (await openLink(url, io.env));
+    io.stderr(
+      `\n${isOpened ? "If your browser doesn't open, go to" : 'Open this address in a browser'}:\n\n${url}\n\n`,
+    );
+    if (!flags.input) return;
+    io.stderr(
+      "If the browser is on another machine, it ends at a page that can't be loaded. Paste that page's address here.\n",
+    );
+    reading ??= readPastedAddresses(() => latestRequest, io, signal);
+    await reading;
+  };
 }
 
 export const hasSignIn = async (address: PublicAddress, { signal }: ProgramIo): Promise<boolean> =>
@@ -40,11 +61,12 @@ export const hasSignIn = async (address: PublicAddress, { signal }: ProgramIo): 
 
 export async function joinWithBrowser(address: PublicAddress, flags: BrowserFlags, io: ProgramIo): Promise<JoinedHub> {
   const { env, signal } = io;
+  const finished = new AbortController();
   try {
     const settings = await fetchSignInSettings(address, signal);
     const { issuer } = requireProvider(settings);
     io.stderr(`Signing in to the hub at ${address.addresses.join(', ')} with ${sanitizeLine(issuer)}\n`);
-    const options = { env, signal, showBrowser: (request: BrowserRequest) => showBrowser(request, flags, io) };
+    const options = { env, signal, showBrowser: createBrowserPrompt(flags, io, finished.signal) };
     const hub = await signInWithBrowser(address, settings, options);
     if (hub.sign_in !== undefined && hub.sign_in.refresh_token === undefined) {
       const expiry = formatUtcTime(hub.sign_in.expires_at);
@@ -53,5 +75,7 @@ export async function joinWithBrowser(address: PublicAddress, flags: BrowserFlag
     return hub;
   } catch (error) {
     throw signal.aborted ? new HubError('unauthenticated', 'The sign-in was canceled.') : error;
+  } finally {
+    finished.abort();
   }
 }

@@ -4,6 +4,7 @@ import * as openid from 'openid-client';
 import { HubError } from '../../core/base/errors';
 import { getScopeParameters } from '../../core/client/setup/browser-sign-in';
 import { describeProviderError, discoverProvider, fetchFromProvider } from '../../core/machine/openid-provider';
+import { isInvalidGrant, requestTokens } from '../../core/machine/token-request';
 import type { ProviderSettings } from '../../core/protocol/sign-in';
 import { sanitizeLine } from '../common/output';
 import {
@@ -42,11 +43,12 @@ function checkClocks(providerDate: string | null, hubOffsetMs: number): CheckRes
 }
 
 /** Redeems a made-up code. A provider rejects an unknown client before it looks at the code. */
-async function checkClientId(provider: openid.Configuration, { client_id }: ProviderSettings, redirect_uri: string) {
+async function checkClientId(provider: openid.Configuration, settings: ProviderSettings, redirect_uri: string) {
+  const { client_id } = settings;
   const parameters = { code: 'ctx-doctor', code_verifier: openid.randomPKCECodeVerifier(), redirect_uri };
-  const rejection: unknown = await openid
-    .genericGrantRequest(provider, 'authorization_code', parameters)
-    .catch((error: unknown) => error);
+  const rejection: unknown = await requestTokens(provider.serverMetadata(), settings, (client) =>
+    openid.genericGrantRequest(client, 'authorization_code', parameters),
+  ).catch((error: unknown) => error);
   const { error: code, status } = Object(rejection) as Record<string, unknown>;
   const reason = describeProviderError(rejection);
   if (code === 'invalid_client' || status === 401) {
@@ -54,7 +56,7 @@ async function checkClientId(provider: openid.Configuration, { client_id }: Prov
       'Check --sso-client-id, and that the client is a native or public app. Google also needs --sso-desktop-secret.';
     return failedResult(`the provider rejects the client ${sanitizeLine(client_id)} (${reason})`, advice, 'config');
   }
-  if (code === 'invalid_grant') return okResult(`the provider knows the client ${sanitizeLine(client_id)}`);
+  if (isInvalidGrant(rejection)) return okResult(`the provider knows the client ${sanitizeLine(client_id)}`);
   return skippedResult(`the provider neither accepts nor rejects the client without a sign-in (${reason})`);
 }
 

@@ -1,6 +1,6 @@
 /** Discovers an OpenID provider, for both the hub and its clients. The library is loaded only when it is needed. */
 
-import type { Configuration, ServerMetadata } from 'openid-client';
+import type { Configuration } from 'openid-client';
 import { getErrorMessage, HubError } from '../base/errors';
 import { escapeLine } from '../entry/untrusted-text';
 import { isLoopbackHost } from '../protocol/hub-address';
@@ -68,21 +68,6 @@ export function selectScopes(
     (scope) => Array.isArray(supportedScopes) && supportedScopes.includes(scope),
   );
   return [...new Set(['openid', 'profile', 'email', ...knownScopes, ...extraScopes])].join(' ');
-}
-
-/** Configures another client at a provider that was already discovered. */
-export async function configureClient(server: ServerMetadata, clientId: string, secret = ''): Promise<Configuration> {
-  const openid = await import('openid-client');
-  // The header is the standard's default, but providers disagree on how a secret is encoded in it.
-  const methods = server.token_endpoint_auth_methods_supported;
-  const acceptsPost = Array.isArray(methods) && methods.includes('client_secret_post');
-  const sendSecret = acceptsPost ? openid.ClientSecretPost : openid.ClientSecretBasic;
-  const authentication = secret === '' ? openid.None() : sendSecret(secret);
-  const configuration = new openid.Configuration(server, clientId, undefined, authentication);
-  configuration[openid.customFetch] = (target, options) => fetchFromProvider(target, options as RequestInit);
-  // oxlint-disable-next-line typescript/no-deprecated -- `fetchFromProvider` allows HTTP only on loopback
-  if (new URL(server.issuer).protocol === 'http:') openid.allowInsecureRequests(configuration);
-  return configuration;
 }
 
 /**

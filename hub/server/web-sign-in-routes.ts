@@ -104,10 +104,7 @@ export class WebSignInRoutes {
           "This link leads to an address that isn't a page of this hub.",
           'Sign in from the hub instead.',
         );
-      const attempt = createAttempt(page, this.context.now());
-      const location = await sso.start(attempt);
-      response.setHeader('set-cookie', this.attemptCookies.add(request.headers, attempt));
-      return location;
+      return this.openAttempt(sso, createAttempt(page, this.context.now()), request, response);
     });
   }
 
@@ -120,10 +117,25 @@ export class WebSignInRoutes {
     return this.runSsoStep(request, response, page, async (sso, remoteAddress) => {
       if (this.callbackLimiter.tryConsume(remoteAddress, 1, performance.now()) > 0)
         throw new HubError('rate_limited', 'There were too many sign-ins from your address. Try again in a minute.');
-      const { cookie } = this.startBrowserSession(await sso.finish(attempt, query, remoteAddress));
+      const result = await sso.finish(attempt, query, remoteAddress);
+      if ('retryWith' in result)
+        return this.openAttempt(sso, createAttempt(page, this.context.now(), result.retryWith), request, response);
+      const { cookie } = this.startBrowserSession(result.machineId);
       response.setHeader('set-cookie', [cookie, ...this.attemptCookies.remove(request.headers, attempt)]);
       return page;
     });
+  }
+
+  /** @returns the address of the provider's sign-in page */
+  private async openAttempt(
+    sso: BrowserSso,
+    attempt: string,
+    request: IncomingMessage,
+    response: ServerResponse,
+  ): Promise<string> {
+    const location = await sso.start(attempt);
+    response.setHeader('set-cookie', this.attemptCookies.add(request.headers, attempt));
+    return location;
   }
 
   /** Redirects to the address that the step returns, or explains its failure with a link back to `page`. */

@@ -5,25 +5,50 @@
  */
 
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
-import type { Configuration } from 'openid-client';
+import type { ServerMetadata } from 'openid-client';
 import { HubError } from '../../core/base/errors';
-import { configureClient, describeProviderError, isSecureUrl, selectScopes } from '../../core/machine/openid-provider';
+import { describeProviderError, isSecureUrl, selectScopes } from '../../core/machine/openid-provider';
+import {
+  configureClient,
+  parseSecretMethod,
+  requestTokens,
+  type SecretMethod,
+  SpentGrantError,
+} from '../../core/machine/token-request';
 import type { SsoConfig, WebClient } from '../config/sso-config';
 import { SIGN_IN_WINDOW_MS } from '../state/identities';
 import { enrollBrowser, listClaimNames } from './person-sign-in';
 import type { SignInContext } from './sign-in-context';
 import { SignInError } from './sign-in-error';
 
-/** @param page where the user goes afterward, which the provider never sees */
-export const createAttempt = (page: string, now: Date): string =>
-  [now.getTime(), randomBytes(16).toString('base64url'), Buffer.from(page).toString('base64url')].join('.');
+/**
+ * @param page where the user goes afterward, which the provider never sees
+ * @param method set if this repeats an attempt whose code was used up by the other method
+ */
+export function createAttempt(page: string, now: Date, method?: SecretMethod): string {
+  const parts = [now.getTime(), randomBytes(16).toString('base64url'), Buffer.from(page).toString('base64url')];
+  return [...parts, ...(method === undefined ? [] : [method])].join('.');
+}
 
-export function parseAttempt(attempt: string): { readonly startedAtMs: number; readonly page: string } {
-  const [time, , page = ''] = attempt.split('.');
-  return { startedAtMs: Number(time), page: Buffer.from(page, 'base64url').toString() };
+interface Attempt {
+  readonly startedAtMs: number;
+  readonly page: string;
+  readonly method: SecretMethod | undefined;
+}
+
+export function parseAttempt(attempt: string): Attempt {
+  const [time, , page = '', method] = attempt.split('.');
+  return {
+    startedAtMs: Number(time),
+    page: Buffer.from(page, 'base64url').toString(),
+    method: parseSecretMethod(method),
+  };
 }
 
 export class BrowserSso {
+  /** How the provider last accepted the client's secret. */
+  private lastMethod: SecretMethod | undefined;
+
   constructor(
     private readonly context: SignInContext,
     private readonly config: SsoConfig,
@@ -39,7 +64,7 @@ export class BrowserSso {
     const { config } = this;
     const { issuer } = config.client;
     const openid = await import('openid-client');
-    const provider = await this.getProvider();
+    const provider = await configureClient(await this.getServer(), { client_id: this.web.clientId });
     const parameters = {
       redirect_uri: this.web.redirectUri,
       scope: selectScopes(provider, listClaimNames(config), config.scopes),
@@ -82,25 +107,40 @@ export class BrowserSso {
 
   /**
    * @param query the provider's response
-   * @returns the new machine's ID
+   * @returns the new machine's ID, or the method for another attempt
    * @throws HubError
    */
-  async finish(attempt: string, query: URLSearchParams, remoteAddress: string): Promise<string> {
+  async finish(
+    attempt: string,
+    query: URLSearchParams,
+    remoteAddress: string,
+  ): Promise<{ readonly machineId: string } | { readonly retryWith: SecretMethod }> {
     this.checkAttempt(attempt, query);
     const { context, config } = this;
     const openid = await import('openid-client');
-    const provider = await this.getProvider();
+    const server = await this.getServer();
+    const { clientId, secret, redirectUri } = this.web;
+    const { method } = parseAttempt(attempt);
+    const client = { client_id: clientId, client_secret: secret, secret_method: method ?? this.lastMethod };
     const nonce = this.derive('nonce', attempt);
-    const { id_token = '' } = await openid
-      .authorizationCodeGrant(provider, new URL(`?${query.toString()}`, this.web.redirectUri), {
-        pkceCodeVerifier: this.derive('verifier', attempt),
-        expectedState: this.derive('state', attempt),
-        expectedNonce: nonce,
-      })
-      .catch((error: unknown) => {
-        throw this.describeFailure(error);
-      });
-    return enrollBrowser(context, config, { idToken: id_token, nonce, clientId: this.web.clientId }, remoteAddress);
+    const checks = {
+      pkceCodeVerifier: this.derive('verifier', attempt),
+      expectedState: this.derive('state', attempt),
+      expectedNonce: nonce,
+    };
+    let idToken: string;
+    try {
+      const result = await requestTokens(server, client, (provider) =>
+        openid.authorizationCodeGrant(provider, new URL(`?${query.toString()}`, redirectUri), checks),
+      );
+      this.lastMethod = result.method;
+      idToken = result.tokens.id_token ?? '';
+    } catch (error) {
+      if (!(error instanceof SpentGrantError)) throw this.describeFailure(error);
+      if (method !== undefined) throw this.describeFailure(error.cause);
+      return { retryWith: error.method };
+    }
+    return { machineId: await enrollBrowser(context, config, { idToken, nonce, clientId }, remoteAddress) };
   }
 
   private describeFailure(error: unknown): SignInError {
@@ -119,9 +159,9 @@ export class BrowserSso {
   }
 
   /** @throws HubError */
-  private async getProvider(): Promise<Configuration> {
+  private async getServer(): Promise<ServerMetadata> {
     const { issuer, client_id } = this.config.client;
-    const { clientId, secret } = this.web;
+    const { clientId } = this.web;
     const server = (await this.context.keys.getProvider(issuer)).serverMetadata();
     // Each user would have two accounts, and removing one would leave the other.
     if (clientId !== client_id && String(server.subject_types_supported) === 'pairwise') {
@@ -129,7 +169,7 @@ export class BrowserSso {
         advice: `Ask the hub's operator to remove --sso-web-client-id, and to add the web UI's redirect address and secret to the client ${client_id}.`,
       });
     }
-    return configureClient(server, clientId, secret);
+    return server;
   }
 
   private derive(purpose: 'state' | 'nonce' | 'verifier', attempt: string): string {

@@ -3,12 +3,18 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { readJoinedHubs, updateKnownHubs } from '../../core/client/state/joined-hubs';
+import { DEFAULT_REDIRECT_URI } from '../../core/protocol/sign-in';
 import { parseSsoConfig, type SsoFlags } from '../../hub/config/sso-config';
 import { filesWith } from '../support/files-with';
 import { type HubProcess, startHub } from '../support/hub-process';
 import { operate } from '../support/people';
-import { removeTempDirs, tempDir } from '../support/processes';
+import { removeTempDirs, tempDir, until, userEnv } from '../support/processes';
+import { succeeded } from '../support/projects';
+import { runCommand } from '../support/run-command';
+import { CLIENT_ID } from '../support/sign-in/claims';
 import { CompanyProvider, signInWithFetch, WEB_CLIENT } from '../support/sign-in/company-provider';
+import { getAddress, readSignInUrl, startJoin } from '../support/sign-in/joining';
 import { requestPage } from '../support/web-ui-client';
 
 /** No request goes there: the tests pass the provider's response to the hub themselves. */
@@ -31,15 +37,16 @@ describe("the web UI's own client", () => {
     removeTempDirs();
   });
 
-  async function start(secret: string, providerSettings = {}): Promise<HubProcess> {
+  async function start(secret: string, providerSettings = {}, hubFlags: readonly string[] = []): Promise<HubProcess> {
     provider = await CompanyProvider.start(undefined, REDIRECT_URI, providerSettings);
     const webFlags = ['--sso-web-client-id', WEB_CLIENT.id, '--sso-web-secret-file', writeSecret(`${secret}\n`)];
-    hub = await startHub({ args: [...provider.hubFlags, '--sso-web-redirect-uri', REDIRECT_URI, ...webFlags] });
+    const args = [...provider.hubFlags, '--sso-web-redirect-uri', REDIRECT_URI, ...webFlags, ...hubFlags];
+    hub = await startHub({ args });
     return hub;
   }
 
-  async function signIn({ address }: HubProcess) {
-    const { location, cookie } = await requestPage(address, '/sign-in');
+  async function signIn({ address }: HubProcess, previous?: { location: string; cookie: string }) {
+    const { location, cookie } = previous ?? (await requestPage(address, '/sign-in?next=/projects'));
     assert.equal(new URL(location).searchParams.get('client_id'), WEB_CLIENT.id);
     assert.doesNotMatch(location, /sure/);
     const { search } = new URL(await signInWithFetch(location, 'ada'));
@@ -63,6 +70,66 @@ describe("the web UI's own client", () => {
       assert.deepEqual(filesWith(started.dataDir, '_sure'), []);
     });
   }
+
+  function startStrict(method: string): Promise<HubProcess> {
+    const common = { token_endpoint_auth_method: method, grant_types: ['authorization_code', 'refresh_token'] };
+    const desktop = { client_id: CLIENT_ID, client_secret: 'desktop', redirect_uris: [DEFAULT_REDIRECT_URI] };
+    const clients = [
+      { ...common, client_id: WEB_CLIENT.id, client_secret: WEB_CLIENT.secret, redirect_uris: [REDIRECT_URI] },
+      { ...common, ...desktop, application_type: 'native' },
+    ];
+    return start(WEB_CLIENT.secret, { clients }, ['--sso-desktop-secret', 'desktop']);
+  }
+
+  for (const [strictMethod, spendsRejectedGrants] of [
+    ['client_secret_post', true],
+    ['client_secret_basic', false],
+    ['client_secret_basic', true],
+  ] as const) {
+    const rejection = spendsRejectedGrants ? 'uses up' : 'keeps';
+    it(`signs in a client that is registered for ${strictMethod}, if a rejection ${rejection} the code`, async () => {
+      const started = await startStrict(strictMethod);
+      const company = Object.assign(provider ?? assert.fail(), { strictMethod, spendsRejectedGrants });
+      const rejectionCount = strictMethod === 'client_secret_basic' ? 1 : 0;
+      const needsNewCode = spendsRejectedGrants && rejectionCount > 0;
+      const first = await signIn(started);
+      for (const { location, cookie } of [needsNewCode ? await signIn(started, first) : first, await signIn(started)]) {
+        assert.equal(location, '/projects');
+        assert.match((await requestPage(started.address, '/v1/page/sign-in', { cookie })).text, /ada@browser/);
+      }
+      assert.equal(company.rejectionCount, rejectionCount);
+
+      // The same goes for `ctx join`, and for its renewals.
+      const cwd = tempDir('ctx-home');
+      const env = userEnv(cwd);
+      const joining = startJoin(started, env, '--no-browser');
+      const paste = async (url: string) => joining.process.stdin?.write(`${await signInWithFetch(url, 'ada')}\n`);
+      await paste(await readSignInUrl(joining));
+      if (needsNewCode) await paste((await joining.says(/code_challenge[^]*^(http\S+)\r?\n/m, 60_000))[1] ?? '');
+      succeeded(await joining.finished);
+      await updateKnownHubs(env, (hubs) =>
+        hubs.map((known) => ({ ...known, sign_in: known.sign_in && { ...known.sign_in, renew_at: 0 } })),
+      );
+      succeeded(await runCommand(['init', '--share', '--project', 'shop'], { cwd, env }));
+      await until('the sign-in is renewed', async () => (await readJoinedHubs(env))[0]?.sign_in?.renew_at !== 0);
+      assert.equal(company.rejectionCount, 2 * rejectionCount);
+      assert.match(
+        (await runCommand(['doctor', '--hub', getAddress(started)], { cwd, env })).stdout,
+        /knows the client/,
+      );
+    });
+  }
+
+  it('sends the browser back to the provider only once', async () => {
+    const started = await startStrict('client_secret_basic');
+    const company = Object.assign(provider ?? assert.fail(), { spendsRejectedGrants: true });
+    company.strictMethod = 'client_secret_basic';
+    const first = await signIn(started);
+    company.strictMethod = 'client_secret_post';
+    const { status, text } = await signIn(started, first);
+    assert.equal(status, 403);
+    assert.match(text, /rejects the client ctx-web/);
+  });
 
   it('names the options to check if the provider rejects the secret', async () => {
     const started = await start('an expired secret');

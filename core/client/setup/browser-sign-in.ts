@@ -16,11 +16,12 @@ import { sha256Hex } from '../../machine/files/sha256';
 import { getMachineName } from '../../machine/machine-name';
 import { mintToken } from '../../machine/mint-token';
 import { describeProviderError, discoverProvider, isSecureUrl, selectScopes } from '../../machine/openid-provider';
+import { requestTokens, type SecretMethod, SpentGrantError } from '../../machine/token-request';
 import { deriveNonce, formatPublicAddress, type PublicAddress } from '../../protocol/public-address';
 import { type ProviderSettings, SIGN_IN_PATH, signedInSchema, type SignInSettings } from '../../protocol/sign-in';
 import { CERTIFICATE_AUTHORITY, parseToken } from '../../protocol/token';
 import { startReadMarks } from '../cache/read-marks';
-import { type JoinedHub, type KnownHub, readJoinedHubs, updateKnownHubs } from '../state/joined-hubs';
+import { type JoinedHub, type KnownHub, readJoinedHubs, type SignInState, updateKnownHubs } from '../state/joined-hubs';
 import { filterUsableAddresses, openFirstReachable } from '../transport/address-failover';
 import { withSession } from '../transport/hub-session';
 import { scheduleRenewal, withRenewalLock } from '../transport/sign-in-renewal';
@@ -96,7 +97,7 @@ export interface BrowserRequest extends Pick<RedirectListener, 'acceptPasted'> {
 interface SignInOptions {
   readonly env: Env;
   readonly signal?: AbortSignal | undefined;
-  /** Opens the page, and lets the user paste the address that it leads to. A rejection ends the sign-in. */
+  /** Opens the page, and lets the user paste the address that it leads to. A rejection ends the sign-in. It may be called twice. */
   readonly showBrowser: (request: BrowserRequest) => Promise<void>;
 }
 
@@ -133,11 +134,17 @@ function getRenewalScope(requestedScope: string, grantedScope = requestedScope):
   return [...new Set([...essentialScopes, ...grantedScope.split(' ')])].join(' ');
 }
 
+interface ProviderTokens extends Pick<SignInState, 'refresh_token' | 'scope' | 'secret_method'> {
+  readonly id_token: string | undefined;
+}
+
+/** @param retryMethod set if this repeats a sign-in whose code was used up by the other method */
 async function requestProviderTokens(
   settings: ProviderSettings,
   { address, nonce }: { readonly address: string; readonly nonce: string },
-  { signal, showBrowser }: SignInOptions,
-) {
+  { signal, showBrowser }: Omit<SignInOptions, 'env'>,
+  retryMethod?: SecretMethod,
+): Promise<ProviderTokens> {
   const provider = await discoverProvider(settings);
   if (!isSecureUrl(provider.serverMetadata().authorization_endpoint ?? ''))
     throw new HubError('config', `The sign-in page of ${settings.issuer} does not use HTTPS, so ctx won't open it.`);
@@ -164,15 +171,24 @@ async function requestProviderTokens(
     close();
   });
   const checks = { pkceCodeVerifier: verifier, expectedState: state, expectedNonce: nonce };
-  const tokens = await openid.authorizationCodeGrant(provider, redirectUrl, checks).catch((error: unknown) => {
+  try {
+    const { tokens, method } = await requestTokens(
+      provider.serverMetadata(),
+      { ...settings, secret_method: retryMethod },
+      (client) => openid.authorizationCodeGrant(client, redirectUrl, checks),
+    );
+    const { id_token, refresh_token } = tokens;
+    return { id_token, refresh_token, scope: getRenewalScope(parameters.scope, tokens.scope), secret_method: method };
+  } catch (error) {
+    if (error instanceof SpentGrantError && retryMethod === undefined)
+      return requestProviderTokens(settings, { address, nonce }, { signal, showBrowser }, error.method);
     const reason = describeProviderError(error);
     const problem = `The sign-in at ${settings.issuer} failed: ${reason}.`;
     throw new HubError('forbidden', problem, {
       advice: /offline/i.test(reason) ? OFFLINE_ADVICE : advice,
       cause: error,
     });
-  });
-  return { ...tokens, scope: getRenewalScope(parameters.scope, tokens.scope) };
+  }
 }
 
 /** A certificate authority vouches for many hubs, so there the hub's addresses must be the known ones too. */
@@ -196,7 +212,7 @@ export async function signInWithBrowser(
   const machine = { id: newToken.id, name: getMachineName(), token_digest: newToken.digest };
   const enrollment = { machine, address: formatPublicAddress(hub), challenge: provider.challenge };
   const nonce = deriveNonce({ ...enrollment, token_digest: machine.token_digest }, sha256Hex);
-  const { id_token, refresh_token, scope } = await requestProviderTokens(
+  const { id_token, ...renewal } = await requestProviderTokens(
     provider,
     { address: enrollment.address, nonce },
     options,
@@ -217,7 +233,7 @@ export async function signInWithBrowser(
     trust: hub.trust,
     client: response.client,
     token: isRenewed ? previousToken : newToken.text(),
-    sign_in: { issuer, client_id, client_secret, refresh_token, scope, ...scheduleRenewal(response) },
+    sign_in: { issuer, client_id, client_secret, ...renewal, ...scheduleRenewal(response) },
   };
   await withRenewalLock(env, LOCK_TIMEOUT_MS, () =>
     updateKnownHubs(env, (hubs) => [...hubs.filter((knownHub) => !isSameHub(knownHub, hub)), joinedHub]),

@@ -18,6 +18,8 @@ export interface SignInState {
   readonly issuer: string;
   readonly client_id: string;
   readonly client_secret?: string | undefined;
+  /** How the provider accepted that secret. */
+  readonly secret_method?: string | undefined;
   /** Absent if the provider issued none, or no longer accepts it. */
   readonly refresh_token?: string | undefined;
   /** The scopes to request with the refresh token. */
@@ -34,6 +36,7 @@ const isSignInState = objectOf<SignInState>({
   issuer: isString,
   client_id: isString,
   client_secret: optional(isString),
+  secret_method: optional(isString),
   refresh_token: optional(isString),
   scope: optional(isString),
   expires_at: isString,

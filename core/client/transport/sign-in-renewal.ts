@@ -12,6 +12,7 @@ import { withLock } from '../../machine/files/file-lock';
 import type { Env } from '../../machine/files/platform';
 import { describeProviderError, discoverProvider } from '../../machine/openid-provider';
 import { guardFromExit } from '../../machine/terminal/exit-guard';
+import { isInvalidGrant, requestTokens } from '../../machine/token-request';
 import { formatPublicAddress } from '../../protocol/public-address';
 import type { SignedInMachine } from '../../protocol/sign-in';
 import {
@@ -59,19 +60,18 @@ async function refreshSignIn(
     import('../../protocol/sign-in'),
   ]);
   // Use the provider that issued the refresh token, whatever the hub says now.
-  const provider = await discoverProvider(state);
+  const server = (await discoverProvider(state)).serverMetadata();
   const parameters = state.scope === undefined ? {} : { scope: state.scope };
   // The provider may accept the refresh token only once, so the new one must be saved.
   await guardFromExit(async () => {
-    const tokens = await refreshTokenGrant(provider, state.refresh_token ?? '', parameters).catch(
-      async (error: unknown) => {
-        if ((Object(error) as { readonly error?: unknown }).error === 'invalid_grant')
-          await saveState({ refresh_token: undefined });
-        throw new HubError('forbidden', `The provider did not renew it (${describeProviderError(error)}).`, {
-          cause: error,
-        });
-      },
-    );
+    const { tokens } = await requestTokens(server, state, (provider) =>
+      refreshTokenGrant(provider, state.refresh_token ?? '', parameters),
+    ).catch(async (error: unknown) => {
+      if (isInvalidGrant(error)) await saveState({ refresh_token: undefined });
+      throw new HubError('forbidden', `The provider did not renew it (${describeProviderError(error)}).`, {
+        cause: error,
+      });
+    });
     if (tokens.refresh_token !== undefined) await saveState({ refresh_token: tokens.refresh_token });
     if (tokens.id_token === undefined) {
       await saveState({ refresh_token: undefined });

@@ -10,16 +10,24 @@ import path from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
+import type { SecretMethod } from '../../../core/machine/token-request';
 import { DEFAULT_REDIRECT_URI } from '../../../core/protocol/sign-in';
 import { CLIENT_ID, SSO_FLAGS } from './claims';
 
 type Exchange = readonly [http.IncomingMessage, http.ServerResponse];
 
+interface Context {
+  readonly path: string;
+  readonly headers: http.IncomingHttpHeaders;
+  status: number;
+  body: unknown;
+}
+
 /** The part of the package that this file uses. The package has no types. */
 interface Provider {
   callback: () => (...exchange: Exchange) => Promise<void>;
   on: (event: string, listener: (context: { oidc: { params?: Record<string, string> } }) => void) => void;
-  use: (middleware: (context: { path: string }, next: () => Promise<void>) => Promise<void>) => void;
+  use: (middleware: (context: Context, next: () => Promise<void>) => Promise<void>) => void;
   interactionDetails: (...exchange: Exchange) => Promise<{ params: { scope: string; client_id: string } }>;
   interactionFinished: (...args: [...Exchange, object]) => Promise<void>;
   Grant: new (owner: object) => { addOIDCScope: (scope: string) => void; save: () => Promise<string> };
@@ -43,6 +51,11 @@ export class CompanyProvider {
   readonly renewals: Record<string, string>[] = [];
   /** If set, the provider calls this after it has used up a refresh token, and responds once the result settles. */
   beforeRenewalResponse: (() => Promise<unknown>) | undefined;
+  /** The package accepts a secret in either place, however the client is registered. Many providers don't. */
+  strictMethod: SecretMethod | undefined;
+  /** Whether a request that fails that check uses up its code or refresh token. */
+  spendsRejectedGrants = false;
+  rejectionCount = 0;
   private readonly server = http.createServer();
 
   static async start(host = '127.0.0.1', webRedirectUri?: string, settings: object = {}): Promise<CompanyProvider> {
@@ -101,9 +114,16 @@ export class CompanyProvider {
   }
 
   private serve(provider: Provider): void {
-    provider.use(async ({ path: route }, next) => {
-      await next();
-      if (route === '/token') await this.beforeRenewalResponse?.();
+    provider.use(async (context, next) => {
+      if (context.path !== '/token') return next();
+      const method = context.headers.authorization === undefined ? 'client_secret_post' : 'client_secret_basic';
+      const isRejected = method !== (this.strictMethod ?? method);
+      if (!isRejected || this.spendsRejectedGrants) await next();
+      if (isRejected) {
+        this.rejectionCount++;
+        Object.assign(context, { status: 401, body: { error: 'invalid_client' } });
+      }
+      await this.beforeRenewalResponse?.();
     });
     const handle = provider.callback();
     provider.on('grant.success', ({ oidc: { params } }) => {
