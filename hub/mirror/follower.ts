@@ -1,10 +1,11 @@
 /**
  * Follows the mirrors that other nodes run. It indexes their guides at the commit that the runner has published, so
- * that every node serves the same pages. It publishes nothing, and asks the code host only when that commit changes.
+ * that every node serves the same pages. It publishes nothing, and asks the code host only when that commit changes, or
+ * while its clone has later ones.
  */
 
 import type { Logger } from 'pino';
-import { HubError } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
 import type { StoredMirror } from '../data-dir/mirror-list';
 import { removeClone } from './clones';
@@ -39,6 +40,8 @@ interface Following {
   /** The address and branch that this node has reached. */
   reached?: string;
   lastPass?: PassResult | undefined;
+  /** Whether the clone has commits that the runner may never see, and so never report as lost. */
+  hasUnpublished?: boolean;
   failure?: CallFailure | undefined;
   retryDelayMs: number;
   retryAtMs: number;
@@ -118,6 +121,12 @@ export class Follower {
     });
   }
 
+  /** Call this if something else has fetched into the mirror's clone. */
+  noteFetch(project: string): void {
+    const following = this.followings.get(project);
+    if (following !== undefined) following.hasUnpublished = true;
+  }
+
   /** Shares which repositories this node can't fetch. A failure only delays a warning. */
   async reportReach(): Promise<void> {
     if (!this.context.sharing.isActive) return;
@@ -164,8 +173,9 @@ export class Follower {
     following.lastPass = undefined;
     if (task.kind === 'discard') await context.guides.discard(project);
     if (task.kind === 'clear') await context.guides.takeDownAll(project);
+    // Nothing fetches into it now, so it would keep what a force-push removes.
+    if (task.kind !== 'wait') await removeClone(clone);
     if (task.kind !== 'probe' || following.reached === `${url} ${branch}`) return;
-    await removeClone(clone);
     await context.process.call('check', { ...(await getRemote(context, mirror)), clone, branch }, signal);
     following.reached = `${url} ${branch}`;
   }
@@ -174,15 +184,26 @@ export class Follower {
     const { context } = this;
     const { commit } = task;
     const { signal } = following.stopping;
-    if (await isCurrentPass(context, mirror, commit, following.lastPass)) return;
-    const request = { ...(await getRemote(context, mirror)), clone, branch: mirror.branch, commit, isExact: true };
+    const fetchCommit = async (): Promise<void> => {
+      const request = { ...(await getRemote(context, mirror)), clone, branch: mirror.branch, commit, isExact: true };
+      const { hasUnpublished = false } = await context.process.call('fetch', request, signal);
+      following.hasUnpublished = hasUnpublished;
+    };
+    const prune = (): Promise<void> => context.process.call('prune', { clone }, signal);
+    if (await isCurrentPass(context, mirror, commit, following.lastPass)) {
+      // The guides are current, so a failure only means another attempt at the next check.
+      if (following.hasUnpublished === true)
+        await fetchCommit()
+          .then(prune)
+          .catch(onHubError(() => undefined));
+      return;
+    }
     await retryWithNewClone(clone, async () => {
-      await context.process.call('fetch', request, signal);
+      await fetchCommit();
       const settings = { ...mirror, guideCommit: commit, pinnedPaths: await this.findPinnedPaths(mirror, task) };
-      const { report, applied } = await planClone(context, settings, commit, signal);
+      const { report, applied } = await planClone(context, settings, commit, signal).finally(prune);
       if (applied instanceof HubError) throw applied;
       following.lastPass = { ...report, publishedIds: [], retired: [] };
-      await context.process.call('prune', { clone }, signal);
     });
   }
 

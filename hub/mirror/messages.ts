@@ -13,6 +13,8 @@ import type { Remembered } from '../withholding/erased-hashes';
 export interface BranchTip {
   readonly branch: string;
   readonly commit: string;
+  /** Set by a fetch that has brought commits which the runner hasn't published. */
+  readonly hasUnpublished?: boolean;
 }
 
 export interface Remote {

@@ -210,6 +210,12 @@ export class MirrorService {
     } catch (error) {
       await this.discard(request);
       throw error;
+    } finally {
+      // It may have fetched a commit that is force-pushed away before the next check.
+      if (existing !== undefined) {
+        this.passes.markOutdated(existing.project);
+        this.follower.noteFetch(existing.project);
+      }
     }
   }
 

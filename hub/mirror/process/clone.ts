@@ -66,6 +66,10 @@ async function requireSpace(clone: string, maxBytes: number): Promise<void> {
 const resolveCommit = async (clone: string, ref: string, signal: AbortSignal): Promise<string> =>
   (await runGit(clone, ['rev-parse', '--verify', `${ref}^{commit}`], signal)).trim();
 
+/** The two differ if the branch had moved on from the commit that another node published. */
+const readHeadAndTip = async (clone: string, signal: AbortSignal): Promise<readonly string[]> =>
+  (await runGit(clone, ['rev-parse', 'HEAD^{commit}', `${TIP_REF}^{commit}`], signal)).trim().split('\n');
+
 /** Stops `work` if the clone grows too large, or the disk too full. */
 async function watchSpace(
   clone: string,
@@ -103,11 +107,19 @@ async function download(request: CallRequest<'fetch'>, signal: AbortSignal, maxB
     await createPrivateDir(clone);
     const env = { ...process.env, GIT_DEFAULT_HASH: commit.length === SHA1_LENGTH ? 'sha1' : 'sha256' };
     await runGit(clone, ['init', '--quiet', '--template='], signal, { env });
-  } else if ((await resolveCommit(clone, 'HEAD', signal)) === commit) return { branch, commit };
+  }
+  const known = isNew ? [] : await readHeadAndTip(clone, signal);
+  if (!isNew && known.every((knownCommit) => knownCommit === commit)) return { branch, commit };
+  // The fetch forgets the previous tip, so a crash right after it must leave the marker.
+  const marker = path.join(clone, PRUNE_MARKER);
+  const wasMarked = fs.existsSync(marker);
+  const [head, tip] = known;
+  if (head !== tip) await fsp.writeFile(marker, '');
   const args = ['fetch', ...FETCH_OPTIONS, '--update-shallow', '--', url, `+refs/heads/${branch}:${TIP_REF}`];
   await watchSpace(clone, maxBytes, signal, (limitedSignal) => runRemoteGit(clone, request, args, limitedSignal));
-  if (!isNew && (await runGit(clone, ['rev-list', '-1', `${TIP_REF}..HEAD`], signal)) !== '')
-    await fsp.writeFile(path.join(clone, PRUNE_MARKER), '');
+  const hasLostCommits = !isNew && (await runGit(clone, ['rev-list', '-1', ...known, `^${TIP_REF}`], signal)) !== '';
+  if (hasLostCommits) await fsp.writeFile(marker, '');
+  else if (!wasMarked) await fsp.rm(marker, { force: true });
   await runGit(
     clone,
     ['update-ref', '--no-deref', 'HEAD', isExact ? await requireFetched(clone, commit, signal) : TIP_REF],
@@ -118,7 +130,8 @@ async function download(request: CallRequest<'fetch'>, signal: AbortSignal, maxB
     runGit(clone, ['gc', '--auto', '--quiet'], limitedSignal),
   );
   await requireSpace(clone, maxBytes);
-  return { branch, commit: await resolveCommit(clone, 'HEAD', signal) };
+  const [newHead = commit, newTip] = await readHeadAndTip(clone, signal);
+  return { branch, commit: newHead, ...(newHead !== newTip && { hasUnpublished: true }) };
 }
 
 /** Git's messages for a connection that failed, which says nothing about the clone. */

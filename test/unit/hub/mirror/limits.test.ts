@@ -12,7 +12,7 @@ import { hideLogins } from '../../../../core/git/remote-url';
 import { parseBranchName, parseMirrorAddress, parseRepositoryPath } from '../../../../hub/mirror/address';
 import { MIB } from '../../../../hub/mirror/limits';
 import { selectGitVariables } from '../../../../hub/mirror/mirror-process';
-import { checkBranch, fetchBranch } from '../../../../hub/mirror/process/clone';
+import { checkBranch, fetchBranch, pruneClone } from '../../../../hub/mirror/process/clone';
 import { makeAuthority, makePair } from '../../../support/certificates';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 import { newUpstream } from '../../../support/upstream';
@@ -120,4 +120,28 @@ describe("a mirror's limits", () => {
     await assert.rejects(fetch(), /larger than 1 MiB/);
     assert.ok(!fs.existsSync(source.clone));
   });
+
+  for (const isReplaced of [true, false]) {
+    it(`prunes a commit that was ${isReplaced ? 'replaced' : 'dropped'} before another node published it`, async () => {
+      const upstream = newUpstream('shop');
+      const { signal } = new AbortController();
+      const clone = path.join(tempDir('ctx-clones'), 'shop');
+      const readHead = (): string => upstream.git('rev-parse', 'HEAD').trim();
+      const hasCommit = (commit: string): boolean =>
+        spawnSync('git', ['-C', clone, 'cat-file', '-e', commit]).status === 0;
+      const follow = async (commit: string): Promise<void> => {
+        await fetchBranch({ clone, url: upstream.dir, branch: 'main', commit, isExact: true }, signal);
+        await pruneClone({ clone }, signal);
+      };
+      const published = readHead();
+      upstream.merge({ 'mistake.txt': 'a' });
+      const lost = readHead();
+      await follow(published);
+      assert.ok(hasCommit(lost));
+      upstream.git('reset', '--hard', published);
+      if (isReplaced) upstream.merge({ 'clean.txt': 'b' });
+      await follow(readHead());
+      assert.deepEqual([published, readHead(), lost].map(hasCommit), [true, true, false]);
+    });
+  }
 });
