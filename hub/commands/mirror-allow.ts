@@ -4,6 +4,7 @@ import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { requireProjectName } from '../../core/client/project/project-name';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import type { MirrorStatus } from '../mirror/mirror-service';
+import { nameRunner } from '../mirror/sharing/silent-nodes';
 import { addReleaseAdvice, removeReleaseAdvice, splitFingerprint, toFingerprint } from '../withholding/release-command';
 import { confirm, type MirrorRun, printMirrors, request, requestMirrors } from './mirror-run';
 
@@ -36,9 +37,8 @@ function createNotHeldError(mirrors: readonly MirrorStatus[], name: string): Hub
       `No mirror holds back "${escapeLine(name)}". To list what is held back: ctx hub mirror`,
     );
   const { project, state, node } = unread;
-  const runner = node?.address === undefined ? 'the node that runs the mirror' : `node ${node.address}`;
   const isElsewhere = node !== undefined || state === 'elsewhere';
-  const advice = isElsewhere ? `Run this command on ${runner}.` : 'For its state: ctx hub mirror';
+  const advice = isElsewhere ? `Run this command on ${nameRunner(node)}.` : 'For its state: ctx hub mirror';
   const problem = `Nothing was released. This node hasn't read the repository of ${project}, so it doesn't know what is held back there.`;
   return new HubError('usage', problem, { advice });
 }

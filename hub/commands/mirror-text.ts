@@ -13,7 +13,7 @@ import type { MirrorSettings } from '../data-dir/mirror-list';
 import type { CallFailure, FileProblem, GuideReport, PassReport } from '../mirror/messages';
 import type { MirrorStatus } from '../mirror/mirror-service';
 import type { MirrorPreview } from '../mirror/preview';
-import type { RunnerNode } from '../mirror/sharing/silent-nodes';
+import { nameRunner, type RunnerNode } from '../mirror/sharing/silent-nodes';
 import { addReleaseAdvice } from '../withholding/release-command';
 
 const MAX_LISTED = 10;
@@ -229,7 +229,7 @@ export function formatMirror(status: MirrorStatus, isUpdate: boolean, printedLin
   return formatLines(`${project}: ${describeState(status)}`, [
     ...(settings === undefined ? [] : [formatSource(settings)]),
     `${formatBranch(branch, commit)}, ${lastSuccess}`,
-    ...describeRunner(status.node, stale),
+    ...(state === 'elsewhere' ? describeUnsharedRunner(status.node) : describeRunner(status.node, stale)),
     ...(state === 'elsewhere' && stale ? [takeOver] : []),
     ...[
       failure?.problem,
@@ -306,6 +306,12 @@ function toReportJson(report: PassReport) {
     problems,
     notes,
   };
+}
+
+/** No other node takes such a mirror over. */
+function describeUnsharedRunner(node: RunnerNode | undefined): readonly string[] {
+  if (node === undefined) return [];
+  return [`Runs on ${nameRunner(node)}${node.silent ? ", which isn't answering" : ''}. Run its commands there.`];
 }
 
 /** Says which other node runs a mirror or follows an organization, if any does. */

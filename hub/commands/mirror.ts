@@ -12,6 +12,7 @@ import { parseBranchName, parseMirrorAddress, parseRepositoryPath } from '../mir
 import type { MirrorStatus } from '../mirror/mirror-service';
 import type { MirrorList } from '../mirror/organization/organization-actions';
 import type { MirrorPreview, PreviewRequest } from '../mirror/preview';
+import { nameRunner } from '../mirror/sharing/silent-nodes';
 import { addHubCommand, type CommandRun, type HubCommandContext } from './command-helpers';
 import { runAllow } from './mirror-allow';
 import { addOrganization, runOrganization, runRemoveOrganization } from './mirror-organization';
@@ -47,8 +48,13 @@ const toRepeatRequest = ({ url, folder, project }: MirrorSettings): PreviewReque
 const createNotMirroredError = (project: string): HubError =>
   new HubError('usage', `${project} isn't mirrored. To list the projects and organizations: ctx hub mirror`);
 
-const createOtherNodeError = (): HubError =>
-  new HubError('config', 'Nothing was changed. Run this command on the node where the mirror was added.');
+function adviseOtherNodes(mirrors: readonly MirrorStatus[]): string {
+  const names = new Set(mirrors.map(({ node }) => nameRunner(node)));
+  return `Run this command on ${[...names].join(' and ')}.`;
+}
+
+const createOtherNodeError = (mirrors: readonly MirrorStatus[]): HubError =>
+  new HubError('config', `Nothing was changed. ${adviseOtherNodes(mirrors)}`);
 
 /**
  * Shows what a mirror would do, asks, and adds it.
@@ -148,7 +154,7 @@ async function runGuides(run: MirrorRun, name: string, guides: boolean): Promise
   const project = requireProjectName(name);
   const mirror = (await requestMirrors(run, 'list')).find((status) => status.project === project);
   if (mirror === undefined) throw createNotMirroredError(project);
-  if (mirror.settings === undefined) throw createOtherNodeError();
+  if (mirror.settings === undefined) throw createOtherNodeError([mirror]);
   if (guides && (mirror.state === 'paused' || mirror.state === 'archived'))
     throw new HubError(
       'config',
@@ -195,19 +201,20 @@ async function listMirrorsToReread(run: MirrorRun): Promise<readonly MirrorStatu
   const name = run.flags.project === undefined ? undefined : requireProjectName(run.flags.project);
   const mirrors = (await requestMirrors(run, 'list')).filter(({ project }) => project === (name ?? project));
   if (mirrors.length === 0) throw name === undefined ? new HubError('usage', NO_MIRRORS) : createNotMirroredError(name);
-  if (mirrors.every(({ state }) => state === 'elsewhere')) throw createOtherNodeError();
+  if (mirrors.every(({ state }) => state === 'elsewhere')) throw createOtherNodeError(mirrors);
   return mirrors;
 }
 
 async function runReread(run: MirrorRun): Promise<void> {
   const mirrors: MirrorStatus[] = [];
   const previews: MirrorPreview[] = [];
-  for (const { project, state, settings, lastPass } of await listMirrorsToReread(run)) {
+  for (const { project, state, settings, lastPass, node } of await listMirrorsToReread(run)) {
     // One repository that is gone, or one preview that is declined, must not stop the others.
     const skipMirror = (error: HubError): [] => skip(run, project, error);
     const source = settings && { ...toRepeatRequest(settings), reread: true };
     if (state === 'archived') run.io.stderr(`${project} is archived, so it isn't reread.\n`);
-    else if (source === undefined) run.io.stderr(`${project} is mirrored by another node. Reread it there.\n`);
+    else if (source === undefined)
+      run.io.stderr(`${project} is mirrored by another node. Reread it on ${nameRunner(node)}.\n`);
     else if (state === 'paused')
       skipMirror(new HubError('config', 'The mirror is paused. First run: ctx hub mirror --resume'));
     else if (lastPass?.baseline?.keepsText === false) run.io.stderr(`${project} has nothing to reread.\n`);
@@ -264,7 +271,7 @@ async function runNow(run: MirrorRun): Promise<void> {
   if (mirrors.length + organizations.length === 0) throw new HubError('usage', NO_MIRRORS);
   printMirrors(run, { mirrors, organizations, notice }, true);
   if (organizations.length > 0 || mirrors.some(({ state }) => state !== 'elsewhere')) return;
-  run.io.stderr('ctx: Nothing was updated. Run this command on the node where the mirrors were added.\n');
+  run.io.stderr(`ctx: Nothing was updated. ${adviseOtherNodes(mirrors)}\n`);
   run.exit.code = ERROR_CODE_INFO.config.exit;
 }
 

@@ -16,12 +16,14 @@ export function parseGuidePath(text: string): string | undefined {
   return isPage(name) ? path.posix.normalize(name) : undefined;
 }
 
+/** @returns undefined if the request can't be for a guide */
+export const parseGuideMark = ({ mark, of: { origin, id = '' } }: MarkRequest): GuideMark | undefined =>
+  guideMarkSchema.safeParse({ project: origin, path: parseGuidePath(id), mark }).data;
+
 /** An entry's ID wins over a guide's path. */
-export async function findGuideMark(
-  engine: LogEngine,
-  { mark, of: { origin, id = '' } }: MarkRequest,
-): Promise<GuideMark | undefined> {
-  const guideMark = guideMarkSchema.safeParse({ project: origin, path: parseGuidePath(id), mark }).data;
+export async function findGuideMark(engine: LogEngine, request: MarkRequest): Promise<GuideMark | undefined> {
+  const { id = '' } = request.of;
+  const guideMark = parseGuideMark(request);
   if (guideMark === undefined) return undefined;
   await engine.catchUp();
   return (await engine.find({ origin: guideMark.project, id })) === undefined ? guideMark : undefined;

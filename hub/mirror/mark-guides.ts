@@ -1,7 +1,7 @@
 /** What `ctx hub hide`, `unhide` and `redact` do to guides. A node can mark only those whose mirror it knows. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { HubError } from '../../core/base/errors';
+import { type ErrorCode, HubError } from '../../core/base/errors';
 import { shellCommand } from '../../core/base/shell-quote';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { GuideMarkReport } from '../../core/protocol/responses';
@@ -13,12 +13,16 @@ import { ALL_GUIDES, type GuideMark, type HoldDetails } from '../state/guide-hol
 import { keepGuideLines, rememberGuide } from './guide-lines';
 import type { MirrorService } from './mirror-service';
 import { findMirror, isPublisher, toHubError } from './pass-context';
+import { nameRunner } from './sharing/silent-nodes';
 
 /** The command's own time limit is longer. */
 const PASS_WAIT_MS = 20_000;
 
-const describeOtherNode = (project: string): string =>
-  `The guides of ${project} weren't changed, because the node that runs its mirror hasn't shared it. Run this command on the node where the mirror was added.`;
+const describeOtherNode = (service: MirrorService, project: string): string =>
+  `The guides of ${project} weren't changed, because its mirror isn't shared with this node. Run this command on ${nameRunner(service.findUnsharedNode(project))}.`;
+
+/** The errors of a hub that can't store a mark. */
+const WRITE_FAILURES: readonly ErrorCode[] = ['no_leader', 'timeout', 'disk_full', 'io_failed', 'store_failed'];
 
 export class MirrorGuideMarker implements GuideMarker {
   constructor(private readonly getService: () => MirrorService) {}
@@ -41,7 +45,7 @@ export class MirrorGuideMarker implements GuideMarker {
     const service = this.getService();
     const { context } = service;
     const place = await this.locate(project);
-    if (place === 'elsewhere') throw new HubError('invalid', describeOtherNode(project));
+    if (place === 'elsewhere') throw new HubError('invalid', describeOtherNode(service, project));
     const name = toSingleLine(`${project}/${path}`, 300);
     const holds = context.guides.listActiveHolds(project).filter((hold) => hold.path === path);
     const guide = await context.guides.read(project, path);
@@ -72,7 +76,8 @@ export class MirrorGuideMarker implements GuideMarker {
   }
 
   async markProject(project: string, mark: 'hidden' | 'shown', actor: string): Promise<GuideMarkReport | undefined> {
-    const { context } = this.getService();
+    const service = this.getService();
+    const { context } = service;
     await context.hub.engine.catchUp();
     const hasGuides = context.hub.engine.clients.findMirror(project)?.last_pass?.has_guides === true;
     const markHere = async (): Promise<GuideMarkReport | undefined> => {
@@ -86,12 +91,29 @@ export class MirrorGuideMarker implements GuideMarker {
           ? undefined
           : {
               unchanged: true,
-              notice: `If the guides of ${project} are hidden, also run this on the node where its mirror was added.`,
+              notice: `If the guides of ${project} are hidden, also run this on ${nameRunner(service.findUnsharedNode(project))}.`,
             };
-      return hasGuides ? { unchanged: true, notice: describeOtherNode(project) } : undefined;
+      return hasGuides ? { unchanged: true, notice: describeOtherNode(service, project) } : undefined;
     };
     // A corrupt list must not keep the entries from being hidden.
-    return markHere().catch((error: unknown) => ({ unchanged: true, notice: toHubError(error).message }));
+    return markHere().catch(async (error: unknown) => {
+      const { message } = await this.explainFailure({ project, path: ALL_GUIDES, mark }, toHubError(error));
+      return { unchanged: true, notice: message };
+    });
+  }
+
+  async explainFailure({ project, path, mark }: GuideMark, error: HubError): Promise<HubError> {
+    const { code, outcome, retryAfterMs, message } = error;
+    if (mark === 'shown' || !WRITE_FAILURES.includes(code) || !(await this.isServed(project, path))) return error;
+    const name = path === ALL_GUIDES ? `the guides of ${project}` : toSingleLine(`${project}/${path}`, 300);
+    const place = this.getService().context.sharing.nodeId === undefined ? '' : ' on every running node';
+    const advice = `Readers still get ${name}. To stop that now, run "ctx hub stop"${place}. Once the cause is fixed, start the hub and repeat this command.`;
+    return new HubError(code, message, {
+      advice,
+      outcome,
+      cause: error,
+      ...(retryAfterMs !== undefined && { retryAfterMs }),
+    });
   }
 
   async update({ project, mark }: Omit<GuideMark, 'path'>): Promise<void> {
@@ -103,6 +125,15 @@ export class MirrorGuideMarker implements GuideMarker {
 
   settled(): Promise<void> {
     return this.getService().context.guides.settled();
+  }
+
+  /** Whether this node serves the guide or, if it has no index of the project, another node may. */
+  private async isServed(project: string, path: string): Promise<boolean> {
+    const { guides, hub } = this.getService().context;
+    if (guides.listActiveHolds(project).some((hold) => [path, ALL_GUIDES].includes(hold.path))) return false;
+    const paths = await guides.listPaths(project).catch(() => undefined);
+    if (paths === undefined) return hub.engine.clients.findMirror(project)?.last_pass?.has_guides === true;
+    return path === ALL_GUIDES ? paths.length > 0 : paths.includes(path);
   }
 
   private async locate(project: string): Promise<'here' | 'elsewhere' | 'nowhere'> {

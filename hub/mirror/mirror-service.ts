@@ -26,6 +26,7 @@ import {
 } from './pass-context';
 import { PassScheduler } from './pass-scheduler';
 import { describePause } from './pauses';
+import { PendingMirrors } from './pending-mirrors';
 import { type MirrorPreview, previewMirror, type PreviewRequest } from './preview';
 import { PublishedGuides } from './published-guides';
 import type { PassResult } from './run-pass';
@@ -84,12 +85,14 @@ export class MirrorService {
 
   private readonly loadLists = loadOnce(async () => {
     await this.context.mirrors.load();
+    await this.context.pending.load();
     await this.context.guides.load().catch((error: unknown) => this.logError(error));
   });
 
   private readonly startOnce = loadOnce(async () => {
     const { mirrors, clones, sharing } = this.context;
     await this.loadLists();
+    if (sharing.nodeId === undefined) await this.finishPending();
     // A preview that was never answered leaves its clone behind.
     await clones.removeAllExcept(mirrors.all);
     const own = mirrors.all.filter((mirror) => sharing.isRunHere(mirror));
@@ -104,10 +107,12 @@ export class MirrorService {
   readonly load = async (): Promise<void> => {
     await this.startOnce();
     const { engine } = this.context.hub;
-    if (engine.nodeId === undefined || engine.status().isLeaderless === true) return;
+    if (engine.nodeId === undefined) return this.finishPending();
+    if (engine.status().isLeaderless === true) return;
     await engine
       .catchUp()
       .then(this.context.sync)
+      .then(() => this.finishPending())
       .catch(onHubError(() => undefined));
   };
 
@@ -129,6 +134,7 @@ export class MirrorService {
       process: new MirrorProcess((output) => log.error({ output }, 'the mirror process failed')),
       clones: new Clones(path.join(state.dataDir, 'mirrors')),
       mirrors,
+      pending: new PendingMirrors(state.dataDir),
       guides,
       sharing: state,
       sync: () => this.sharing.sync(),
@@ -161,6 +167,14 @@ export class MirrorService {
     return mirror === undefined || this.context.sharing.isRunHere(mirror);
   }
 
+  /** Finds the node of a mirror that isn't shared now, as after `prepare-rollback`. */
+  findUnsharedNode(project: string): RunnerNode | undefined {
+    const { hub, sharing } = this.context;
+    const runner = sharing.findLastRunner(project);
+    const node = hub.engine.listRunningNodes?.().find(({ id }) => id === runner && id !== sharing.nodeId);
+    return node && { address: node.address, silent: node.isLive !== true };
+  }
+
   /** The last pass of the runner, or this node's reading of the same commit. */
   findPass(project: string): PassResult | undefined {
     return (this.passes.find(project) ?? this.follower.find(project))?.lastPass;
@@ -175,12 +189,7 @@ export class MirrorService {
     await this.load();
     const records = this.context.hub.engine.clients.listMirrors();
     const infos = new Map(records.map((record) => [record.project, describeMirror(record, Date.now())]));
-    const statuses = new Map(
-      [...infos].map(([name, info]): [string, MirrorStatus] => [
-        name,
-        { ...info, state: info.archived ? 'archived' : 'elsewhere' },
-      ]),
-    );
+    const statuses = new Map<string, MirrorStatus>();
     const warnAboutReach = createReachWarner(this.context.hub.engine);
     for (const mirror of this.context.mirrors.all) {
       if (!mirror.paused && !isPublisher(this.context, mirror)) continue;
@@ -191,6 +200,9 @@ export class MirrorService {
         reachWarning: isShared ? warnAboutReach(mirror.project, mirror.runner) : undefined,
       });
     }
+    for (const [project, info] of infos)
+      if (!statuses.has(project))
+        statuses.set(project, info.archived ? { ...info, state: 'archived' } : this.describeElsewhere(info));
     return [...statuses.values()].sort((a, b) => (a.project < b.project ? -1 : 1));
   }
 
@@ -232,18 +244,13 @@ export class MirrorService {
         throw new HubError('too_large', `A hub can run at most ${MAX_MIRRORS} mirrors.`);
       previous = findMirror(context, project);
       if (previous !== undefined) await context.guides.copyHolds(project, previous.folder, settings.folder);
-      const publisher = await setPublisher(context, settings);
-      this.passes.start(project);
       const position = context.hub.engine.head();
-      return [...others, { ...settings, publisher, position, allowed, paused: false, runner: context.sharing.nodeId }];
+      const runner = context.sharing.nodeId;
+      const mirror = await setPublisher(context, { ...settings, position, allowed, paused: false, runner });
+      this.passes.start(project);
+      return [...others, mirror];
     });
-    const isWidened = previous !== undefined && hasFormerGuides(previous) && !hasFormerGuides(settings);
-    if ((settings.guides === true) !== (previous?.guides === true) || isWidened)
-      context.hub.audit.note('mirror_guides', {
-        by: 'control',
-        project,
-        guides: settings.guides === true ? 'on' : 'off',
-      });
+    this.noteGuideChange(previous, settings);
     if (previous !== undefined) await this.discard(previous);
     return this.update([project]);
   }
@@ -348,6 +355,34 @@ export class MirrorService {
     await Promise.all([clones.settled(), mirrors.settled(), this.context.guides.settled()]);
   }
 
+  /** Stores the mirrors that got a publisher before a crash or a failed write, and drops the rest. Never rejects. */
+  private async finishPending(): Promise<void> {
+    const { context } = this;
+    const finish = async (mirror: StoredMirror): Promise<void> => {
+      const { project, publisher } = mirror;
+      const isStored = (): boolean => findMirror(context, project)?.publisher === publisher;
+      // This waits for an update that is still adding the mirror.
+      if (!isStored()) await context.mirrors.settled();
+      if (!isStored() && isPublisher(context, mirror)) {
+        await context.mirrors.update((mirrors) => {
+          if (isStored() || !isPublisher(context, mirror)) return mirrors;
+          this.noteGuideChange(findMirror(context, project), mirror);
+          this.passes.start(project);
+          return [...mirrors.filter((other) => other.project !== project), mirror];
+        });
+      }
+      await context.pending.remove(mirror);
+    };
+    for (const mirror of context.pending.all) await finish(mirror).catch((error: unknown) => this.logError(error));
+  }
+
+  private noteGuideChange(previous: MirrorSettings | undefined, settings: MirrorSettings): void {
+    const { project, guides = false } = settings;
+    const isWidened = previous !== undefined && hasFormerGuides(previous) && !hasFormerGuides(settings);
+    if (guides !== (previous?.guides === true) || isWidened)
+      this.context.hub.audit.note('mirror_guides', { by: 'control', project, guides: guides ? 'on' : 'off' });
+  }
+
   /** Follows a change to the list, which another node may have made. */
   private async applyChanges(changed: readonly StoredMirror[]): Promise<void> {
     const selecting = this.context.guides.selectProjects();
@@ -385,6 +420,7 @@ export class MirrorService {
   }
 
   private checkNodes(): void {
+    if (this.context.pending.all.length > 0) this.load().catch((error: unknown) => this.logError(error));
     if (!this.context.sharing.isActive) return;
     const items = [...this.context.mirrors.all, ...this.organizations.list.all];
     this.nodes.observe(
@@ -402,6 +438,13 @@ export class MirrorService {
 
   private logError(error: unknown): void {
     this.log.error(toHubError(error).message);
+  }
+
+  /** Describes a mirror whose settings this node doesn't have. It is stale if no other node can be running it. */
+  private describeElsewhere(info: MirrorInfo): MirrorStatus {
+    const { sharing } = this.context;
+    const isLost = sharing.nodeId === undefined || (sharing.isActive && info.checked_at === undefined);
+    return { ...info, state: 'elsewhere', stale: info.stale || isLost, node: this.findUnsharedNode(info.project) };
   }
 
   private describe(mirror: StoredMirror, knownInfo: MirrorInfo | undefined): MirrorStatus {

@@ -3,10 +3,11 @@
 import { getErrorMessage, HubError, onHubError } from '../../core/base/errors';
 import type { Membership, MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
 import type { HubContext } from '../server/hub-context';
-import type { MirrorAdmin } from '../server/mirror-admin';
+import { createPublisherId, type MirrorAdmin } from '../server/mirror-admin';
 import { type Clones, removeClone } from './clones';
 import type { CallFailure, Remote } from './messages';
 import type { MirrorProcess } from './mirror-process';
+import type { PendingMirrors } from './pending-mirrors';
 import type { PublishedGuides } from './published-guides';
 import type { SharedState } from './sharing/shared-state';
 import type { StoredList } from './sharing/stored-list';
@@ -26,6 +27,7 @@ export interface PassContext {
   readonly process: MirrorProcess;
   readonly clones: Clones;
   readonly mirrors: StoredList<StoredMirror>;
+  readonly pending: PendingMirrors;
   readonly guides: PublishedGuides;
   readonly organizations: OrganizationAccess;
   readonly sharing: SharedState;
@@ -55,13 +57,19 @@ export const isArchived = ({ hub }: PassContext, project: string): boolean =>
   hub.engine.clients.findMirror(project)?.archived_at !== undefined;
 
 /**
- * Makes a mirror the project's only publisher.
- * @returns the publisher's ID
+ * Makes a mirror the project's only publisher. Call this in an update of the list, and store the result there. If that
+ * fails, the mirror stays pending.
  */
-export async function setPublisher({ hub }: PassContext, settings: MirrorSettings): Promise<string> {
+export async function setPublisher(
+  { hub, pending }: PassContext,
+  settings: Omit<StoredMirror, 'publisher'>,
+): Promise<StoredMirror> {
   const { project, branch, folder, repository } = settings;
   const source = { project, branch, ...(repository && { repository }), ...(folder && { folder }) };
-  return (await hub.mirrorAdmin.set(source)).client_id;
+  const mirror = { ...settings, publisher: createPublisherId() };
+  await pending.add(mirror);
+  await hub.mirrorAdmin.set(source, mirror.publisher);
+  return mirror;
 }
 
 export const getRemote = async (

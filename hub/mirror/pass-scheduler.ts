@@ -232,10 +232,11 @@ export class PassScheduler {
     const { context } = this;
     const { project } = mirror;
     return context.mirrors.update(async (mirrors) => {
-      if (!isPublisher(context, mirror) || isArchived(context, project)) return mirrors;
-      const publisher = await setPublisher(context, { ...mirror, branch });
+      const previous = mirrors.find((stored) => stored.project === project);
+      if (previous === undefined || !isPublisher(context, mirror) || isArchived(context, project)) return mirrors;
+      const switched = await setPublisher(context, { ...previous, branch });
       this.log.info({ project, branch }, "mirror follows the repository's new default branch");
-      return mirrors.map((stored) => (stored.project === project ? { ...stored, branch, publisher } : stored));
+      return mirrors.map((stored) => (stored === previous ? switched : stored));
     });
   }
 

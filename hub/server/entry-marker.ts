@@ -1,14 +1,14 @@
 /** Handles mark requests from sessions, the web UI and local control, and records them in the audit log. */
 
-import { HubError } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { entryKey, type StoredEntry } from '../../core/entry/entry';
 import type { MarkRequest } from '../../core/protocol/requests';
 import type { GuideMarkReport, MarkReport } from '../../core/protocol/responses';
 import { checkReason } from '../../core/protocol/secret-scanner';
-import { findGuideMark } from '../engine/guide-selection';
+import { findGuideMark, parseGuideMark } from '../engine/guide-selection';
 import { isClientOf, markEntries, type MarkAuthor, OPERATOR } from '../engine/mark-entries';
 import type { HashGroup } from '../state/erased-lines';
-import type { GuideMark } from '../state/guide-holds';
+import { ALL_GUIDES, type GuideMark } from '../state/guide-holds';
 import { listErasedLines } from '../withholding/comparable-lines';
 import { type Identity, getAuditName } from './authenticator';
 import { findEntriesWith, type Match, toRepeats } from './find-repeats';
@@ -39,6 +39,8 @@ export interface GuideMarker {
     mark: 'hidden' | 'shown',
     actor: string,
   ) => Promise<GuideMarkReport | undefined>;
+  /** If readers still get the guides that a mark was meant to take away, adds that to its error, and what to do. */
+  readonly explainFailure: (mark: GuideMark, error: HubError) => Promise<HubError>;
   /** Starts a pass, and waits for one that brings guides back. */
   readonly update: (mark: Omit<GuideMark, 'path'>) => Promise<void>;
   /** Resolves when the sources of the entries that were marked so far are no longer served. */
@@ -53,6 +55,15 @@ const mayReadGuides = ({ readFilter }: MarkAuthor, project: string): boolean =>
 /** Only an operator may, and only one who can read them. */
 const mayMarkGuides = (author: MarkAuthor, project: string): boolean =>
   author.ownership === undefined && mayReadGuides(author, project);
+
+/** @returns undefined unless the request hides or unhides a whole project */
+function parseProjectMark({
+  mark,
+  of: { origin, id, type, person, since },
+}: MarkRequest): (GuideMark & { readonly mark: 'hidden' | 'shown' }) | undefined {
+  if (origin === undefined || (id ?? type ?? person ?? since) !== undefined) return undefined;
+  return mark === 'hidden' || mark === 'shown' ? { project: origin, path: ALL_GUIDES, mark } : undefined;
+}
 
 export class EntryMarker {
   /**
@@ -72,19 +83,25 @@ export class EntryMarker {
    */
   async mark(request: MarkRequest, identity: Identity): Promise<MarkReport> {
     checkReason(request.reason);
-    const {
-      mark,
-      of: { origin: project, id, type, person, since },
-    } = request;
+    const { origin: project } = request.of;
     if (project === undefined || !mayMarkGuides(this.toMarkAuthor(identity), project))
       return this.markInLog(request, identity);
+    const guideMark = parseGuideMark(request) ?? parseProjectMark(request);
+    return this.markWithGuides(project, request, identity).catch(
+      onHubError(async (error) => {
+        throw guideMark === undefined ? error : await this.guides.explainFailure(guideMark, error);
+      }),
+    );
+  }
+
+  private async markWithGuides(project: string, request: MarkRequest, identity: Identity): Promise<MarkReport> {
     const guideMark = await findGuideMark(this.context.engine, request);
     if (guideMark !== undefined) {
       const { lines, ...report } = await this.guides.markGuide(guideMark, getAuditName(identity));
       return { ...NO_ENTRIES, ...report, ...(await this.findRepeats(project, lines, this.toMarkAuthor(identity))) };
     }
-    if ((id ?? type ?? person ?? since) !== undefined || (mark !== 'hidden' && mark !== 'shown'))
-      return this.markInLog(request, identity);
+    const mark = parseProjectMark(request)?.mark;
+    if (mark === undefined) return this.markInLog(request, identity);
     const guides = await this.guides.markProject(project, mark, getAuditName(identity));
     if (guides === undefined) return this.markInLog(request, identity);
     const report = await this.markInLog(request, identity).catch((error: unknown) => {

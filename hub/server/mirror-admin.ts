@@ -24,6 +24,8 @@ interface PassReport {
 
 type PublisherKind = 'token' | 'link' | 'mirror';
 
+export const createPublisherId = (): string => randomBytes(8).toString('hex');
+
 export class MirrorAdmin {
   constructor(
     private readonly context: Pick<HubContext, 'engine' | 'audit'>,
@@ -34,12 +36,11 @@ export class MirrorAdmin {
    * Makes a new mirror the project's only publisher.
    * @throws HubError `unsupported_version` if a node is too old
    */
-  async set({ project, ...source }: MirrorSource & { readonly project: string }) {
+  async set({ project, ...source }: MirrorSource & { readonly project: string }, id = createPublisherId()) {
     const { engine, audit } = this.context;
     await engine.catchUp();
     const previous = this.findRepositoryClient(project);
     const replaced = this.findPublisherKind(project);
-    const id = randomBytes(8).toString('hex');
     await executeCommand(engine, { kind: 'mirror', id, project, source, at: new Date().toISOString() }, 'applied');
     if (previous !== undefined) audit.note('revoke', { client_id: previous.id, by: 'control' });
     audit.note('mirror', { by: 'control', client_id: id, project, branch: source.branch });
@@ -52,7 +53,7 @@ export class MirrorAdmin {
    */
   async claim(project: string, epoch: string): Promise<void> {
     const { engine, audit } = this.context;
-    const id = randomBytes(8).toString('hex');
+    const id = createPublisherId();
     await executeCommand(engine, { kind: 'mirror_claim', project, epoch, id, node: engine.nodeId ?? '' }, 'applied');
     audit.note('mirror_claim', { by: 'control', client_id: id, project });
   }

@@ -68,7 +68,7 @@ for (const engine of ENGINES)
         ['hide', 'web/docs/a.md'],
         ['mirror', '--project', 'web', '--no-guides'],
       ])
-        await assert.rejects(first.run(...command), /on the node where the mirror was added/);
+        await assert.rejects(first.run(...command), /on the node that runs the mirror/);
       await restartAll();
       await nodes.waitForGuides('shop/a shop/c shop/d shop/key web/a web/c web/d');
     });

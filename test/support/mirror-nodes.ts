@@ -155,8 +155,12 @@ export class MirrorNodes {
     await Promise.all(this.running.map(({ clock }) => clock.jump(TAKEOVER_AFTER_MS)));
   }
 
+  async stopDatabase(): Promise<void> {
+    await this.server?.stop();
+  }
+
   async close(): Promise<void> {
     await Promise.all(this.all.map((node) => node.kill()));
-    await this.server?.stop();
+    await this.stopDatabase();
   }
 }

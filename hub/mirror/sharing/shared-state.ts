@@ -5,7 +5,7 @@ import { nodeDisk } from '../../data-dir/disk';
 import { readSharedItems, writeSharedItems } from '../../data-dir/shared-items-file';
 import { executeCommand, type LogEngine } from '../../engine/log-engine';
 import { putSharedItem } from '../../engine/shared-store';
-import { mergeSharedItems, MODE_KEY, type SharedItem } from '../../state/shared-items';
+import { mergeSharedItems, MIRROR_PREFIX, MODE_KEY, type SharedItem } from '../../state/shared-items';
 
 /** Other items are of no use after a restart. */
 const LASTING_KEY = /^(?:mode$|(?:mirror|organization|hold) )/;
@@ -39,6 +39,13 @@ export class SharedState {
   /** Whether this node is the one to run a mirror or follow an organization. */
   isRunHere({ runner }: { readonly runner?: string | undefined }): boolean {
     return !this.isActive || runner === this.nodeId;
+  }
+
+  /** The node that ran a mirror when it was last shared, unless the mirror has been replaced since. */
+  findLastRunner(project: string): unknown {
+    const { value } = this.listItems().get(`${MIRROR_PREFIX} ${project}`) ?? {};
+    const { publisher, runner } = Object(value) as Record<string, unknown>;
+    return publisher === this.engine.clients.findMirror(project)?.id ? runner : undefined;
   }
 
   /** Returns the same map until an item changes. An item stays the same object until it does. */

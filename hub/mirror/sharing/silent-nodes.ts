@@ -12,6 +12,10 @@ export interface RunnerNode {
   readonly silent: boolean;
 }
 
+/** Completes "Run this command on …". */
+export const nameRunner = (node: RunnerNode | undefined): string =>
+  node?.address === undefined ? 'the node that runs the mirror' : `node ${node.address}`;
+
 export class SilentNodes {
   private readonly silentSince = new Map<string, number>();
 

@@ -1,6 +1,7 @@
 /** FM-79. Mirrors belong to the hub: every node takes an operator's commands, serves the guides, and can take over. */
 
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import https from 'node:https';
 import path from 'node:path';
@@ -9,6 +10,7 @@ import { openSession } from '../../../core/client/transport/hub-session';
 import { GUIDE_SEARCH_PATH } from '../../../core/protocol/guide-search';
 import { splitTrust } from '../../../core/protocol/token';
 import type { StoredMirror } from '../../../hub/data-dir/mirror-list';
+import { CHECK_INTERVAL_MS } from '../../../hub/mirror/limits';
 import { makeAuthority, makePair } from '../../support/certificates';
 import { FakeOrganization } from '../../support/code-host/fake-organization';
 import { filesWith } from '../../support/files-with';
@@ -136,6 +138,67 @@ for (const engine of ENGINES)
       await runner.run('mirror', '--now');
     });
 
+    it('all delete a commit that was force-pushed away', async () => {
+      const leak = newUpstream('leak', { 'docs/adr/0001-cron.md': formatAdr('Use cron') });
+      const listHolders = (commit: string): readonly MirrorNode[] =>
+        nodes.all.filter(({ dataDir }) => {
+          const clones = fs
+            .readdirSync(path.join(dataDir, 'mirrors'))
+            .map((name) => path.join(dataDir, 'mirrors', name));
+          return clones.some((clone) => spawnSync('git', ['-C', clone, 'cat-file', '-e', commit]).status === 0);
+        });
+      const pushSecret = (): string => {
+        leak.merge({ 'docs/adr/0002-key.md': formatAdr('Use a key', secretSamples(1)[0]?.text) });
+        return leak.git('rev-parse', 'HEAD').trim();
+      };
+      const purge = async (commit: string): Promise<void> => {
+        leak.git('reset', '--hard', 'HEAD~');
+        await runner.run('mirror', '--now');
+        await until('no node has the commit', () => listHolders(commit).length === 0, 90_000);
+      };
+      // The other nodes read a mirror without guides only while it holds something back.
+      const held = pushSecret();
+      await runner.run('mirror', leak.dir, '--no-guides', '--yes');
+      await until('every node has the commit', () => listHolders(held).length === 3, 90_000);
+      await purge(held);
+
+      const previewed = pushSecret();
+      await runner.run('mirror', leak.dir, '--dry-run');
+      assert.ok(listHolders(previewed).includes(runner));
+      await purge(previewed);
+
+      // The runner never sees this commit, and the one that it has published stays the same.
+      await runner.run('mirror', '--project', 'leak', '--guides', '--yes');
+      await nodes.waitForGuides('shop/a shop/key web/a');
+      const unseen = pushSecret();
+      await second.run('mirror', leak.dir, '--dry-run');
+      assert.ok(listHolders(unseen).includes(second));
+      leak.git('reset', '--hard', 'HEAD~');
+      await Promise.all(nodes.all.map(({ clock }) => clock.jump(CHECK_INTERVAL_MS)));
+      await until('no node has the commit', () => listHolders(unseen).length === 0, 90_000);
+      await runner.run('mirror', '--remove', 'leak');
+    });
+
+    it("name a mirror's node while a rollback is prepared", async () => {
+      await second.run('prepare-rollback');
+      const node = new RegExp(`node ${runner.hub.address}\\b`);
+      await second.waitFor(/shop: run by another node/, 'mirror');
+      assert.match(await second.run('mirror'), node);
+      for (const command of [
+        ['redact', 'shop/docs/a.md'],
+        ['mirror', '--project', 'shop', '--no-guides'],
+        ['mirror', '--allow', 'shop/docs/key.md'],
+        ['mirror', '--reread'],
+        ['mirror', '--now'],
+      ]) {
+        const { code, stderr } = await hubCommand(second.dataDir, ...command);
+        assert.notEqual(code, 0);
+        assert.match(stderr, node);
+      }
+      await second.run('prepare-rollback', '--cancel');
+      await nodes.waitForGuides('shop/a shop/key web/a');
+    });
+
     it('are all in the backup of a node that runs none', async () => {
       const [backup, dataDir] = [backupTarget(), path.join(tempDir('ctx-restored'), 'data')];
       await third.run('backup', backup, ...nodes.engineArgs);
@@ -188,5 +251,19 @@ for (const engine of ENGINES)
       await second.waitFor(warning, 'status');
       const { stdout } = await hubCommand(third.dataDir, 'mirror', '--now');
       assert.match(stdout, /This node couldn't update it, so it stays on its node/);
+    });
+
+    it("say that readers still get a guide that they can't take away", async () => {
+      await (engine === 'Raft' ? third.kill() : nodes.stopDatabase());
+      const commands = [
+        ['hide', 'shop/docs/a.md'],
+        ['redact', 'shop/docs/a.md'],
+        ['hide', '--project', 'shop'],
+      ];
+      const results = await Promise.all(commands.map((command) => hubCommand(second.dataDir, ...command)));
+      for (const { code, stderr } of results) {
+        assert.equal(code, 69, stderr);
+        assert.match(stderr, /Readers still get (?:shop\/docs\/a\.md|the guides of shop)\..*"ctx hub stop" on every/);
+      }
     });
   });
