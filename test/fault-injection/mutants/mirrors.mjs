@@ -164,4 +164,22 @@ export const mirrorPassMutants = [
     grep: 'after a restore',
     edits: [['toStoredCopy', 'draft === undefined', 'true']],
   },
+  {
+    name: 'mirror: a follower keeps a force-pushed commit that it fetched first',
+    tests: ['test/unit/hub/mirror/limits.test.ts'],
+    grep: 'prunes a commit',
+    edits: [['download', '...known,', "'HEAD',"]],
+  },
+  {
+    name: 'mirror: a crash leaves a publisher without settings',
+    tests: ['test/fault-injection/failure-modes/mirror-failed-writes.test.ts'],
+    grep: 'running or gone',
+    edits: [['setPublisher', 'await pending.add(mirror);', '']],
+  },
+  {
+    name: "mirror: a failed redaction doesn't say that readers still get the guide",
+    tests: ['test/fault-injection/failure-modes/mirror-failed-writes.test.ts'],
+    grep: 'readers still get',
+    edits: [['MirrorGuideMarker.explainFailure', "mark === 'shown'", 'true']],
+  },
 ];

@@ -1301,4 +1301,22 @@ export const mutants = [
     grep: 'share job',
     edits: [['rememberLines', 'texts.length > 0', 'false']],
   },
+  {
+    name: "secrets: any value after a request's label is harmless",
+    tests: ['test/unit/core/protocol/harmless-values.test.ts'],
+    grep: 'resembles a request',
+    edits: [['isIdentifier', 'UUID_VALUE.test(text)', 'true']],
+  },
+  {
+    name: 'postgres: a hub creates tables that exist',
+    tests: ['test/integration/postgres/managed-database.test.ts'],
+    grep: 'no CREATE privilege',
+    edits: [['addMissingTables', 'await hasTable(connection, `${schema}.${table}`)', 'false']],
+  },
+  {
+    name: "sign-in: a client's secret is sent in only one way",
+    tests: ['test/security/web-client.test.ts'],
+    grep: 'keeps the code',
+    edits: [['requestTokens', '!mayBeWrongMethod(rejection)', 'true']],
+  },
 ];
