@@ -163,16 +163,18 @@ const LOOKUP_KEY_LABEL = new RegExp(
   'i',
 );
 const REQUEST_ID_END = String.raw`(?:${ASSIGNMENT}|\s["']?$)`;
-/** Match the tokens and keys that tell one request from another. Only a UUID counts, because few of the names are sure. */
-const REQUEST_ID_LABELS = [
-  new RegExp(
-    `(?:client[ _-]?request|idempoten(?:cy|ce|t)|dedup(?:e|lication)?|correlation)[ _-]?(?:token|key)${REQUEST_ID_END}`,
-    'i',
-  ),
-  new RegExp(`(?<![\\w-])(?:(?:request|creation|change|lock)[_-]?token|request[_-]?key)${ASSIGNMENT}`, 'i'),
+/** Matches the tokens and keys that tell one request from another. Only a UUID counts, because few of the names are sure. */
+const REQUEST_ID_LABEL = new RegExp(
+  `(?:client[ _-]?request|idempoten(?:cy|ce|t)|dedup(?:e|lication)?|correlation)[ _-]?(?:token|key)${REQUEST_ID_END}`,
+  'i',
+);
+/** Credentials have these names too, so they count only if nothing before them suggests one. */
+const AMBIGUOUS_REQUEST_ID_LABELS = [
+  new RegExp(`(?<![\\w-])(?:request|creation|change|lock)[_-]?token${ASSIGNMENT}`, 'i'),
   // Only as AWS spells it. Vault's `client_token` is a credential, and used to be a UUID.
   new RegExp(`(?:(?<![\\w-])[Cc]lientToken|[Aa]mzn-[Cc]lient-[Tt]oken|\\baws .* --client-token)${REQUEST_ID_END}`),
 ];
+const CREDENTIAL_CONTEXT = /vault|auth|secret|passw|credential/i;
 /** A sentence's period or the next parameter's name may follow. */
 const UUID_VALUE = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}(?:\.|&[a-z_.]{1,30})?$/i;
 /** Matches the name of a field that identifies something: `"id"`, `request_id`, `secretName`. */
@@ -230,10 +232,17 @@ function isShortened({ text, offset }: Candidate, fullText: string): boolean {
   return (text.startsWith('eyJ') ? /\.{3}|…/ : /(?:\.{3}|…)["'`]/).test(ending);
 }
 
+function namesRequestId(precedingText: string): boolean {
+  if (REQUEST_ID_LABEL.test(precedingText)) return true;
+  return (
+    !CREDENTIAL_CONTEXT.test(precedingText) && AMBIGUOUS_REQUEST_ID_LABELS.some((label) => label.test(precedingText))
+  );
+}
+
 /** Whether the text before a value says that it only identifies something. */
 function isIdentifier(text: string, precedingText: string): boolean {
   if (IMAGE_START.test(precedingText)) return true;
-  if (UUID_VALUE.test(text) && REQUEST_ID_LABELS.some((label) => label.test(precedingText))) return true;
+  if (UUID_VALUE.test(text) && namesRequestId(precedingText)) return true;
   if (LOOKUP_KEY_LABEL.test(precedingText)) return !/secret|private/i.test(precedingText);
   if (PLAIN_KEY_LABEL.test(precedingText)) return !SECRET_MENTION.test(precedingText) && isKeyName(text);
   if (SIP_ID_LABEL.test(precedingText)) return true;

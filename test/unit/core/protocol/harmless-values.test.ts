@@ -139,7 +139,7 @@ const KINDS = {
       ...['RequestToken', 'IdempotencyToken', 'CreationToken', 'ChangeToken', 'LockToken', 'correlation_token'].map(
         (name) => `${name}: ${UUID}`,
       ),
-      ...['paymentIdempotencyKey', 'requestKey', 'DEDUPLICATION_KEY'].map((name) => `${name}=${UUID}`),
+      ...['paymentIdempotencyKey', 'DEDUPLICATION_KEY'].map((name) => `${name}=${UUID}`),
     ],
     secret: [
       ...['HEROKU_API_KEY', 'token', 'X-Postmark-Server-Token', 'client_secret', 'transactionKey'].map(
@@ -151,6 +151,13 @@ const KINDS = {
         (name) => `${name}=${UUID}`,
       ),
       `vault-login --client-token ${UUID}`,
+      ...[
+        'vault auth.ClientToken',
+        'vault.clientToken',
+        'OAuth request_token',
+        'password change_token',
+        'REQUEST_KEY',
+      ].map((name) => `${name}=${UUID}`),
       `ClientRequestToken: ${RANDOM}`,
       `ClientRequestToken: ${UUID}-${RANDOM}`,
       `ClientRequestToken=${UUID}&${RANDOM}`,
