@@ -309,7 +309,7 @@ story('guides in the editor', function () {
     for (const layout of [
       /^The ledger is slow at night\s*Learning\s+shop · [\d-]{10} · .*Backups lock it\.$/,
       /^Never edit the ledger\s*Rule.*\s+shop · .*Add a correction instead\.$/,
-      /^Keep a ledger\s*ADR-1\s+payments · 2025-01-05 · .*See the refunds\.$/,
+      /^Keep a ledger\s*ADR-1\s+payments · 2025-01-05 · The old way is slow\.$/,
       /^Audits\s*Guide · docs\/audits\.md\s+shop · .*Compare the ledger with the bank\.$/,
       /^Load tests\s*Guide · docs\/load-tests\.md\s+payments · [\d-]{10} · /,
     ]) {

@@ -263,7 +263,7 @@ story('two windows', function () {
   });
 
   it('shows a changed rule as a pending update, and writes it on one click', async () => {
-    await beta.palette('Mark All as Read');
+    await beta.viewHeader('Feed').getByText('unread').waitFor({ state: 'detached' });
     await alpha.openFile('use-timestamptz.md');
     await alpha.page.keyboard.press('Control+End');
     await alpha.page.keyboard.insertText('\nTwo regions disagreed by an hour.\n');

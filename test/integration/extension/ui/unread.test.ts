@@ -120,7 +120,7 @@ story("a reader's window", function () {
     await bob.page.locator('.codelens-decoration', { hasText: /Replaces "Carts expire/ }).waitFor();
     assert.equal(
       (await bob.page.locator('.view-lines').innerText()).replaceAll(/\s+/g, ' ').trim(),
-      '# **Status**: Accepted',
+      '# **Status**: Accepted **About**: cart.go',
     );
     await bob.screenshotThemes('91-writing');
     await bob.page.keyboard.press('Shift+Alt+S');
