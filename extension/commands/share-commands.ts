@@ -179,17 +179,17 @@ const pickEntryType = (next: (type: EntryType, takeEarlyText: TakeEarlyText) => 
  * Asks for an entry that contains the selected code.
  * @param argument an entry type, which a keybinding can pass to skip the prompt
  */
-export async function shareSelection(app: App, argument: unknown, takeEarlyText?: TakeEarlyText): Promise<void> {
+export async function shareSelection(app: App, argument: unknown, takeEarlyText?: TakeEarlyText): Promise<unknown> {
   const editor = vscode.window.activeTextEditor;
   const parts = editor === undefined ? [] : readSelectedParts(editor);
   if (editor === undefined || parts.length === 0) return showInfo('Select the text to share first.');
   const type = ENTRY_TYPES.find((entryType) => entryType === argument);
-  if (type === undefined) return void (await pickEntryType((picked, take) => shareSelection(app, picked, take)));
+  if (type === undefined) return pickEntryType((picked, take) => shareSelection(app, picked, take));
   const project = await chooseProjectAfterPick(app, takeEarlyText);
-  if (project === undefined) return;
+  if (project === undefined) return undefined;
   const { languageId, uri } = editor.document;
   const code = { language: languageId, file: toProjectPath(project, uri), parts };
-  await shareFromPrompts(app, project, type, { code, takeEarlyText });
+  return shareFromPrompts(app, project, type, { code, takeEarlyText });
 }
 
 /** Returns the location passed by the CodeLens, or the cursor position if no location was passed. */

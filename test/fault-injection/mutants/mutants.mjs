@@ -687,6 +687,11 @@ export const mutants = [
     edits: [['WhatsNewList.dropRemoved', 'this.htmlByKey.delete(key)', 'void key']],
   },
   {
+    name: "document: takes a repository's file for one that Share publishes at once",
+    tests: ['test/unit/extension/share/document-store.test.ts'],
+    edits: [['DocumentStore.find', "path.relative(this.folder, path.dirname(folder)) !== ''", 'false']],
+  },
+  {
     name: 'state: a rejection looks like an outage',
     tests: EXTENSION,
     edits: [['getFeedState', "sync.lastError === undefined ? offlineState : 'refused'", 'offlineState']],

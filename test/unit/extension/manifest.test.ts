@@ -79,6 +79,7 @@ describe('manifest and code', () => {
       ...VIEWS,
       ...VIEWS.map((view) => `${view}.focus`),
       ...STATUS_ITEMS,
+      ...inCode(/VIEW_TYPE = '(.+?)'/g),
       ...servers,
       ...conditionsInCode,
       ...settings.map(([name]) => name),
@@ -246,7 +247,7 @@ describe('manifest and code', () => {
     assert.deepEqual(sorted(used), conditionsInCode);
   });
 
-  it('activates only for a .context folder, ADRs or an invite link, runs in the workspace, and includes its images', () => {
+  it('activates only for a .context folder, ADRs, a restored page or an invite link, runs in the workspace, and includes its images', () => {
     const isRecordPath = (event: string): boolean =>
       /^workspaceContains:[\w./-]*(?:adr|decision|rfcs|log4brains)[\w.-]*$/i.test(event);
     assert.ok(manifest.activationEvents.includes('workspaceContains:docs/adr'));
@@ -257,6 +258,7 @@ describe('manifest and code', () => {
         'workspaceContains:.context',
         'workspaceContains:**/.context/rules.yml',
         'workspaceContains:**/.context/rules/**',
+        'onWebviewPanel:ctxHub.whatsNew',
         'onUri',
       ],
     );

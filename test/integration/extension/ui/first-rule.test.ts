@@ -179,10 +179,12 @@ story('the first rule', function () {
   });
 
   it('copies the procedure for an agent if the editor has no chat', async () => {
+    await window.openFile('AGENTS.md');
     await window.palette('Draft Rules with Your Agent');
     await window.toasts('Copied the instructions').waitFor();
     assert.match(await window.page.evaluate<string>('navigator.clipboard.readText()'), /AGENTS\.md[^]*ctx rules --try/);
     await window.clearToasts();
+    await window.palette('Close All Editors', 'View');
   });
 
   it("follows the chosen rules of a source with a shortcut, after showing each rule's matches", async () => {

@@ -69,7 +69,7 @@ story('inviting a teammate (skipped without a network address)', function () {
   it('keeps the hub private unless the owner agrees and names a teammate', async () => {
     await owner.clickWelcome('Share a Decision');
     await writeAndShare(owner, 'Store timestamps in UTC');
-    await owner.status(/only on this machine/);
+    await owner.toasts('only on this machine').waitFor();
     await owner.palette('Invite a Teammate');
     await owner.dialog('Open your hub to the network?').waitFor();
     await owner.screenshotThemes('invite-open');

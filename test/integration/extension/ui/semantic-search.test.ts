@@ -44,7 +44,7 @@ story('semantic search in the editor (not run if the model cannot be downloaded)
     await shop.openFeed();
     await shop.clickWelcome('Share a Decision');
     await shareEntry(shop, UTC, 'Two services disagreed by an hour.');
-    await shop.status(/only on this machine/);
+    await shop.toasts('only on this machine').waitFor();
     // Closing the search would focus the editor, which could then receive the next command's name.
     await shop.palette('Close All Editors', 'View');
   });

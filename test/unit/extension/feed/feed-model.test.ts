@@ -175,7 +175,7 @@ describe('feed model', () => {
       ['replaced', 'Replaced', { stage: 'obsolete', successor }],
       ['retired', 'Retired', { stage: 'obsolete', merged: true }],
       ['rejected', 'Rejected', { stage: 'obsolete', rejection: 'rejected' }],
-      ['closed', 'Closed', { stage: 'obsolete', kind: 'task' }],
+      ['done', 'Done', { stage: 'obsolete', type: 'task', content: 'Ship it\n\n**Status**: Done' }],
     ];
     for (const [caveat, event, fields] of cases) {
       assert.equal(findCaveat(entry(1, fields)), caveat);
