@@ -64,6 +64,12 @@ function createPlanner(loaded: LoadedProject, imports: ImportEvidence | undefine
     return (await history.findBase({ ...item, content }, versions)) === 'newest' && !(await isOldCheckout());
   };
 
+  // A text that was never shared may be an edit of retracted text. A later clone knows only that some version is missing.
+  const mayRepeatRetractedText = async ({ versions }: ProjectItem, textHash: string): Promise<boolean> => {
+    if (versions.some(({ sha256 }) => sha256 === textHash)) return false;
+    return versions.some(({ redacted }) => redacted === true) || (await loaded.readUnseenIds()).size > 0;
+  };
+
   const planRemoval = async (item: ProjectItem): Promise<PublishedEntry | undefined> => {
     const [lastCommit] = await history.listCommits(item, item.versions);
     if (lastCommit === undefined || wasRetracted(item.versions, lastCommit.sha256)) return undefined;
@@ -72,7 +78,10 @@ function createPlanner(loaded: LoadedProject, imports: ImportEvidence | undefine
       (await history.findBase({ ...item, content }, item.versions)) !== 'older' ||
       (await isBasedOnCounted(item, content)) ||
       (await mayOverride(item));
-    return isAllowed ? buildNextVersion(item, setStatusField(sendableContent, REMOVED_STATUS)) : undefined;
+    if (!isAllowed) return undefined;
+    const isDoubtful = await mayRepeatRetractedText(item, lastCommit.sha256);
+    const text = isDoubtful ? await history.readNewestText(item.versions, item) : sendableContent;
+    return text === undefined ? undefined : buildNextVersion(item, setStatusField(text, REMOVED_STATUS));
   };
 
   const shouldOverride = async (item: ProjectItem): Promise<boolean> => {

@@ -275,6 +275,26 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
       assert.match(readTexts(), /two minutes/);
     });
 
+  for (const name of ['the author', 'a later clone'] as const)
+    it(`is retired by ${name} without an edit of the retracted text that was committed before its deletion`, async () => {
+      const { ada, remote, id } = await setUp();
+      await output(ada, 'retract', id);
+      edit(ada, 'DECISIONS.md', 'thirty seconds', 'a while');
+      await output(ada, 'share', '--id', id);
+      commit(ada);
+      git(ada, 'revert', '--no-edit', 'HEAD');
+      edit(ada, 'DECISIONS.md', 'Give up', 'Stop');
+      commit(ada);
+      await output(ada, 'delete', id, '--yes');
+      commit(ada);
+      git(ada, 'push', '-q');
+      const user = name === 'the author' ? ada : clone(remote);
+      if (user !== ada) await connect(user, hub, ['--client', `cy@shop${count}`]);
+      await output(user, 'share', '--merged');
+      assert.doesNotMatch(readTexts(), /thirty/);
+      assert.match(readTexts(), /a while\.\n\n\S+ Retired, because/);
+    });
+
   it('shares an edit of the correction after the merge of a branch that still had the retracted text', async () => {
     const { ada, id } = await setUp();
     git(ada, 'switch', '-q', '-c', 'old');
