@@ -150,6 +150,7 @@ function statusToJson({
 }: ProjectStatus): object {
   const { project, client, hub_addr, hub_id, types = 'all', origins = 'all', days = 'all', peers = [] } = connection;
   const isOffline = hub instanceof HubError;
+  const leftOutSections = leftOutSectionsToJson(states);
   return {
     project,
     client,
@@ -163,7 +164,7 @@ function statusToJson({
     outbox: pendingEntries.length,
     changes: changesToJson(states.items),
     states: statesToJson(states),
-    left_out_sections: leftOutSectionsToJson(states),
+    left_out_sections: leftOutSections.length === 0 ? undefined : leftOutSections,
     drafts: drafts.map(({ id, type, title, number, branch, isReworded, expired, withdrawn, abandoned }) => ({
       id,
       type,
