@@ -172,7 +172,8 @@ const TEAMMATES_VERSIONS: readonly Row[] = [
   [
     'a merge that kept retracted text',
     `${CORRECT}, push; bob: git pull, edit Give Hang, share, retract; ada: edit ninety sixty, overwrite, push; bob: commit, merge-ours`,
-    'retracted',
+    // Readers have a newer version, so the entry isn't retracted for them.
+    'behind',
     'not sent',
   ],
   [
