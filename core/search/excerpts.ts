@@ -1,9 +1,8 @@
 /** Extracts fields and short plain-text excerpts from an entry's text, in linear time. */
 
+import { scanBlocks } from '../base/blocks';
 import { getTitle } from '../entry/entry';
 import { toSingleLine } from '../entry/untrusted-text';
-import { outlineRecord } from '../records/writing/outline';
-import { findSection } from '../records/writing/section-roles';
 import { isBookkeepingField } from '../text/labels';
 import { parseEntryText } from '../text/parse';
 import { toPlainText, MAX_CONVERTED_CHARS, toPlainLine } from '../text/plain';
@@ -46,9 +45,13 @@ const MAX_SUMMARY_CHARS = 400;
 /** Returns the part of a text with sections that sums it up: its decision, or else its first words up to a heading. */
 function selectLead(text: string): string {
   if (!/^#/m.test(text)) return text;
-  const { title, sections } = outlineRecord(`# Title\n\n${text}`);
-  const candidates = [findSection(sections, 'decision'), title, ...sections];
-  const leads = candidates.map((section) => section?.lines.map((line) => line.text).join('\n') ?? '');
+  const headings = scanBlocks(text).flatMap((block) => (block.kind === 'heading' && block.depth === 0 ? block : []));
+  const sections = headings.map(({ textStart, textEnd, end }, index) => ({
+    name: text.slice(textStart, textEnd).trim().toLowerCase(),
+    body: text.slice(end, headings[index + 1]?.start),
+  }));
+  const decision = sections.find(({ name }) => name === 'decision')?.body ?? '';
+  const leads = [decision, text.slice(0, headings[0]?.start), ...sections.map(({ body }) => body)];
   return leads.find((lead) => lead.trim() !== '') ?? text;
 }
 
