@@ -110,21 +110,20 @@ export function getStageLabel(entry: StagedEntry): string | undefined {
 }
 
 /** Says how an obsolete entry has ended. The editor, the web UI and the feed use this word instead of the stage's name. */
-export function describeEnding(entry: {
-  readonly type?: EntryType | undefined;
-  readonly content?: string | undefined;
+export const describeEnding = ({
+  rejection,
+  successor,
+}: {
   readonly rejection?: string | undefined;
   readonly successor?: unknown;
-}): string {
-  const { type, content = '', rejection, successor } = entry;
-  const finishedState = type === 'task' ? findFinishedState(content)?.toLowerCase() : undefined;
-  return finishedState ?? rejection ?? (successor === undefined ? 'retired' : 'replaced');
-}
+}): string => rejection ?? (successor === undefined ? 'retired' : 'replaced');
 
 /** Like {@link getStageLabel}, but says how an obsolete entry has ended. */
 export function getStateLabel(entry: StagedEntry & Pick<LifecycleFields, 'successor'>): string | undefined {
   const label = getStageLabel(entry);
-  return label === 'obsolete' ? describeEnding(entry) : label;
+  if (label !== 'obsolete') return label;
+  const finishedState = entry.type === 'task' ? findFinishedState(entry.content) : undefined;
+  return finishedState?.toLowerCase() ?? describeEnding(entry);
 }
 
 /** Like {@link getStateLabel}, for the editor, where a record is called a draft only once it is shared. */

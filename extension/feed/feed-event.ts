@@ -1,6 +1,6 @@
 /** Words what has happened to an entry, for its row and its hover. This module has no side effects. */
 
-import { describeEnding, type LifecycleFields } from '../../core/entry/stage';
+import { getStateLabel, type LifecycleFields } from '../../core/entry/stage';
 import { getStageNotes } from '../../core/entry/stage-notes';
 import { capitalize } from '../../core/text/labels';
 import type { EntryView } from '../../core/view/entry-view';
@@ -10,7 +10,7 @@ type FeedEntry = LifecycleFields & Pick<EntryView, 'type' | 'content' | 'news'>;
 /** @returns a word for the start of a row, if the title alone would mislead */
 export function findCaveat(entry: FeedEntry): string | undefined {
   const { stage, draft, proposed } = entry;
-  if (stage === 'obsolete') return describeEnding(entry);
+  if (stage === 'obsolete') return getStateLabel(entry);
   if (draft !== undefined && proposed !== undefined) return getStageNotes({ stage, draft, proposed })[0]?.label;
   return stage === 'current' ? undefined : stage;
 }
