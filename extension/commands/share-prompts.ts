@@ -9,7 +9,7 @@ import { isPlaceholder } from '../../core/markdown/fields';
 import { hasHeadingEntries } from '../../core/markdown/parse';
 import type { TakeEarlyText } from '../common/early-text';
 import { FIELD_STEPS, getQuestion } from '../common/field-prompts';
-import { askText, type PromptAnswer } from '../common/text-prompt';
+import { askText, canBindShiftEnter, type PromptAnswer } from '../common/text-prompt';
 import { showSuccess } from '../common/vscode-helpers';
 import type { HubService } from '../hub/hub-service';
 import type { Project } from '../project/project';
@@ -39,7 +39,7 @@ interface TypedEntry {
   readonly continuesInEditor: boolean;
 }
 
-const EDITOR_BUTTON = { iconPath: new vscode.ThemeIcon('go-to-file'), tooltip: 'Continue in the Editor (Shift+Enter)' };
+const EDITOR_BUTTON = { iconPath: new vscode.ThemeIcon('go-to-file'), tooltip: 'Continue in the Editor' };
 const OMIT_CODE_BUTTON = { iconPath: new vscode.ThemeIcon('code'), tooltip: 'Leave Out the Selected Code' };
 
 /** The prompts for one entry. A convention or a task is only a title, so it has one. */
@@ -113,6 +113,7 @@ class EntryPrompts {
     options: Omit<Parameters<typeof askText>[0], 'prompt'>,
   ): Promise<PromptAnswer | undefined> {
     const audience = await describeNewAudience(this.hub, this.project, this.type);
+    const moreNote = (await canBindShiftEnter()) ? ' To write more, press Shift+Enter.' : '';
     if (typing.isCanceled) {
       options.saved.value = (await typing.stop()) || options.saved.value;
       return undefined;
@@ -124,7 +125,7 @@ class EntryPrompts {
           ? 'No code goes with it.'
           : `The selected code goes with it: ${describeCodeSelection(code)}.`;
       const buttons = [...(options.buttons ?? []), ...(code === undefined ? [] : [OMIT_CODE_BUTTON]), EDITOR_BUTTON];
-      const prompt = `${audience} ${codeNote} To write more, press Shift+Enter.`;
+      const prompt = `${audience} ${codeNote}${moreNote}`;
       const answer = await askText({ ...options, prompt, buttons, shiftEnterButton: EDITOR_BUTTON, takeEarlyText });
       if (answer?.button !== OMIT_CODE_BUTTON) return answer;
       this.code = undefined;

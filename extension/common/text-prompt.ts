@@ -1,6 +1,7 @@
 /** A prompt for one line of text, which keeps what the user has typed until the caller has stored it. */
 
 import * as vscode from 'vscode';
+import { lazy } from '../../core/base/lazy';
 import { EarlyText, type TakeEarlyText } from './early-text';
 import { toMessageText } from './safe-text';
 import { setContext } from './vscode-helpers';
@@ -44,6 +45,11 @@ export interface PromptAnswer {
 const MAX_PROMPT_LENGTH = 400;
 
 const shiftEnterEmitter = new vscode.EventEmitter<void>();
+
+/** Before VS Code had this command, a prompt took Shift+Enter for Enter, whatever was bound to it. */
+export const canBindShiftEnter = lazy(async () =>
+  (await vscode.commands.getCommands(true)).includes('quickInput.accept'),
+);
 
 /** A prompt doesn't report keys, so a keybinding runs this. */
 export const pressShiftEnter = (): void => shiftEnterEmitter.fire();

@@ -35,7 +35,9 @@ export async function typeRecord(window: Driver, title: string, sentence: string
 /** Leaves the last prompt for the entry's own document. */
 export async function continueInEditor(window: Driver): Promise<void> {
   await lastPrompt(window).waitFor();
-  await window.page.keyboard.press('Shift+Enter');
+  // The oldest supported VS Code has no key for it.
+  if ((await lastPrompt(window).innerText()).includes('Shift+Enter')) await window.page.keyboard.press('Shift+Enter');
+  else await lastPrompt(window).locator('[aria-label="Continue in the Editor"]').dispatchEvent('click');
   await window.writesIn('New ');
 }
 

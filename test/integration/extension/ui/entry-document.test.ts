@@ -113,6 +113,8 @@ story("Share and an entry's own document", function () {
     await ada.openFile('mail.go');
     await ada.newEntry('Decision');
     await typeEntry(ada, TITLE, 'Checkout waited for the mail server.');
+    const isOldest = setup.install.main.includes('4.103');
+    assert.equal((await lastPrompt(ada).innerText()).includes('Shift+Enter'), !isOldest);
     await continueInEditor(ada);
     await ada.page.keyboard.insertText(SECTIONS);
     await until('Auto Save has saved it', () => findDocuments('queuectl drain').length === 1, 60_000);
