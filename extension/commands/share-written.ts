@@ -5,9 +5,8 @@ import type { EntryType } from '../../core/entry/entry';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { createAction, showInfo, showSuccess } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
-import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
-import { offerPredecessors } from '../share/predecessors';
+import { offerPredecessors, shareLocalEntry } from '../share/predecessors';
 import { describeShared } from '../share/sharing';
 import type { App } from './app';
 import { ensureConnected } from './connect';
@@ -39,12 +38,9 @@ export async function shareWrittenEntry(
   project: Project,
   { id, type, title, originalText }: WrittenEntry,
 ): Promise<ShareOutcome | undefined> {
-  const share = async (): Promise<ShareOutcome | undefined> => {
-    const checkout = await openEditorCheckout(project.paths);
-    const plan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true, originalText });
-    return app.sharing.share(project, plan, { isSuccessReported: true });
-  };
-  const outcome = (await ensureConnected(app, project)) ? await share() : undefined;
+  const options = { originalText, isSuccessReported: true };
+  const isConnected = await ensureConnected(app, project);
+  const outcome = isConnected ? await shareLocalEntry(app.sharing, project, id, options) : undefined;
   reportOutcome({ source: project.id, entry: { origin: project.origin, type, id, title } }, outcome);
   const isSent = outcome?.kind === 'shared' || outcome?.kind === 'pending';
   if (isSent && originalText === undefined) await offerPredecessors(app.sharing, project, id);

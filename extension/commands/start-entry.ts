@@ -27,7 +27,7 @@ export interface StartOptions {
   readonly replaces?: DocumentPurpose['replaces'];
 }
 
-/** Lays out a new document, with the cursor where the user goes on: in the title, or else at the end of the reason. */
+/** Lays out a new document, with the cursor where the user continues: in the title, or else at the end of the reason. */
 function layOutDocument(type: EntryType, { values = {}, code }: StartOptions): { text: string; cursor: number } {
   const { title = '', context = '', section: _section, priority: _priority, ...fields } = values;
   const draft: Draft = { type, id: '', date: '', title, fields };

@@ -13,13 +13,22 @@ import type { Project } from '../project/project';
 import { saveEntryFiles } from './local-entry';
 import type { Sharing } from './sharing';
 
+interface ShareOptions {
+  /** The entry's content before an edit that ctx has just made. */
+  readonly originalText?: string | undefined;
+  /** Whether the caller has a message of its own for success. */
+  readonly isSuccessReported?: boolean;
+}
+
 export async function shareLocalEntry(
   sharing: Sharing,
   project: Project,
   id: string,
+  { originalText, isSuccessReported = false }: ShareOptions = {},
 ): Promise<ShareOutcome | undefined> {
   const checkout = await openEditorCheckout(project.paths);
-  return sharing.share(project, await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true }));
+  const plan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true, originalText });
+  return sharing.share(project, plan, { isSuccessReported });
 }
 
 const findItem = async ({ paths }: Project, id: string): Promise<ProjectItem | undefined> =>
