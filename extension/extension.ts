@@ -40,6 +40,7 @@ import { provideRecordLenses } from './records/record-lenses';
 import { RecordsView } from './records/records-view';
 import { createRulesFeature } from './rules/rules-feature';
 import { provideTextsInFile } from './share/changed-entry';
+import { provideDocumentHints } from './share/document-hints';
 import { provideDocumentLenses } from './share/document-lenses';
 import { EntryDocuments } from './share/entry-documents';
 import { Sharing } from './share/sharing';
@@ -204,6 +205,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     provideWritingView(),
     documents,
     provideDocumentLenses(documents, projects, hub),
+    provideDocumentHints(documents, log),
     provideTextsInFile(),
     watchDocuments(documents, projects, (rows) => view.showDocuments(rows), log),
     recordsView,

@@ -3,6 +3,7 @@
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { shellQuote } from '../../core/base/shell-quote';
+import type { EntryType } from '../../core/entry/entry';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { HELD_LABELS } from '../../core/entry/held-files';
 import type { RelatedEntry } from '../../core/entry/stage';
@@ -27,10 +28,10 @@ function formatLines(lines: readonly string[], sign: string): string {
   return shownLines.join('') + (omittedCount === 0 ? '' : `    … and ${omittedCount} more. Add --json to see all.\n`);
 }
 
-function formatChange(version: VersionChange, style: TerminalStyle): string {
+function formatChange(version: VersionChange, type: EntryType, style: TerminalStyle): string {
   const { received_at: receivedAt, removed, added } = version;
   const day = formatLocalDay(new Date(receivedAt));
-  const row = formatRow([[`${day}  `, 'dim'], [describeVersionChange(version)]], style);
+  const row = formatRow([[`${day}  `, 'dim'], [describeVersionChange(version, type)]], style);
   return row + formatLines(removed, '-') + formatLines(added, '+');
 }
 
@@ -63,7 +64,7 @@ async function runHistory(reference: string, options: JsonFlag, { io }: CommandC
   ];
   const sections = [
     formatRow([[heading.join(' · '), 'dim']], style) + formatRow([[`  ${toPlainTitle(title)}`, 'bold']], style),
-    history.versions.map((version) => formatChange(version, style)).join(''),
+    history.versions.map((version) => formatChange(version, shown.type, style)).join(''),
     formatRelated('Replaces', history.replaces) + formatRelated('Replaced by', history.replaced_by),
   ];
   const json = { origin, type: shown.type, title, ...pickLifecycleFields(fields), ...history };

@@ -5,6 +5,7 @@ import { getPersonName } from './entry';
 import type { EntryType } from './entry-types';
 import type { HeldState } from './held-files';
 import type { NewerVersion, RevertedText, ShareState } from './share-state';
+import { getEndingVerb } from './stage';
 import { formatBranch } from './stage-notes';
 import { renderFencedEntry, toSafeName, toSingleLine } from './untrusted-text';
 
@@ -45,7 +46,7 @@ function describeChange(version: NewerVersion, type: EntryType | undefined): Sha
     return { label: `draft ${change}`, text: `${author} shared a draft ${change} from ${formatBranch(version.draft)}` };
   }
   if (version.declaredStage === 'obsolete') {
-    const verb = type === 'task' ? 'closed' : 'retired';
+    const verb = getEndingVerb(type);
     return { label: `${verb} elsewhere`, text: `${author} ${verb} this` };
   }
   const statusSuffix = version.declaredStage === 'proposed' ? ' (proposed)' : '';

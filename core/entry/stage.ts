@@ -118,6 +118,9 @@ export const describeEnding = ({
   readonly successor?: unknown;
 }): string => rejection ?? (successor === undefined ? 'retired' : 'replaced');
 
+/** Says what someone did to an entry that is now obsolete. */
+export const getEndingVerb = (type: EntryType | undefined): string => (type === 'task' ? 'closed' : 'retired');
+
 /** Like {@link getStageLabel}, but says how an obsolete entry has ended. */
 export function getStateLabel(entry: StagedEntry & Pick<LifecycleFields, 'successor'>): string | undefined {
   const label = getStageLabel(entry);

@@ -1,7 +1,7 @@
 /** Lists an entry's versions with what each of them changed, for `ctx history` and the web UI. No I/O. */
 
-import { getPersonName } from '../entry/entry';
-import { ACCEPT_TOOL, type RelatedEntry } from '../entry/stage';
+import { type EntryType, getPersonName } from '../entry/entry';
+import { ACCEPT_TOOL, getEndingVerb, type RelatedEntry } from '../entry/stage';
 import { formatBranchSuffix } from '../entry/stage-notes';
 import { getDeclaredStage } from '../entry/status';
 import { isRepositoryClient, toSafeName } from '../entry/untrusted-text';
@@ -126,18 +126,21 @@ export function buildVersionHistory(lifecycles: Lifecycles, lifecycle: Lifecycle
   };
 }
 
+function describeAction(change: Change, type: EntryType): string {
+  if (change === 'repeated') return 'went back to the text that counts';
+  return change === 'retired' ? getEndingVerb(type) : change;
+}
+
 /** Says who did what, such as `bob edited, as a draft on the branch try-air`. */
-export function describeVersionChange({
-  client,
-  change,
-  branch,
-}: Pick<VersionChange, 'client' | 'change' | 'branch'>): string {
+export function describeVersionChange(
+  { client, change, branch }: Pick<VersionChange, 'client' | 'change' | 'branch'>,
+  type: EntryType,
+): string {
   // Whichever clone first sees a merge reports it, so its user is of no interest.
   if (change === 'merged') return change;
   if (change === 'repeated' && isRepositoryClient(client)) return 'published by the repository, unchanged';
   const name = toSafeName(getPersonName(client));
   if (change === 'withdrawn') return `${name} withdrew the draft${formatBranchSuffix(branch ?? '')}`;
-  const action = change === 'repeated' ? 'went back to the text that counts' : change;
   const draftNote = branch === undefined ? '' : `, as a draft${formatBranchSuffix(branch)}`;
-  return `${name} ${action}${draftNote}`;
+  return `${name} ${describeAction(change, type)}${draftNote}`;
 }

@@ -274,12 +274,6 @@ export function insertEntries(
   });
 }
 
-export function insertEntry(text: string, draft: Draft): Splice {
-  const [splice] = insertEntries(text, draft.type, [draft]);
-  if (splice === undefined) throw new Error('expected exactly one splice for one draft');
-  return splice;
-}
-
 /** A task with its explicit or derived ID. */
 export interface IdentifiedTask {
   readonly id: string;

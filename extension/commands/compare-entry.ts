@@ -39,9 +39,9 @@ export async function compareEntry(app: App, selected: SelectedEntry): Promise<v
   );
 }
 
-async function pickVersion({ changes }: EntryHistory, title: string): Promise<string | undefined> {
+async function pickVersion({ changes, newest }: EntryHistory, title: string): Promise<string | undefined> {
   const items = changes.versions.toReversed().map((version) => ({
-    label: withoutIcons(describeVersionChange(version)),
+    label: withoutIcons(describeVersionChange(version, newest.type)),
     description: formatDay(version.received_at),
     detail: toExcerpt(version.added.join('\n'), toQuickPickText(title)),
     id: version.id,

@@ -18,6 +18,7 @@ import { describeVersionChange, type VersionChange, type VersionHistory } from '
 import { repositoryClientName } from '../../core/protocol/roles';
 import { extractSentences } from '../../core/search/excerpts';
 import { omitFields } from '../../core/text/edit';
+import type { Field } from '../../core/text/fields';
 import { capitalize, renderLabel } from '../../core/text/labels';
 import { getField, parseEntryText } from '../../core/text/parse';
 import { listPageFields, parseRecordContent, splitDocument } from '../../core/text/record-content';
@@ -211,7 +212,7 @@ function describeLead(entry: ShownEntry, links: EntryLinks): RecordLead {
 }
 
 /** The byline says it all for a single version. */
-function renderHistory({ history }: PageExtras): string {
+function renderHistory({ type }: ShownEntry, { history }: PageExtras): string {
   if (history === undefined || history.versions.length < 2) return '';
   const { versions, getHref } = history;
   const renderVersion = (version: VersionChange, index: number, listed: readonly VersionChange[]): string => {
@@ -219,7 +220,7 @@ function renderHistory({ history }: PageExtras): string {
     const day = formatDay(receivedAt);
     const hasChange = version !== versions[0] && added.length + removed.length > 0;
     return [
-      escapeMarkdown(describeVersionChange(version)),
+      escapeMarkdown(describeVersionChange(version, type)),
       ...(day === formatDay(listed[index - 1]?.received_at ?? '') ? [] : [day]),
       ...(hasChange ? [toLink('Show change', getHref(id), 'Show change')] : []),
     ].join(' · ');
@@ -233,12 +234,23 @@ function renderHistory({ history }: PageExtras): string {
   return lines.map((line) => `- ${line}`).join('\n');
 }
 
+/** Lists the status if the banner says as much, and the file that the entry is about if its code names that too. */
+function listRedundantFields(text: string, status: string | undefined): Field[] {
+  const parsed = parseEntryText(text);
+  const namesCode = ({ value }: Field): boolean =>
+    parsed.findAll('code').some((code) => code.value.startsWith(`${value}, `));
+  const statusFields = status === undefined ? [] : parsed.findAll('status');
+  const [about] = parsed.findAll('about');
+  const aboutFields = about !== undefined && namesCode(about) ? [about] : [];
+  return [...statusFields, ...aboutFields].sort((a, b) => a.span.start - b.span.start);
+}
+
 /** @param status is left out, because the banner says as much */
 function readBody(entry: ShownEntry, status: string | undefined): EntryBody {
   const record = parseRecordContent(entry.content);
   if (record === undefined) {
     const text = getDisplayedBody(entry.content, getTitle(entry.content));
-    const shownText = status === undefined ? text : omitFields(text, parseEntryText(text).findAll('status'));
+    const shownText = omitFields(text, listRedundantFields(text, status));
     return { isRecord: false, fields: [], frontMatter: '', text: escapeInvisible(shownText) };
   }
   const { frontMatter, body: text } = splitDocument(escapeInvisible(record.document));
@@ -251,7 +263,7 @@ function readBody(entry: ShownEntry, status: string | undefined): EntryBody {
 export function layOutEntry(entry: ShownEntry, links = NO_LINKS, extras: PageExtras = {}): PageParts {
   const reason = entry.reason ?? findRetirementReason(entry);
   const body = readBody(entry, findRedundantStatus(entry, links, reason));
-  const history = renderHistory(extras);
+  const history = renderHistory(entry, extras);
   return {
     title: sanitizeInlineMarkdown(escapeLine(getTitle(entry.content))),
     byline: renderByline(entry, history === '', extras),

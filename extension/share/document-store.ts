@@ -10,13 +10,16 @@ import * as z from 'zod';
 import { tryParseJson } from '../../core/base/try-parse-json';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
+import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { writeFileAtomic } from '../../core/machine/files/atomic-file';
 import { withFileErrors } from '../../core/machine/files/file-errors';
 import { listDirectory, readRegularFile } from '../../core/machine/files/regular-file';
+import { parseNewDocument } from '../../core/markdown/entry-document';
 import { toLf } from '../../core/markdown/fields';
 
 const FORMAT = 1;
 const PURPOSE_FILE = 'entry.json';
+const MAX_TITLE_LENGTH = 40;
 
 const purposeSchema = z.object({
   format: z.literal(FORMAT),
@@ -49,14 +52,23 @@ export function hasOwnText({ untouchedText }: DocumentPurpose, text: string): bo
   return trimmedText !== '' && trimmedText !== untouchedText.trim();
 }
 
+/** Names the file, and therefore the tab, such as `Edit - Use UTC.md`. The first word keeps it apart from the entry's page. */
+function nameFile({ type, original }: DocumentPurpose, text: string): string {
+  const verb = original === undefined ? 'New' : 'Edit';
+  const { title } = parseNewDocument(type, text);
+  const portableTitle = toPlainTitle(title, MAX_TITLE_LENGTH)
+    .replaceAll(/[\\/:*?"<>|\s]+/g, ' ')
+    .trim();
+  return portableTitle === '' ? `${verb} ${getTypeInfo(type).name}.md` : `${verb} - ${portableTitle}.md`;
+}
+
 /** Each document has a folder of its own, so that its tab can have a plain name. */
 export class DocumentStore {
   constructor(readonly folder: string) {}
 
   async create(purpose: DocumentPurpose, text: string): Promise<EntryDocument> {
     const folder = path.join(this.folder, uuid());
-    const verb = purpose.original === undefined ? 'New' : 'Edit';
-    const document = { ...purpose, file: path.join(folder, `${verb} ${getTypeInfo(purpose.type).name}.md`) };
+    const document = { ...purpose, file: path.join(folder, nameFile(purpose, text)) };
     withFileErrors('write to', folder, () => {
       fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
       fs.writeFileSync(document.file, text);

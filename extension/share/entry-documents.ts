@@ -42,7 +42,7 @@ export class EntryDocuments implements vscode.Disposable {
     this.subscriptions = vscode.Disposable.from(
       this.changeEmitter,
       vscode.workspace.onDidSaveTextDocument(({ uri }) => {
-        if (uri.fsPath.startsWith(this.store.folder)) this.changeEmitter.fire();
+        if (this.isInStore(uri)) this.changeEmitter.fire();
       }),
       vscode.window.onDidChangeWindowState(({ focused }) => focused && this.changeEmitter.fire()),
       projects.onDidChange((project) => project === undefined && this.changeEmitter.fire()),
@@ -50,6 +50,11 @@ export class EntryDocuments implements vscode.Disposable {
         for (const file of closed.flatMap((tab) => getEditedFile(tab) ?? [])) this.removeIfUnused(file).catch(logError);
       }),
     );
+  }
+
+  /** A test that is quick enough for every keystroke in any file. */
+  isInStore(uri: vscode.Uri): boolean {
+    return uri.fsPath.startsWith(this.store.folder);
   }
 
   /** @returns undefined unless the URI is an entry's own document */

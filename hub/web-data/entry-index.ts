@@ -551,7 +551,7 @@ export class EntryIndex {
       reason: findRetirementReason(entry),
       authors: entry.authors?.map((name) => toSingleLine(name)),
       proposed_text: entry.draft && entry.proposed && escapeInvisible(entry.proposed.content),
-      history: toPageHistory(view.entries.listChanges(version)),
+      history: toPageHistory(view.entries.listChanges(version), version.type),
       chain: listChainRows(view.entries, version),
       flags: [...(isHidden ? (['hidden'] as const) : []), ...flags],
       replaces: supersedes === undefined ? undefined : selectLinks(`id = ? and ${READABLE_CONDITION}`, supersedes)[0],

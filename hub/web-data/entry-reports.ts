@@ -1,5 +1,6 @@
 /** Converts an entry's warnings, references and history for the web UI, limited to what one reader may see. */
 
+import type { EntryType } from '../../core/entry/entry';
 import { type EntryReports, getWarnings } from '../../core/entry/entry-warnings';
 import type { RelatedEntry } from '../../core/entry/stage';
 import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
@@ -45,7 +46,10 @@ const MAX_CHANGED_LINES = 20;
 const MAX_CHANGED_LINE_LENGTH = 1_000;
 
 /** Escapes a history, and limits it to what a page can show. */
-export function toPageHistory({ versions, replaces, replaced_by }: VersionHistory): EntryDetail['history'] {
+export function toPageHistory(
+  { versions, replaces, replaced_by }: VersionHistory,
+  type: EntryType,
+): EntryDetail['history'] {
   const toLines = (lines: readonly string[]): string[] => [
     ...lines.slice(0, MAX_CHANGED_LINES).map((line) => toSingleLine(line, MAX_CHANGED_LINE_LENGTH)),
     ...(lines.length > MAX_CHANGED_LINES ? [`… and ${lines.length - MAX_CHANGED_LINES} more`] : []),
@@ -55,7 +59,7 @@ export function toPageHistory({ versions, replaces, replaced_by }: VersionHistor
     versions: versions.slice(-MAX_HISTORY_VERSIONS).map(({ sequence, received_at, removed, added, ...version }) => ({
       sequence,
       received_at,
-      summary: describeVersionChange(version),
+      summary: describeVersionChange(version, type),
       removed: toLines(removed),
       added: toLines(added),
     })),

@@ -20,7 +20,6 @@ import { diagnose } from '../../core/markdown/diagnose';
 import { checkDraft, cleanDraft, parseContent } from '../../core/markdown/draft';
 import { fromEntryDocument, parseNewDocument, toEntryDocument } from '../../core/markdown/entry-document';
 import { isPlaceholder } from '../../core/markdown/fields';
-import { insertEntry } from '../../core/markdown/insert';
 import type { Draft } from '../../core/markdown/model';
 import { nestDraft } from '../../core/markdown/nest-body';
 import { parseContext } from '../../core/markdown/parse';
@@ -37,6 +36,7 @@ import {
   extractTopic,
 } from '../../core/search/search';
 import { findBestLine } from '../../core/search/snippet';
+import { insertEntry } from '../support/insert-entry';
 import { scaled } from '../support/scale';
 import { WORST_TEXTS } from '../support/worst-case-texts';
 

@@ -169,7 +169,7 @@ story('the life of a decision', function () {
     ] as const) {
       await openPage(window, FIRST);
       await clickLink(window, 'Edit');
-      await window.writesIn('Edit Decision.md');
+      await window.writesIn('Edit - ');
       await append(window, window.page.locator('.view-line', { hasText: /thirty\sseconds/ }), text);
     }
     await ada.page.keyboard.press('Shift+Alt+S');

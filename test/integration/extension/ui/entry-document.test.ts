@@ -46,6 +46,10 @@ story("Share and an entry's own document", function () {
   const line = (text: RegExp): Locator => ada.page.locator('.editor-instance .view-line', { hasText: text }).first();
   const tab = (name: string): Locator => ada.page.locator('.tab', { hasText: name });
   const listRows = (): Promise<string[]> => ada.page.locator('.quick-input-list .label-name').allInnerTexts();
+  const readHints = (): Promise<string> =>
+    ada.page.evaluate(
+      '[...document.querySelectorAll(".view-line span")].map((span) => getComputedStyle(span, "::after").content).join()',
+    );
   const readDecisions = (): string => team.ada.read('DECISIONS.md');
   /** The documents that are on disk with this text. */
   const findDocuments = (text: string): string[] =>
@@ -53,7 +57,7 @@ story("Share and an entry's own document", function () {
 
   async function openEdit(title: string): Promise<void> {
     await ada.contextMenu(ada.row(title), 'Edit');
-    await ada.writesIn('Edit Decision.md');
+    await ada.writesIn(`Edit - ${title}.md`);
   }
 
   before(async () => {
@@ -133,14 +137,14 @@ story("Share and an entry's own document", function () {
     await ada.palette('Close All Editors', 'View');
     await ada.newEntry(TITLE);
     await line(/queuectl\sdrain/).waitFor();
-    await ada.writesIn('New Decision.md');
+    await ada.writesIn(`New - ${TITLE}.md`);
     // Outside the document, the shortcut may be meant for another entry.
     await ada.palette('Focus on Feed View');
     await ada.page.locator('.sidebar .monaco-list:focus').waitFor();
     await ada.page.keyboard.press('Shift+Alt+S');
     await ada.page.locator('.quick-input-list .focused', { hasText: 'This Document' }).waitFor();
     for (const key of ['Escape', 'Control+1']) await ada.page.keyboard.press(key);
-    await ada.writesIn('New Decision.md');
+    await ada.writesIn(`New - ${TITLE}.md`);
     await ada.page.keyboard.press('Shift+Alt+S');
     await ada.toasts(`Shared as #3: ${TITLE}`).waitFor();
     // The feed holds new entries back until its reader opens a file.
@@ -150,7 +154,7 @@ story("Share and an entry's own document", function () {
       await reader.webview.getByText(text).first().waitFor();
     for (const name of ['Rollout', 'Rollback']) await reader.webview.getByRole('heading', { name }).waitFor();
     await reader.screenshot('share-document-received');
-    assert.equal(await tab('New Decision').count(), 0);
+    assert.equal(await tab(TITLE).count(), 0);
     assert.deepEqual(findDocuments(TITLE), []);
     await ada.row('Needs you').waitFor({ state: 'detached' });
   });
@@ -204,15 +208,18 @@ story("Share and an entry's own document", function () {
     await ada.newEntry('Decision');
     await typeEntry(ada, 'Send mail at night', '');
     await continueInEditor(ada);
+    await until('it asks for the reason', async () => (await readHints()).includes('Why?'));
+    await ada.screenshotThemes('share-document-hint');
     await ada.page.keyboard.press('Shift+Alt+S');
     await ada.toasts('Not shared yet. Add one sentence').waitFor();
     await ada.page.keyboard.insertText('It is quiet then.\n\n```sh\nsend');
+    await until('the question is gone', async () => !(await readHints()).includes('Why?'));
     // It would also go away after half a minute.
     await ada.toasts('Add one sentence').waitFor({ state: 'detached', timeout: 15_000 });
     await ada.page.keyboard.press('Shift+Alt+S');
     await ada.toasts('unclosed code fence').waitFor();
     await ada.screenshot('share-document-refused');
-    await ada.lens('Discard').click();
+    await ada.page.locator('.editor-actions [aria-label^="Discard"]').click();
     await ada.clickDialog('Discard');
     await until('the document is deleted', () => findDocuments('Send mail at night').length === 0);
     assert.equal(readDecisions(), before);

@@ -195,7 +195,7 @@ story('the first share', function () {
   it('edits, retires and then deletes an entry from its row', async () => {
     await shop.palette('Close All Editors', 'View');
     await shop.contextMenu(shop.row('Weeks start on Monday'), 'Edit');
-    await shop.writesIn('Edit Decision.md');
+    await shop.writesIn('Edit - ');
     await shop.contextMenu(shop.row('Weeks start on Monday'), 'Retire…');
     await shop.answer([['The change will be shared with your projects on this machine', 'Finance uses Sunday']]);
     await billing.row('Retired · Weeks start on Monday').filter({ hasText: 'Finance uses Sunday' }).waitFor();

@@ -147,7 +147,7 @@ story('reading an entry', function () {
     await lastPrompt(window).locator('[aria-label^="Continue in the Editor"]').click();
     await lastPrompt(window).waitFor({ state: 'detached' });
     await page.keyboard.type('Carts pile up.', { delay: 30 });
-    await activeTab('New Decision.md').waitFor();
+    await activeTab('New - Keep carts for a day.md').waitFor();
     await page.locator('.view-line', { hasText: /^Carts\spile\sup\.$/ }).waitFor();
     await window.palette('Keep Without Sharing');
     await until('the entry is saved', () => shop.read('DECISIONS.md').includes('Carts pile up.'), 30_000);

@@ -5,10 +5,11 @@ import { checkContent, ENTRY_TYPES, type EntryType } from '../../../../core/entr
 import { getTypeInfo } from '../../../../core/entry/entry-types';
 import { checkDraft, cleanDraft, parseContent, getParsedTitle } from '../../../../core/markdown/draft';
 import { isPlaceholder } from '../../../../core/markdown/fields';
-import { applySplice, insertEntry } from '../../../../core/markdown/insert';
+import { applySplice } from '../../../../core/markdown/insert';
 import type { Draft } from '../../../../core/markdown/model';
 import { parseContext } from '../../../../core/markdown/parse';
 import { toFieldKey } from '../../../../core/text/labels';
+import { insertEntry } from '../../../support/insert-entry';
 
 function draft(type: EntryType, more: Partial<Draft> = {}): Draft {
   const fields = Object.fromEntries(getTypeInfo(type).requiredFields.map((field) => [field, `About ${field}`]));

@@ -3,9 +3,10 @@ import fc from 'fast-check';
 import type { EntryType } from '../../../../core/entry/entry';
 import { getDeclaredStage } from '../../../../core/entry/status';
 import { addDrafts, parseText } from '../../../../core/markdown/add-drafts';
-import { applySplice, insertEntry } from '../../../../core/markdown/insert';
+import { applySplice } from '../../../../core/markdown/insert';
 import { parseContext } from '../../../../core/markdown/parse';
 import { removeEntry } from '../../../../core/markdown/remove-entry';
+import { insertEntry } from '../../../support/insert-entry';
 
 const A = '## [2026-01-02] A\n\nOne.';
 const B = '## [2026-01-01] B\n\nTwo.';

@@ -3,10 +3,11 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
-import { applySplice, insertEntry } from '../../../../core/markdown/insert';
+import { applySplice } from '../../../../core/markdown/insert';
 import type { Draft } from '../../../../core/markdown/model';
 import { parseContext } from '../../../../core/markdown/parse';
 import { getFileTemplate } from '../../../../core/markdown/render';
+import { insertEntry } from '../../../support/insert-entry';
 import { fixtures, longLivedFixtures, type SampleFile } from '../../../support/samples';
 
 const FIELDS: Readonly<Record<EntryType, Record<string, string>>> = {
@@ -87,7 +88,7 @@ function checkAll(files: readonly SampleFile[]): void {
   }
 }
 
-describe('insertEntry', () => {
+describe('insertEntries', () => {
   it('changes nothing but the insertion point, in every fixture and variant', () => checkAll(fixtures()));
 
   it('changes nothing but the insertion point in long-lived files', () => {

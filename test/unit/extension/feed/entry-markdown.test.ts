@@ -31,6 +31,33 @@ describe("an entry's page", () => {
     assert.equal(sanitizeMarkdown(text, LINKS, true), text);
   });
 
+  it('names a file once if the entry is only about the code that it shows', () => {
+    const code = '**Code**: `pay.go`, line 3\n\n```go\nretry()\n```';
+    assert.equal(documentOf('**About**: `pay.go`', code).match(/pay\.go/g)?.length, 1);
+    assert.match(documentOf('**About**: `pay.go`, `tax.go`', code), /tax\.go/);
+    assert.match(documentOf('**About**: `pay.go`\n\nIt retries.', code), /It retries/);
+  });
+
+  it('says that a finished task was closed, and that any other entry was retired', () => {
+    const version = {
+      sequence: 7,
+      id: 'a',
+      client: 'ida@laptop',
+      received_at: '2026-01-01T10:00:00Z',
+      removed: [],
+      added: [],
+    };
+    const versions = [
+      { ...version, change: 'shared' },
+      { ...version, change: 'retired' },
+    ] as const;
+    const history = { versions, replaces: [], replaced_by: [], getHref: () => '' };
+    const listHistory = (type: Entry['type']) =>
+      layOutEntry(entryOf([], { type }), LINKS, { history }).sections[0]?.list;
+    assert.match(listHistory('task') ?? '', /^- ida closed/);
+    assert.match(listHistory('learning') ?? '', /^- ida retired/);
+  });
+
   it('has one byline, with the number of the first version', () => {
     assert.equal(documentOf(), '### Keys are ULIDs\n\nDecision #7 · warehouse · ida · Dec 22, 2025');
     assert.match(layOutEntry(entryOf([], { number: 3 })).byline, /^Decision #3 ·[^#]*$/);

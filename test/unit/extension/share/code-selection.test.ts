@@ -6,11 +6,12 @@ import { Lexer, type Tokens } from 'marked';
 import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
 import { getDeclaredStage } from '../../../../core/entry/status';
 import { checkDraftStructure, cleanDraft } from '../../../../core/markdown/draft';
-import { applySplice, insertEntry } from '../../../../core/markdown/insert';
+import { applySplice } from '../../../../core/markdown/insert';
 import { parseContext } from '../../../../core/markdown/parse';
 import { getField } from '../../../../core/text/parse';
 import { layOutEntry } from '../../../../extension/feed/page-markdown';
 import { addCodeSelection, type CodeSelection } from '../../../../extension/share/code-selection';
+import { insertEntry } from '../../../support/insert-entry';
 
 /** Writes a draft to a file and returns the content that would be shared. */
 function share(type: EntryType, selection: CodeSelection, file = '# Entries\n'): string {

@@ -21,12 +21,25 @@ describe("the store of entries' documents", () => {
     assert.deepEqual(
       documents.map(({ file, original, text }) => [path.basename(file), original, text]),
       [
-        ['New Decision.md', undefined, '# One\n\nMore.\n'],
-        ['Edit Decision.md', EDIT.original, EDIT.untouchedText],
+        ['New - One.md', undefined, '# One\n\nMore.\n'],
+        ['Edit - Use UTC.md', EDIT.original, EDIT.untouchedText],
       ],
     );
     store.remove(second);
     assert.deepEqual(fs.readdirSync(store.folder), [path.basename(path.dirname(first.file))]);
+  });
+
+  it('names a document after its title, in a way that every file system accepts', async () => {
+    const store = createStore();
+    const names = {
+      '# \n': 'New Decision.md',
+      '# ../../Use `a/b`: "why?"\n': 'New - .. .. Use a b why.md',
+      '# ???\n': 'New Decision.md',
+      [`# ${'語'.repeat(300)}\n`]: `New - ${'語'.repeat(39)}….md`,
+    };
+    for (const [text, name] of Object.entries(names))
+      assert.equal(path.basename((await store.create(NEW, text)).file), name);
+    assert.equal((await store.list()).length, 4);
   });
 
   it("doesn't take a copy in a repository for a document, which Share would publish without asking", async () => {
