@@ -1,6 +1,6 @@
 /** Decodes character references, and the emoji names that records commonly use. */
 
-import { decodeHTMLStrict } from 'entities/decode';
+import { characterEntities } from 'character-entities';
 
 const EMOJI = new Map(
   `warning=⚠️ white_check_mark=✅ heavy_check_mark=✔️ x=❌ question=❓ exclamation=❗ +1=👍 -1=👎 thumbsup=👍 thumbsdown=👎
@@ -15,14 +15,23 @@ export const replaceSymbols = (text: string): string =>
 
 const INVISIBLE_CHARACTER = /(?!\n)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\u2800]/u;
 
-/**
- * Returns a text token's text, with named character references decoded. The lexer has decoded the numeric ones, which is
- * undone if one of them stands for an invisible character.
- */
-export function decodeText({ raw, text }: { readonly raw: string; readonly text: string }): string {
-  const visibleText = raw.includes('&#') && INVISIBLE_CHARACTER.test(text) ? raw : text;
-  return visibleText.replaceAll(/&(?:\w{2,32}|#39);/g, (reference) => {
-    const character = decodeHTMLStrict(reference);
+export const CHARACTER_REFERENCE = /&(?:(\w{2,32})|#(\d{1,7}|x[\da-f]{1,6}));/gi;
+
+function findCharacter(name: string | undefined, number = ''): string | undefined {
+  if (name !== undefined) return Object.hasOwn(characterEntities, name) ? characterEntities[name] : undefined;
+  const code = Number(`0${number}`);
+  return code <= 0x10_ff_ff ? String.fromCodePoint(code).toWellFormed() : undefined;
+}
+
+/** Decodes character references, except those of invisible characters, which could hide text from a reader. */
+export const decodeEntities = (text: string): string =>
+  text.replaceAll(CHARACTER_REFERENCE, (reference, name?: string, number?: string) => {
+    // A soft hyphen only says where a word may break.
+    if (reference === '&shy;') return '';
+    const character = findCharacter(name, number) ?? reference;
     return INVISIBLE_CHARACTER.test(character) || character === '\n' ? reference : character;
   });
-}
+
+/** Returns a text token's text. The lexer has decoded the numeric references, also those of invisible characters. */
+export const decodeText = ({ raw, text }: { readonly raw: string; readonly text: string }): string =>
+  decodeEntities(raw.includes('&#') && INVISIBLE_CHARACTER.test(text) ? raw : text);
