@@ -1,5 +1,6 @@
 /** Finds the places in a file that may cite an entry. Whether they do depends on the entries. No I/O. */
 
+import { isIndexPage } from '../base/index-page';
 import { RECORD_EXTENSION } from '../entry/record-source';
 import { type ParsedEntryLink, parseEntryLink } from '../protocol/entry-link';
 import { parseLabel, type RecordNumber } from '../records/number';
@@ -45,7 +46,7 @@ export function toCitedName(file: string): { readonly name: string; readonly fol
   const parts = file.toLowerCase().replace(RECORD_EXTENSION, '').split(/[/\\]/);
   const names = parts.filter((part) => !/^\.{0,2}$/.test(part));
   // Some teams give each record a folder of its own.
-  if (/^(?:readme|index)$/.test(names.at(-1) ?? '')) names.pop();
+  if (isIndexPage(names.at(-1) ?? '')) names.pop();
   return { name: names.at(-1) ?? '', folder: names.at(-2) };
 }
 

@@ -2,6 +2,7 @@
 
 import { blankFencedCode } from '../base/code-fence';
 import { groupBy } from '../base/group-by';
+import { isIndexPage } from '../base/index-page';
 import { RECORD_EXTENSION } from '../entry/record-source';
 import { findLinkedPaths } from '../markdown/linked-paths';
 import { parseLabel } from '../records/number';
@@ -126,7 +127,7 @@ const keepCertain = <E>(entries: readonly E[]): readonly E[] => (entries.length 
 /** Matches a file's name without its extension. A link may escape or encode punctuation and non-ASCII letters. */
 function toNamePattern(path: string): string {
   const names = path.replace(RECORD_EXTENSION, '').split('/');
-  const name = names.findLast((part) => !/^(?:readme|index|)$/i.test(part)) ?? path;
+  const name = names.findLast((part) => part !== '' && !isIndexPage(part)) ?? path;
   return name.replaceAll(/[^a-z\d]/giu, (character) => {
     const encoded = Array.from(new TextEncoder().encode(character), (byte) => `%${byte.toString(16)}`).join('');
     return String.raw`(?:\\?${character.replace(/[$()*+.?[\\\]^{|}]/, String.raw`\$&`)}|${encoded})`;

@@ -2,6 +2,7 @@
 
 import { compareNaturally } from '../base/compare-naturally';
 import { groupBy } from '../base/group-by';
+import { isIndexPage } from '../base/index-page';
 
 interface TitledPage {
   readonly path: string;
@@ -21,7 +22,7 @@ export interface GuideFolder<G> {
   readonly count: number;
 }
 
-const isIndex = ({ path }: TitledPage): boolean => /(?:^|\/)(?:readme|_?index)\.[^/]+$/i.test(path);
+const isIndex = ({ path }: TitledPage): boolean => isIndexPage(path);
 const getFolder = (path: string): string => path.slice(0, path.lastIndexOf('/') + 1);
 
 /** Adds the folder to a title that several guides have, or as much of the path as tells them apart. */

@@ -4,6 +4,7 @@
  */
 
 import { groupBy } from '../base/group-by';
+import { isIndexPage } from '../base/index-page';
 import { lazy } from '../base/lazy';
 import { countSharedFolders } from '../base/shared-folders';
 import type { GuideName } from '../guides/guide';
@@ -13,7 +14,6 @@ import { splitHref } from '../markdown/site-links';
 export type NamedPage = Pick<GuideName, 'path' | 'urls'> & { readonly title?: string };
 
 const PAGE_EXTENSION = /(?:\.html?)?(?:\.(?:mdx?|markdown|rst|adoc|asciidoc)(?:\.erb)?)?$/i;
-const INDEX_NAME = /^(?:readme|index)$/;
 /** A site's addresses usually start in such a folder, and otherwise at the top of the project. */
 const CONTENT_FOLDER = /^(?:docs?|content|pages|source|src|site|website)$/;
 
@@ -41,7 +41,7 @@ function joinPath(folder: readonly string[], path: string): string[] | undefined
 /** Returns a page's address without what differs between a site and its repository. */
 function toAddress(names: readonly string[], normalize: (name: string) => string): string {
   const last = normalize(names.at(-1)?.replace(PAGE_EXTENSION, '') ?? '');
-  const isIndex = last === '' || INDEX_NAME.test(toSiteName(last));
+  const isIndex = last === '' || isIndexPage(toSiteName(last));
   return [...names.slice(0, -1).map(normalize), ...(isIndex ? [] : [last])].join('/');
 }
 
@@ -71,7 +71,7 @@ function findNearest(paths: readonly string[], from: string): string | undefined
 type Place = readonly [key: string, path: string];
 
 /** A site prefers a folder's `index` to its README, and a page to a folder of the same name. */
-const rank = (path: string): number => (/(?:^|\/)readme\./i.test(path) ? 2 : Number(/(?:^|\/)_?index\./i.test(path)));
+const rank = (path: string): number => (/(?:^|\/)readme\./i.test(path) ? 2 : Number(isIndexPage(path)));
 
 function toLookup(places: readonly Place[]): ReadonlyMap<string, string> {
   return new Map(places.toSorted(([, a], [, b]) => rank(b) - rank(a) || (a < b ? 1 : -1)));

@@ -1,6 +1,7 @@
 /** Lists a project's entries for its home page, and finds those that mention one of them. */
 
 import { compareNaturally } from '../../core/base/compare-naturally';
+import { isIndexPage } from '../../core/base/index-page';
 import { lazy } from '../../core/base/lazy';
 import { Mentions } from '../../core/code-links/mentions';
 import type { StoredEntry } from '../../core/entry/entry';
@@ -56,7 +57,7 @@ const getShortName = ({ label, number }: Pick<RelatedEntry, 'label' | 'number'>)
 const getFolder = (path = ''): string =>
   path
     .split('/')
-    .slice(0, /\/(?:readme|index)\.\w+$/i.test(path) ? -2 : -1)
+    .slice(0, isIndexPage(path) ? -2 : -1)
     .join('/');
 
 function toIndexRow(entry: ReceivedView): IndexRow {

@@ -1,5 +1,6 @@
 /** Finds labeled values: `Date: 2016-02-12`, `- **Status**: accepted`, `| Status | accepted |`. No I/O. */
 
+import { splitTableRow } from '../../base/table-row';
 import { classifyStatusText } from '../../text/status';
 import { classifyFieldName, isTranslatedFieldName, normalizeFieldName } from './field-names';
 import { splitTextLines } from './section-tree';
@@ -12,17 +13,9 @@ export interface LabeledPart {
 
 export const isTableDelimiterRow = (line: string): boolean => line.includes('-') && /^[ \t|:-]+$/.test(line);
 
-/** Splits a table row into cells, which may contain `\|`, code spans and `<br>`. */
-function splitCells(line: string): readonly string[] {
-  const row = line
-    .trim()
-    .replace(/^\|/, '')
-    .replace(/(?<!\\)\|$/, '');
-  return row.split(/(?<!\\)\|/).map((cell) => cell.replaceAll('\\|', '|').trim());
-}
-
-export const splitTableRow = (line: string): readonly string[] =>
-  splitCells(line).map((cell) => cell.replaceAll(/<br ?\/?>/gi, '\n').trim());
+/** A cell may contain `<br>`. */
+export const readTableRow = (line: string): readonly string[] =>
+  splitTableRow(line).map((cell) => cell.replaceAll(/<br ?\/?>/gi, '\n').trim());
 
 interface Label extends LabeledPart {
   readonly isBold: boolean;
@@ -62,11 +55,11 @@ type LineLabel = Label | 'rule' | undefined;
  * @returns a label for each row, or undefined for any other table
  */
 function readPropertyRows(rows: readonly string[]): readonly LineLabel[] | undefined {
-  if (splitTableRow(rows[1] ?? '').length !== 2) return undefined;
+  if (readTableRow(rows[1] ?? '').length !== 2) return undefined;
   const labels = rows.map((row): LineLabel => {
     if (/^[-:| \t]+$/.test(row)) return 'rule';
     // `<br>` stays as written, because converting it would change the records that are already imported.
-    const [cell = '', text = ''] = splitCells(row);
+    const [cell = '', text = ''] = splitTableRow(row);
     const label = parseLabel(`| ${cell.replace(/^(\*|_{1,2}|`)([^*_`]+)\1$/, '$2')} | value |`);
     return label && { ...label, text };
   });
@@ -91,8 +84,8 @@ const RELATION = /super[sc]ede|replace|amend|extend|relate|links|author|decider/
 /** Reads a single-row table, using its header cells as labels. */
 function readSingleRowTable(lines: readonly string[]): readonly LabeledPart[] {
   const [header = '', , row = ''] = lines;
-  const columnNames = splitTableRow(header);
-  const cells = splitTableRow(row);
+  const columnNames = readTableRow(header);
+  const cells = readTableRow(row);
   const isSingleRowTable =
     lines.length === 3 &&
     findTableStart(lines) === 0 &&
@@ -200,7 +193,7 @@ export function findLabeledParts(text: string): {
 /** Finds the status in a table with more than two columns, unless the table compares options. */
 function findWideTableStatus({ lines }: Paragraph): string | undefined {
   const tableStart = findTableStart(lines);
-  const rows = tableStart < 0 ? [] : lines.slice(tableStart).map(splitTableRow);
+  const rows = tableStart < 0 ? [] : lines.slice(tableStart).map(readTableRow);
   const hasValueColumn = /^(?:value|wert|valeur|valor|details?)?$/.test(normalizeFieldName(rows[0]?.[1] ?? ''));
   const cells = rows.find((row) => findStatusCell(row) !== -1);
   // A row of properties that has links stays in the text.

@@ -3,7 +3,7 @@
 import { isPlaceholder } from '../../markdown/fields';
 import { convertRecordToDecision } from './decision-record';
 import { classifyFieldName, normalizeFieldName } from './field-names';
-import { splitTableRow, isTableDelimiterRow } from './labels';
+import { readTableRow, isTableDelimiterRow } from './labels';
 import type { ParsedEntries } from './parsed-entries';
 import { splitTextLines } from './section-tree';
 
@@ -19,10 +19,10 @@ export function findTables(text: string): { readonly tables: readonly Table[]; r
   for (const { text: line, isCode } of splitTextLines(text)) {
     const isRow = line.includes('|') && !isCode;
     const lineAbove = remainingLines.at(-1);
-    if (openTable !== undefined && isRow) openTable.rows.push(splitTableRow(line));
+    if (openTable !== undefined && isRow) openTable.rows.push(readTableRow(line));
     else if (isRow && isTableDelimiterRow(line) && lineAbove?.includes('|') === true) {
       remainingLines.pop();
-      openTable = { columnNames: splitTableRow(lineAbove), rows: [] };
+      openTable = { columnNames: readTableRow(lineAbove), rows: [] };
       tables.push(openTable);
     } else {
       openTable = undefined;

@@ -1,10 +1,11 @@
 /** Writes a new record's status line and the first line of its history, in the form of its neighbors'. No I/O. */
 
+import { isTableRule, splitTableRow } from '../../base/table-row';
 import { findDate } from '../../markdown/dates';
 import { classifyStatusText } from '../../text/status';
 import { classifyFieldName, normalizeFieldName } from '../formats/field-names';
 import { formatDay } from './format-day';
-import { type Field, isTableRule, type Outline } from './outline';
+import type { Field, Outline } from './outline';
 import { findMostCommon, locateStatuses } from './status-style';
 import { findHabit, isUsual, type RecordStyle } from './style';
 
@@ -84,17 +85,11 @@ export function fillHistoryColumn(name: string): string | undefined {
   return /^(?:info|description|changes?|comments?|notes?|summary)$/i.test(name) ? FIRST_STEP : undefined;
 }
 
-const splitRow = (row: string): string[] =>
-  row
-    .replaceAll(/^\s*\||\|$/g, '')
-    .split('|')
-    .map((cell) => cell.trim());
-
 function formatTable(outline: Outline, { form }: DatedLine, fill: (column: string) => string | undefined): string {
   const lines = listHistoryLines(outline);
   const ruleIndex = lines.findIndex((line) => isTableRule(line));
-  const names = splitRow(lines[ruleIndex - 1] ?? '').map((name) => name.replaceAll('*', ''));
-  const cells = splitRow(form).map((cell, index) => {
+  const names = splitTableRow(lines[ruleIndex - 1] ?? '').map((name) => name.replaceAll('*', ''));
+  const cells = splitTableRow(form).map((cell, index) => {
     const name = names[index] ?? '';
     if (cell.includes(DAY_SLOT)) return DAY_SLOT;
     if (/^v?[01](?:\.[01]){0,2}$/.test(cell)) return cell;

@@ -1,6 +1,7 @@
 /** Finds where a Markdown record states its title, status and other facts, so that ctx can write there. No I/O. */
 
 import { findLineSpans, type HeadingBlock, normalizeMarkerSpaces, scanBlocks } from '../../base/blocks';
+import { isTableRule } from '../../base/table-row';
 import { classifyFieldName, isSummaryHeading } from '../formats/field-names';
 
 export interface Span {
@@ -48,7 +49,6 @@ const KEY = /^([\p{L}_][\p{L}\d_ -]{0,40}):\s?/u;
 const LABEL =
   /^[\s>]{0,4}(?:[-*+]\s{1,4})?([*_]{0,2})(\p{L}[\p{L}\d ()/'_-]{0,30}?)\s?(?:\1\s?[:\uFF1A]|[:\uFF1A]\s?\1|[:\uFF1A])(?!\/)\s?/u;
 
-export const isTableRule = (text = ''): boolean => /^[\s|:-]+$/.test(text) && text.includes('|') && text.includes('-');
 export const holdsFields = ({ name }: Section): boolean =>
   /^meta(?:data)?$/i.test(name) || classifyFieldName(name) === 'status';
 const blank = (text: string): string => text.replaceAll(/[^\r\n]/g, ' ');

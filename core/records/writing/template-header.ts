@@ -1,5 +1,6 @@
 /** Writes a new record's front matter, title and fields. It takes their form from a model, but none of its facts. */
 
+import { isTableRule } from '../../base/table-row';
 import { classifyStatusText } from '../../text/status';
 import { classifyFieldName, normalizeFieldName } from '../formats/field-names';
 import { fillHistoryColumn, formatStatusLine } from './dated-lines';
@@ -10,7 +11,6 @@ import {
   encodeValue,
   escapeInline,
   type Field,
-  isTableRule,
   type Line,
   type Outline,
   replaceSpans,
