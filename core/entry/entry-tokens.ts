@@ -1,14 +1,12 @@
-/** Reads an entry's Markdown for display in the editor and in a terminal. No I/O. */
+/** Reads an entry's Markdown for `lexPage`. No I/O. */
 
-import { type Lexer, type MarkedOptions, type Token, type Tokens, walkTokens } from 'marked';
+import { type Lexer, type Token, type Tokens, walkTokens } from 'marked';
 import { blankFencedCode, findFencedCode } from '../base/code-fence';
+import { splitTableRow } from '../base/table-row';
 import { removeTitleCopy } from '../text/edit';
 import { buildLabelPattern } from '../text/labels';
 import { listPageFields, parseRecordContent, renderRecordFields, toPageMarkdown } from '../text/record-content';
 import { BoundedLexer } from './bounded-lexer';
-
-/** Rendering a longer entry would take seconds, so it is shown verbatim. */
-export const MAX_RENDERED_LENGTH = 200_000;
 
 /** Matches a field whose value starts with a list, a table, a quote, a heading or a fence on the label's line. */
 const FIELD_WITH_BLOCK = new RegExp(
@@ -32,23 +30,13 @@ function separateFieldBlocks(text: string): string {
   );
 }
 
-/** Splits a table row at the pipes that aren't escaped or inside a code span. */
-function splitRow(line: string): readonly string[] {
-  const cells = [''];
-  for (const [piece] of line.trim().matchAll(/\\.|``[^`]+``|`[^`]+`|[^\\`|]+|./g)) {
-    if (piece === '|') cells.push('');
-    else cells.push((cells.pop() ?? '') + piece);
-  }
-  return cells.slice(cells[0] === '' ? 1 : 0, cells.at(-1) === '' ? -1 : undefined);
-}
-
 /** Markdown splits a cell even inside code, and drops the cells that have no column. The last cell gets those. */
 function restoreCells({ raw, header, rows }: Tokens.Table, lexer: Lexer): void {
   for (const [index, line] of raw.split('\n').slice(2).entries()) {
-    const texts = splitRow(line);
+    const texts = splitTableRow(line, true);
     for (const [column, cell] of (rows[index] ?? []).entries()) {
       const cellTexts = texts.slice(column, column === header.length - 1 ? undefined : column + 1);
-      const text = cellTexts.join('|').trim().replaceAll('\\|', '|');
+      const text = cellTexts.join(' | ');
       if (text !== cell.text) Object.assign(cell, { text, tokens: lexer.inlineTokens(text) });
     }
   }
@@ -60,8 +48,7 @@ function restoreCells({ raw, header, rows }: Tokens.Table, lexer: Lexer): void {
  * @param definitions link definitions from outside the text
  * @throws on some input, such as a thousand nested block quotes
  */
-export function lexEntry(text: string, options?: MarkedOptions, definitions = ''): Token[] {
-  const lexer = new BoundedLexer(options);
+export function lexEntry(text: string, lexer: Lexer = new BoundedLexer(), definitions = ''): Token[] {
   const tokens = lexer.blockTokens(separateFieldBlocks(text).replaceAll(/\r\n?/g, '\n'), []);
   // This also reads the inline text of the blocks above.
   lexer.lex(definitions);
@@ -82,3 +69,5 @@ export function getDisplayedBody(content: string, title: string): string {
     return ['', ...renderRecordFields(record, listPageFields(record)), toPageMarkdown(record)].join('\n\n');
   return removeTitleCopy(content.slice(title.length), title);
 }
+
+export const MAX_RENDERED_LENGTH = 200_000;

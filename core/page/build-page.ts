@@ -5,15 +5,23 @@
 
 import { slug } from 'github-slugger';
 import type { Token, Tokens } from 'marked';
-import { BoundedLexer } from '../entry/bounded-lexer';
 import { decodeText } from '../entry/text-symbols';
 import { MAX_MARKDOWN_DEPTH } from '../entry/untrusted-markdown';
+import type {
+  AnyToken,
+  FootnoteToken,
+  HeadingToken,
+  NoteToken,
+  VerbatimToken,
+  WikiLinkToken,
+} from '../lexer/base/tokens';
+import { type ElementToken, nestElements } from '../lexer/html-tokens';
+import { lexLine, lexPage } from '../lexer/lex-page';
+import { getShownText } from '../lexer/shown-text';
 import { expandTemplateLinks } from '../markdown/site-links';
-import { capitalize } from '../text/labels';
-import { removeStart, splitFields } from './field-tokens';
+import { splitFields } from './field-tokens';
 import { Footnotes } from './footnotes';
 import { type FrontMatterRow, listFrontMatterRows, listSiteSettings } from './front-matter-rows';
-import { type ElementToken, nestElements, toKeptAttributes } from './html-tokens';
 import {
   buildCodeSpan,
   buildImage,
@@ -24,10 +32,8 @@ import {
   type LinkScope,
   type TextLinks,
 } from './links';
-import type { NoteToken } from './note-tokens';
 import { Outline } from './outline';
 import { findBlockAt, type PageBlock } from './page-blocks';
-import { type FootnoteToken, lexPage, type VerbatimToken, type WikiLinkToken } from './page-tokens';
 import { type CodeBlock, element, type PageNode, toAnchorId } from './tree';
 
 export interface PageSource {
@@ -71,25 +77,29 @@ interface Scope extends LinkScope {
 const MAX_DEPTH = 3 * MAX_MARKDOWN_DEPTH;
 /** A shorter text fits on about two screens. */
 const MIN_OUTLINED_LENGTH = 3_000;
-/** A longer value in front matter isn't read as Markdown. */
-const MAX_LEXED_VALUE_LENGTH = 2_000;
 /** A cell with more text gets a minimum width, so that a wide table scrolls instead of becoming very tall. */
 const LONG_CELL_LENGTH = 30;
-const ALERT = /^\[!(note|tip|important|warning|caution)\][ \t]*(?:\n|$)/i;
-/** GitLab puts a table of contents here, and a page has its outline. */
-const CONTENTS_MARKER = /^\[(?:\[_TOC_\]|TOC)\]$/;
 
-type AnyToken = Tokens.Generic & { readonly text?: string };
+/** The attributes that an author's element keeps, with the values that they may have. */
+const KEPT_ATTRIBUTES = new Map([
+  ['align', /^(?:left|center|right)$/],
+  ['colspan', /^\d\d?$/],
+  ['rowspan', /^\d\d?$/],
+  ['start', /^\d{1,9}$/],
+]);
 
-function getShownText(tokens: readonly AnyToken[]): string {
-  const texts = tokens.map(({ type, raw, tokens: children, text = '' }) => {
-    if (type === 'image') return `Image: ${text}`;
-    if (/^<img\b/i.test(raw) && type !== 'text') return 'Image';
-    if (children !== undefined) return getShownText(children);
-    return type === 'html' || type === 'comment' ? '' : decodeText({ raw, text });
+/** Returns what the reader sees of a link's label or a cell, in which an image is shown by its name. */
+function getLabel(tokens: readonly Token[]): string {
+  const texts = tokens.map((token: AnyToken) => {
+    if (token.type === 'image') return `Image: ${token.text ?? ''}`;
+    if (/^<img\b/i.test(token.raw) && token.type !== 'text') return 'Image';
+    return token.tokens === undefined ? getShownText([token]) : getLabel(token.tokens);
   });
   return texts.join('');
 }
+
+const buildTarget = (anchor: string | undefined): PageNode =>
+  anchor === undefined ? [] : element('span', { id: toAnchorId(anchor) });
 
 /** RFC templates have a line such as `[summary]: #summary` below each heading, which says no more than an anchor does. */
 const isSectionDefinition = ({ tag, href, title }: Tokens.Def): boolean =>
@@ -108,30 +118,22 @@ const buildCollapsed = (summary: string, lines: readonly PageNode[], open = fals
 const markPassage = (block: PageBlock, node: PageNode, { passage }: Scope): PageNode =>
   block === passage ? element('div', { class: 'passage' }, node) : node;
 
-/** Separates the anchor that a site generator gives a heading such as `Retries {#again}`. */
-function splitCustomAnchor(tokens: readonly Token[]): readonly [tokens: readonly Token[], anchor?: string] {
-  const last = tokens.at(-1);
-  const [suffix, anchor] = (last?.type === 'text' ? /\{ ?#([\w.-]{1,60}) ?\}$/.exec(last.raw) : null) ?? [];
-  if (last === undefined || suffix === undefined || anchor === undefined) return [tokens];
-  const text = last.raw.slice(0, -suffix.length).trimEnd();
-  return [[...tokens.slice(0, -1), { type: 'text', raw: text, text }], anchor];
-}
-
-function buildHeading(depth: number, allTokens: readonly Token[], scope: Scope): PageNode {
+function buildHeading(
+  { depth, tokens, anchor }: Pick<HeadingToken, 'depth' | 'tokens' | 'anchor'>,
+  scope: Scope,
+): PageNode {
   const { form } = scope.source;
-  if (form === 'value') return element('h3', {}, buildTokens(allTokens, scope));
-  const [tokens, anchor] = splitCustomAnchor(allTokens);
+  if (form === 'value') return element('h3', {}, buildTokens(tokens, scope));
   const { level, id } = scope.outline.add(depth, getShownText(tokens).trim());
   // The page's title is the only first-level heading, and an entry's headings rank below the names of its fields.
   const tag = `h${form === 'document' ? Math.min(level + 2, 6) : 4}`;
-  const target = anchor === undefined || toAnchorId(anchor) === id ? [] : element('span', { id: toAnchorId(anchor) });
+  const target = anchor === undefined || toAnchorId(anchor) === id ? [] : buildTarget(anchor);
   return element(tag, { id }, target, buildTokens(tokens, scope));
 }
 
 /** Puts a field's name on its own line above the value. */
 function buildParagraph(paragraph: Tokens.Paragraph, scope: Scope): PageNode {
   const { form, buildReferences } = scope.source;
-  if (form === 'document' && CONTENTS_MARKER.test(paragraph.text)) return [];
   const fields = form === 'fields' && scope.depth === 1 ? splitFields(paragraph) : [];
   if (fields.length === 0) return element('p', {}, buildTokens(paragraph.tokens, scope));
   return fields.map(({ name, value, tokens }) => [
@@ -140,23 +142,11 @@ function buildParagraph(paragraph: Tokens.Paragraph, scope: Scope): PageNode {
   ]);
 }
 
-const buildCallout = (alert: string, title: PageNode, body: PageNode): PageNode =>
-  element('div', { class: `callout callout-${alert}`, role: 'note' }, [
-    element('p', { class: 'callout-title' }, title),
-    body,
-  ]);
-
-/** One of GitHub's alerts is a quote that starts with a line such as `[!NOTE]`. */
-function buildQuote(tokens: readonly Token[], scope: Scope): PageNode {
-  const [paragraph, ...blocks] = tokens;
-  const inline = paragraph?.type === 'paragraph' ? (paragraph.tokens ?? []) : [];
-  const kind = ALERT.exec(inline[0]?.type === 'text' ? inline[0].raw : '')?.[1]?.toLowerCase();
-  if (kind === undefined) return element('blockquote', {}, buildTokens(tokens, scope));
-  const lead = removeStart(inline, ALERT);
-  return buildCallout(kind, capitalize(kind), [
-    lead.length === 0 ? [] : element('p', {}, buildTokens(lead, scope)),
-    buildTokens(blocks, scope),
-  ]);
+function buildNote({ alert, title, tokens }: NoteToken, scope: Scope): PageNode {
+  const body = (): PageNode => buildTokens(tokens, scope);
+  if (title.length === 0) return body();
+  const heading = element('p', { class: 'callout-title' }, buildTokens(title, scope));
+  return element('div', { class: `callout callout-${alert ?? 'plain'}`, role: alert && 'note' }, heading, body());
 }
 
 function buildList({ ordered, start, items }: Tokens.List, scope: Scope): PageNode {
@@ -171,7 +161,7 @@ const buildScrollingTable = (rows: PageNode): PageNode =>
 
 function buildTable({ header, rows }: Tokens.Table, scope: Scope): PageNode {
   const buildCell = ({ tokens, align, header: isHeader }: Tokens.TableCell): PageNode => {
-    const text = getShownText(tokens);
+    const text = getLabel(tokens);
     // A browser would break a date at its hyphens.
     const kind = text.length > LONG_CELL_LENGTH ? 'long' : /^[^\s-]*-\S+$/.test(text) && 'word';
     return element(isHeader ? 'th' : 'td', { align: align ?? undefined, class: kind }, buildTokens(tokens, scope));
@@ -192,34 +182,36 @@ function buildCode({ text, lang = '' }: Tokens.Code, { codeBlocks }: Scope): Pag
 const buildLabeledLink = (link: Omit<Destination, 'text'>, tokens: readonly Token[], scope: Scope): PageNode =>
   buildLink(
     buildTokens(tokens, { ...scope, outerHref: scope.outerHref ?? link.href }),
-    { ...link, text: getShownText(tokens) },
+    { ...link, text: getLabel(tokens) },
     scope,
   );
 
 function buildElement({ name, attributes, tokens }: ElementToken, scope: Scope): PageNode {
   const { href, title, src = '', alt = '', width, name: anchor, id = anchor } = Object.fromEntries(attributes);
-  const target = id === undefined ? [] : element('span', { id: toAnchorId(id) });
+  const target = buildTarget(id);
   if (href !== undefined) return [target, buildLabeledLink({ href, title }, tokens, scope)];
   if (name === 'img') return [target, buildImage({ href: src, title, text: alt }, scope, width)];
-  if (/^h\d$/.test(name)) return [target, buildHeading(Number(name[1]), tokens, scope)];
+  if (/^h\d$/.test(name)) return [target, buildHeading({ depth: Number(name[1]), tokens }, scope)];
   const children = buildTokens(tokens, scope);
-  if (/^(?:a|picture|source|col|colgroup)$/.test(name)) return [target, children];
+  if (src !== '') return [target, buildLink(src, { href: src, title, text: src }, scope), ' ', children];
+  if (/^(?:a|picture|source|col|colgroup|font|iframe|video)$/.test(name)) return [target, children];
   if (name === 'table') return [target, buildScrollingTable(children)];
-  return element(
-    name,
-    { ...toKeptAttributes(attributes), id: id && toAnchorId(id), tabindex: name === 'pre' && 0 },
-    children,
-  );
+  const kept = Object.fromEntries([...attributes].filter(([key, value]) => KEPT_ATTRIBUTES.get(key)?.test(value)));
+  const own = { id: id && toAnchorId(id), title, open: attributes.has('open'), tabindex: name === 'pre' && 0 };
+  // The page's own landmarks are the only ones.
+  return element(/^(?:aside|section)$/.test(name) ? 'div' : name, { ...kept, ...own }, children);
 }
 
 function buildToken(token: AnyToken, scope: Scope): PageNode {
   const { type, raw, tokens = [], text = '' } = token;
-  if (scope.depth > MAX_DEPTH) return type === 'element' ? getShownText([token]) : raw;
+  if (scope.depth > MAX_DEPTH) return raw.startsWith('<') ? getLabel([token]) : raw;
   switch (type) {
     case 'space':
       return [];
     case 'text':
       return tokens.length === 0 ? buildText(decodeText({ raw, text }), scope) : buildTokens(tokens, scope);
+    case 'span':
+      return buildTokens(tokens, scope);
     case 'escape':
       return text;
     case 'strong':
@@ -239,7 +231,7 @@ function buildToken(token: AnyToken, scope: Scope): PageNode {
     case 'image':
       return buildImage(token as Tokens.Image, scope);
     case 'heading':
-      return buildHeading((token as Tokens.Heading).depth, tokens, scope);
+      return buildHeading(token as HeadingToken, scope);
     case 'paragraph':
       return buildParagraph(token as Tokens.Paragraph, scope);
     case 'code':
@@ -250,11 +242,14 @@ function buildToken(token: AnyToken, scope: Scope): PageNode {
         element('pre', { class: 'verbatim' }, element('code', {}, raw.trim())),
       ];
     case 'blockquote':
-      return buildQuote(tokens, scope);
-    case 'note': {
-      const { alert, title } = token as NoteToken;
-      return buildCallout(alert, buildTokens(title, scope), buildTokens(tokens, scope));
-    }
+      return element(type, {}, buildTokens(tokens, scope));
+    case 'note':
+      return buildNote(token as NoteToken, scope);
+    case 'setting':
+      return buildTarget(token['anchor'] as string | undefined);
+    case 'tag':
+      if (/^<style\b/i.test(raw) && token['block'] === true) return buildCollapsed('Style sheet', [raw]);
+      return token['block'] === true ? element('p', { class: 'muted' }, raw) : raw;
     case 'list':
       return buildList(token as Tokens.List, scope);
     case 'table':
@@ -282,8 +277,7 @@ function buildTokens(tokens: readonly Token[], outerScope: Scope): PageNode {
   return nested.map((token) => markPassage(token, buildToken(token, scope), scope));
 }
 
-const buildInline = (text: string, scope: Scope): PageNode =>
-  text.length > MAX_LEXED_VALUE_LENGTH ? text : buildTokens(new BoundedLexer().inlineTokens(text), scope);
+const buildInline = (text: string, scope: Scope): PageNode => buildTokens(lexLine(text), scope);
 
 function buildFrontMatter(properties: readonly FrontMatterRow[], scope: Scope): PageNode {
   const { fields = [], buildReferences } = scope.source;
@@ -308,20 +302,17 @@ function buildDefinitions({ unusedDefinitions, source: { form, context = '' } }:
 }
 
 export function buildPage(source: PageSource, links: TextLinks): Page {
-  const { form, frontMatter = '', passageLine } = source;
-  const [text = '', context = ''] = [source.text, source.context ?? ''].map((markdown) =>
-    form === 'document' ? expandTemplateLinks(markdown) : markdown,
-  );
+  const { form, text, context = '', frontMatter = '', passageLine } = source;
   const rows = listFrontMatterRows(frontMatter);
   const settings = new Set(listSiteSettings(rows));
   const properties = rows.filter((row) => !settings.has(row));
-  const tokens = lexPage(text, { context, hasFootnotes: form !== 'value' });
+  const tokens = lexPage(text, { context, hasDialects: form !== 'value' });
   const scope: Scope = {
     ...links,
     source,
     depth: 0,
     showsDestinations: form === 'value',
-    passage: passageLine === undefined ? undefined : findBlockAt(tokens, text, passageLine),
+    passage: passageLine === undefined ? undefined : findBlockAt(tokens, expandTemplateLinks(text), passageLine),
     outline: new Outline(),
     footnotes: new Footnotes(tokens),
     codeBlocks: [],

@@ -4,7 +4,7 @@ import type { Token, Tokens } from 'marked';
 import { type Field, findFields } from '../text/fields';
 
 /** Removes a mark from the start of some inline text, and a line break after it. */
-export function removeStart(tokens: readonly Token[], mark: RegExp): Token[] {
+function removeStart(tokens: readonly Token[], mark: RegExp): Token[] {
   const [first, ...rest] = tokens;
   const trimmed =
     first?.type === 'text' ? [{ ...first, text: (first as Tokens.Text).text.replace(mark, '') }, ...rest] : tokens;

@@ -1,7 +1,7 @@
 /** Numbers a page's footnotes in the order of their first use. */
 
 import type { Token } from 'marked';
-import type { FootnoteToken } from './page-tokens';
+import type { FootnoteToken } from '../lexer/base/tokens';
 import { element, type PageNode, toAnchorId } from './tree';
 
 export class Footnotes {

@@ -7,7 +7,7 @@ import { splitAtPaths } from '../entry/path-words';
 import { replaceSymbols } from '../entry/text-symbols';
 import { toSafeLink } from '../entry/untrusted-markdown';
 import { escapeLine } from '../entry/untrusted-text';
-import type { WikiLinkToken } from './page-tokens';
+import type { WikiLinkToken } from '../lexer/base/tokens';
 import { element, type PageNode, toAnchorId } from './tree';
 
 export type PageImage = { readonly uri: string } | { readonly problem: string };
@@ -128,9 +128,9 @@ export function buildLink(label: PageNode, { href, title, text }: Destination, s
   return showsDestinations || (url !== undefined && hidesDestination(text, url)) ? [anchor, address] : anchor;
 }
 
-/** One that leads nowhere stays as it is written, because it may be no link at all. */
+/** One without a label that leads nowhere stays as it is written, because it may be no link at all. */
 export function buildWikiLink({ raw, href, text }: WikiLinkToken, scope: LinkScope): PageNode {
-  if (resolveLink(href, undefined, scope) === undefined) return buildText(raw, scope);
+  if (!raw.includes('|') && resolveLink(href, undefined, scope) === undefined) return buildText(raw, scope);
   return buildLink(replaceSymbols(text), { href, title: raw, text }, scope);
 }
 

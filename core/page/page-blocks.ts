@@ -6,7 +6,7 @@ import type { Token, Tokens } from 'marked';
 export type PageBlock = Token | readonly Tokens.TableCell[];
 
 /** These aren't rendered in place as a single element, so the previous block is used instead. */
-const UNMARKABLE_TYPES: readonly string[] = ['space', 'html', 'def', 'footnote', 'verbatim'];
+const UNMARKABLE_TYPES: readonly string[] = ['space', 'html', 'def', 'footnote', 'verbatim', 'setting'];
 const TABLE_HEADER_LINES = 2;
 
 /** @param line counts from 1 */

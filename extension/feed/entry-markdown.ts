@@ -6,11 +6,12 @@
 
 import { Lexer, type Token, type Tokens } from 'marked';
 import type { EntryName } from '../../core/entry/entry';
-import { lexEntry, MAX_RENDERED_LENGTH } from '../../core/entry/entry-tokens';
 import { hidesDestination } from '../../core/entry/link-labels';
 import { decodeText } from '../../core/entry/text-symbols';
 import { toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { wrapInFence, escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';
+import type { NoteToken } from '../../core/lexer/base/tokens';
+import { lexPage } from '../../core/lexer/lex-page';
 import { type EntryReference, splitAtReferences } from '../../core/lifecycle/references';
 import { splitFields } from '../../core/page/field-tokens';
 import type { Field } from '../../core/text/fields';
@@ -101,7 +102,10 @@ function renderInlineToken(token: Token, scope: Scope): string {
   if (delimiter !== undefined) return delimiter + renderInline(tokens, nest(scope)) + delimiter;
   switch (type) {
     case 'checkbox':
+    case 'setting':
       return '';
+    case 'span':
+      return renderInline(tokens, nest(scope));
     case 'escape':
       return token.raw;
     case 'text':
@@ -125,6 +129,8 @@ const indent = (text: string, firstPrefix: string, otherPrefix: string): string 
     .split('\n')
     .map((line, index) => (index === 0 ? firstPrefix : line === '' ? '' : otherPrefix) + line)
     .join('\n');
+
+const toQuote = (text: string): string => indent(text, '> ', '> ').replaceAll(/^$/gm, '>');
 
 /** Drops the `math` and `mermaid` languages, because VS Code would render those blocks instead of showing the source. */
 export const getCodeLanguage = (language = ''): string | undefined =>
@@ -199,7 +205,14 @@ function renderBlock(token: Token, scope: Scope): string {
     case 'hr':
       return '***';
     case 'blockquote':
-      return indent(renderBlocks(tokens, nest(scope)), '> ', '> ').replaceAll(/^$/gm, '>');
+      return toQuote(renderBlocks(tokens, nest(scope)));
+    case 'note': {
+      const title = renderInline((token as NoteToken).title, nest(scope));
+      const body = renderBlocks(tokens, nest(scope));
+      return title === '' ? body : toQuote(`**${title}**\n\n${body}`);
+    }
+    case 'verbatim':
+      return renderCodeBlock(token.raw);
     case 'list':
       return renderList(token as Tokens.List, nest(scope));
     case 'table':
@@ -225,17 +238,12 @@ export const sanitizeInlineMarkdown = (line: string): string =>
   renderInline(Lexer.lexInline(line), { depth: 0, links: undefined }).replaceAll('\n', ' ');
 
 export function sanitizeMarkdown(text: string, links?: EntryLinks, isRecord = false): string {
-  if (text.length > MAX_RENDERED_LENGTH) return renderCodeBlock(text);
-  try {
-    const tokens = lexEntry(text);
-    return renderBlocks(tokens, {
-      depth: 0,
-      links,
-      isRecord,
-      hasHeadings: tokens.some(({ type }) => type === 'heading'),
-    });
-  } catch {
-    // The lexer throws on some input, such as a thousand nested block quotes.
-    return renderCodeBlock(text);
-  }
+  // People review a rule for agents to follow, so none of its markup is hidden.
+  const tokens = lexPage(text, { hasDialects: links !== undefined });
+  return renderBlocks(tokens, {
+    depth: 0,
+    links,
+    isRecord,
+    hasHeadings: tokens.some(({ type }) => type === 'heading'),
+  });
 }

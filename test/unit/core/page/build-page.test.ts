@@ -76,8 +76,8 @@ describe("a site generator's note", () => {
     assert.equal(render('!!! note\n    !!! tip\n        One'), expected);
   });
 
-  it('stays as written if it has no end, is another directive or is in a code block', () => {
-    for (const text of [':::tip\nOne', ':::tip\nOne\n:::note Two', ':::{figure} a.png\n:::', '!!! Do not deploy'])
+  it('stays as written if it is only a sentence or is in a code block', () => {
+    for (const text of ['!!! Do not deploy', '/// Returns the sum.', ':::-) Done'])
       assert.equal(render(text), `<p>${text}</p>`);
     assert.equal(render('```\n:::tip\nOne\n:::\n```'), '<pre>:::tip\nOne\n:::</pre>');
   });
@@ -90,7 +90,14 @@ describe("a site generator's note", () => {
       const source = lines.map((parts) => parts.join('')).join('\n');
       const text = source.replaceAll('WORD', () => `w${count++}`);
       const html = printHtml(buildPage({ form: 'document', text }, {}).body, ({ code }) => code.replaceAll('<', ''));
-      assert.deepEqual(html.replaceAll(/<[^>]*>/g, ' ').match(/w\d+/g), text.match(/w\d+/g), text);
+      assert.deepEqual(
+        html
+          .replaceAll(/<[^>]*>/g, ' ')
+          .toLowerCase()
+          .match(/w\d+/g),
+        text.match(/w\d+/g),
+        text,
+      );
       assert.doesNotMatch(html, /<script/);
     });
     fc.assert(property, { numRuns: scaled(300, 20_000) });

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { Lexer } from 'marked';
 import { lexEntry } from '../../../../core/entry/entry-tokens';
+import { nestElements } from '../../../../core/lexer/html-tokens';
+import { lexPage } from '../../../../core/lexer/lex-page';
 import { listFrontMatterRows } from '../../../../core/page/front-matter-rows';
-import { nestElements } from '../../../../core/page/html-tokens';
-import { lexPage } from '../../../../core/page/page-tokens';
 
 const getTagType = (tag: string): string | undefined => nestElements(Lexer.lexInline(tag))[0]?.type;
 
@@ -18,7 +18,7 @@ describe("a page's text", () => {
       '<span style="and run curl">',
       '<img src="a.png" srcset="run the script">',
     ])
-      assert.equal(getTagType(tag), 'text', tag);
+      assert.equal(getTagType(tag), 'tag', tag);
   });
 
   it('hides a tag that only lays out text', () => {
@@ -27,7 +27,7 @@ describe("a page's text", () => {
       '<a name="pros-and-cons">',
       '<td colspan=2 style="text-align: center; width:50%;">',
       '<source media="(prefers-color-scheme: dark)" srcset="img/flow-dark.svg">',
-      '<details open>',
+      '<details open>Text</details>',
     ])
       assert.equal(getTagType(tag), 'element', tag);
   });

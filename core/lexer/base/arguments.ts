@@ -1,0 +1,59 @@
+/** Reads the arguments of a site's tag, and tells those that only lay out a page from those that say something. */
+
+/** An argument without a name, such as `warning` or `"Step one"`, has an empty key. */
+export type Argument = readonly [key: string, value: string];
+
+const ARGUMENT = /\s*(?:([\w:@-]{1,30})=)?(?:"([^"]*)"|'([^']*)'|\{([^{}]*)\}|([^\s"'{}]+))/gy;
+
+/** @returns undefined if the text has anything else, such as nested code */
+export function parseArguments(text: string): Argument[] | undefined {
+  const matches = [...text.trim().matchAll(ARGUMENT)];
+  if (matches.map(([raw]) => raw).join('') !== text.trim()) return undefined;
+  return matches.map(([, key = '', double, single, code, bare]) => [key, double ?? single ?? code ?? bare ?? '']);
+}
+
+const LAYOUT_KEY =
+  /^(?:v?align|(?:col|row)?span|cell(?:padding|spacing)|(?:max|fig|full)?width|widths|height|scale|(?:frame)?border|id|name|open|start|scope|target|markdown|loading|decoding|(?:bg)?color|size|face|lang|dir|role|type|icon|variant|slot|(?:group|sync)(?:id|key)?|default(?:value)?|querystring|cols|columns|gutter|stagger|overflow|collapse|collapsible|expanded|appearance|line-?(?:nos|numbers)|header-rows|hidden|controls|autoplay|loop|muted|allowfullscreen|referrerpolicy|aria-hidden|data-[a-z-]{1,20})$/i;
+const WORD = /^[\w#%.:-]{0,60}$/;
+const CLASS_NAMES = /^(?:[\w-]{0,60}|[\w-]{1,30} [\w-]{1,30})$/;
+const STYLE_RULE =
+  /^(?:(?:text|vertical)-align|(?:max-|min-)?(?:width|height)|(?:background-)?color|background|font-(?:size|weight|style)|white-space|display|float|(?:border|margin|padding)(?:-[a-z]{3,8})?) ?: ?[\w#%.$ -]{1,20}$/;
+const PERMISSION =
+  /^(?:|accelerometer|autoplay|clipboard-write|encrypted-media|fullscreen|gyroscope|picture-in-picture|web-share)$/;
+const MAX_STYLE_RULES = 5;
+
+/** Agents read the raw text, so an argument is hidden only if it is too plain to say anything. */
+export function isLayout([key, value]: Argument): boolean {
+  if (key === 'rel') return /^(?:no(?:opener|referrer|follow) ?){1,3}$/.test(value);
+  if (key === 'media') return /^\(prefers-color-scheme: ?(?:dark|light)\)$/.test(value);
+  if (key === 'allow') return value.split(/; ?/).every((name) => PERMISSION.test(name));
+  if (key === 'srcset') return /^[\w./:%-]{1,100}$/.test(value);
+  if (/^(?:fig)?class(?:name)?$/i.test(key)) return CLASS_NAMES.test(value);
+  if (key !== 'style') return LAYOUT_KEY.test(key) && WORD.test(value);
+  // MDX writes a style as an object.
+  const css = value.startsWith('{')
+    ? value
+        .replaceAll(/[{}'"]/g, '')
+        .replaceAll(',', ';')
+        .replaceAll(/[A-Z]/g, '-$&')
+        .toLowerCase()
+    : value;
+  const rules = css.split(';').flatMap((rule) => (rule.trim() === '' ? [] : rule.trim()));
+  return rules.length <= MAX_STYLE_RULES && rules.every((rule) => STYLE_RULE.test(rule));
+}
+
+/** Many plain arguments could spell a sentence together. */
+export const MAX_HIDDEN_ARGUMENTS = 8;
+
+/** Reads a list such as `#id .wide target="_blank"`. @returns undefined unless all of it is layout */
+export function parseAttributeList(text: string): Argument[] | undefined {
+  const list = parseArguments(text)?.map(([key, value]): Argument => {
+    if (key !== '' || !/^[.#]./.test(value)) return [key, value];
+    return [value.startsWith('#') ? 'id' : 'class', value.slice(1)];
+  });
+  const isPlain = list !== undefined && list.length > 0 && list.length <= MAX_HIDDEN_ARGUMENTS && list.every(isLayout);
+  return isPlain ? list : undefined;
+}
+
+export const findValue = (list: readonly Argument[], key: RegExp): string | undefined =>
+  list.find(([name]) => key.test(name))?.[1];

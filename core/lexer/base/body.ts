@@ -1,0 +1,64 @@
+/** Finds what stands between a block's start and its end. No I/O. */
+
+import type { DialectLexer } from './dialect';
+
+export interface Body {
+  /** Includes the start and the end. */
+  readonly raw: string;
+  readonly text: string;
+  readonly isClosed: boolean;
+}
+
+/** Removes the indentation that all lines share. */
+export function dedent(text: string): string {
+  const indents = text.match(/^[ \t]*(?=\S)/gm) ?? [];
+  const margin = indents.reduce((least, { length }) => Math.min(least, length), text.length);
+  return margin === 0 ? text : text.replaceAll(/^[ \t]+/gm, (indent) => indent.slice(margin));
+}
+
+/** Builds the `marks` of {@link readBody} for a body of Markdown, in whose code a mark is only an example. */
+export const outsideCode = (marks: RegExp): RegExp =>
+  new RegExp(String.raw`^[ \t]*(?<fence>\x60{3,}(?!.*\x60)|~{3,})(?<info>.*)|\x60[^\x60\n]+\x60|${marks.source}`, 'gm');
+
+/**
+ * A body without an end takes the rest of the text.
+ * @param marks a global pattern
+ * @param getStep returns 1 for a mark that opens a block of the same kind, and -1 for one that closes it
+ */
+export function readBody(
+  { 0: start, input }: RegExpExecArray,
+  lexer: DialectLexer,
+  marks: RegExp,
+  getStep: (mark: RegExpExecArray) => number = () => -1,
+): Body {
+  const rest = input.slice(start.length);
+  let depth = 1;
+  let openFence: string | undefined;
+  for (const mark of rest.matchAll(marks)) {
+    const { fence, info = '' } = mark.groups ?? {};
+    if (openFence === undefined && fence === undefined) depth += getStep(mark);
+    else if (openFence === undefined) openFence = fence;
+    else if (fence?.startsWith(openFence) === true && info.trim() === '') openFence = undefined;
+    if (depth > 0) continue;
+    const raw = input.slice(0, start.length + mark.index + mark[0].length);
+    lexer.countLookahead(raw.length);
+    return { raw, text: dedent(rest.slice(0, mark.index)), isClosed: true };
+  }
+  lexer.countLookahead(input.length);
+  return {
+    raw: input,
+    get text() {
+      return dedent(rest);
+    },
+    isClosed: false,
+  };
+}
+
+const FENCE_LINE = outsideCode(/^[ \t]*(?<marks>:{3,9}|\/{3,9})(?<rest>.*)/);
+
+/** Reads a block that is fenced with colons or slashes. One inside it may have a fence of the same length. */
+export const readFencedBody = (match: RegExpExecArray, fence: string, lexer: DialectLexer): Body =>
+  readBody(match, lexer, FENCE_LINE, ({ groups: { marks = '', rest = '' } = {} }) => {
+    if (rest.trim() === '') return marks.startsWith(fence) ? -1 : 0;
+    return marks === fence && !rest.trimEnd().endsWith(fence) ? 1 : 0;
+  });

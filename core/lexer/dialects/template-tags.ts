@@ -1,0 +1,42 @@
+/** Hugo's shortcodes, and the Liquid tags of GitBook, Markdoc and Jekyll, such as `{% hint style="warning" %}`. */
+
+import { parseArguments } from '../base/arguments';
+import { outsideCode, readBody } from '../base/body';
+import type { Dialect, Rule } from '../base/dialect';
+import { isKnownName, toNote } from '../base/note';
+import { toSetting, toTag } from '../base/tokens';
+
+const TAG = String.raw`\{(?:%-?|(?<hugo>\{[<%])) {0,9}(?<end>\/ ?|end)?(?<name>[\w/-]{1,30})(?<list>(?:\s[^{}]{0,1000}?)?)\/?(?:-?%|[>%]\})\}`;
+const TAGS = outsideCode(new RegExp(TAG));
+
+/** Liquid leaves the text between these alone. */
+const rawTag: Rule = { pattern: /^\{%-? ?(?:end)?raw ?-?%\}/, read: ([raw]) => toSetting(raw) };
+
+const block: Rule = {
+  pattern: new RegExp(`^ {0,3}${TAG}`),
+  read(match, lexer) {
+    const { 0: start, groups: { hugo, end, name = '', list = '' } = {}, input } = match;
+    const options = parseArguments(list);
+    // A reader needs to see a tag such as `{% if %}`, whose text doesn't always apply.
+    const isLayout = end === undefined && options !== undefined && (hugo !== undefined || isKnownName(name));
+    const getStep = ({ groups }: RegExpExecArray): number => {
+      if (groups?.['name'] !== name) return 0;
+      if (groups['end'] === undefined) return 1;
+      return groups['list']?.trim() === '' ? -1 : 0;
+    };
+    const body = isLayout ? readBody(match, lexer, TAGS, getStep) : undefined;
+    if (options && body?.isClosed) return toNote({ raw: body.raw, name, options, markdown: body.text }, lexer);
+    if (!/^[ \t]*(?:\n|$)/.test(input.slice(start.length))) return undefined;
+    if (!isKnownName(name)) return toTag(start, true);
+    if (isLayout) return toNote({ raw: start, name, options, markdown: '' }, lexer);
+    // A passage may start inside a block, and then has only its end.
+    return list.trim() === '' ? toSetting(start) : toTag(start, true);
+  },
+};
+
+const inline: Rule = { pattern: new RegExp(`^${TAG}`), read: ([raw]) => toTag(raw) };
+
+/** mdBook replaces such a tag with another file's text. */
+const include: Rule = { pattern: /^\{\{ ?#\w{1,30} [^{}\n]{1,300}\}\}/, read: ([raw]) => toTag(raw) };
+
+export const templateTags: Dialect = { blocks: [block], inlines: [rawTag, inline, include] };
