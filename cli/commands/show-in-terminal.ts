@@ -25,7 +25,7 @@ import { formatAuthor, toPlainTitle } from '../../core/entry/untrusted-text';
 import { describeChange, type GuideView, type ProjectPages } from '../../core/guides/guide';
 import { toPlaceId } from '../../core/guides/guide-link';
 import { printPaged } from '../../core/machine/terminal/pager';
-import { expandTemplateLinks } from '../../core/markdown/site-links';
+import { parseRecordContent } from '../../core/text/record-content';
 import { type EntryView, getEntryNumber } from '../../core/view/entry-view';
 import { sanitizeLine } from '../common/output';
 import { indentLines, renderTerminalMarkdown, renderTerminalTitle } from '../common/terminal-markdown';
@@ -38,10 +38,16 @@ const INDENT = '  ';
 const joinDetails = (details: readonly (string | false | undefined)[]): string =>
   sanitizeLine(details.filter((detail) => typeof detail === 'string' && detail !== '').join(' · '));
 
-function renderVersion(content: string, header: string, notes: readonly string[], style: TerminalStyle): string[] {
+function renderVersion(
+  content: string,
+  header: string,
+  notes: readonly string[],
+  style: TerminalStyle,
+  isDocument = parseRecordContent(content) !== undefined,
+): string[] {
   const title = getTitle(content);
   const innerStyle = { ...style, width: style.width - INDENT.length };
-  const body = renderTerminalMarkdown(expandTemplateLinks(getDisplayedBody(content, title)), innerStyle);
+  const body = renderTerminalMarkdown(getDisplayedBody(content, title), innerStyle, isDocument);
   return [
     ...wrapParts([[header, 'dim']], style),
     ...notes.flatMap((note) => indentLines(wrapParts([[sanitizeLine(note), 'yellow']], innerStyle), '! ', INDENT)),
@@ -124,7 +130,7 @@ export async function showGuideInTerminal(guide: GuideView, details: GuideDetail
   const header = joinDetails([`Guide from ${guide.project}`, guide.path, ...describeChange(guide)]);
   const footer = [...(sourceUrl ? [`Source: ${sourceUrl}`] : []), `Link: ${shellCommand`ctx show ${guide.id} --link`}`];
   const lines = [
-    ...renderVersion(guide.content, header, note === undefined ? [] : [note], style),
+    ...renderVersion(guide.content, header, note === undefined ? [] : [note], style, true),
     ...renderLinks(await loadGuideTargets(catalog.options, guide, pages), guide.origin, io),
     ...footer.map((line) => paint(sanitizeLine(line), 'dim', style)),
   ];

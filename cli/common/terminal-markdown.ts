@@ -1,19 +1,26 @@
 /**
  * Renders untrusted Markdown for a terminal. No text is left out, and none can control the terminal. People paste
- * commands from it, so Markdown's marks stay in the text, except those of field labels and links.
+ * commands from it, so Markdown's marks stay in the text, except those of field labels and links. A record or a guide was
+ * written for a renderer, so its HTML, escapes and character references are shown as on its page.
  */
 
-import { Lexer, type Token, type Tokens } from 'marked';
-import { lexEntry, MAX_RENDERED_LENGTH } from '../../core/entry/entry-tokens';
+import type { Token, Tokens } from 'marked';
+import { decodeText, replaceSymbols } from '../../core/entry/text-symbols';
 import { MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { escapeInvisible } from '../../core/entry/untrusted-text';
+import { type AnyToken, type NoteToken } from '../../core/lexer/base/tokens';
+import { type ElementToken, nestElements } from '../../core/lexer/html-tokens';
+import { lexLine, lexPage } from '../../core/lexer/lex-page';
+import { toPlainBlocks } from '../../core/lexer/plain-blocks';
+import { getShownText, isWrittenAsLink, printEscape } from '../../core/lexer/shown-text';
+import type { Destination } from '../../core/page/links';
 import { readLabelKey } from '../../core/text/labels';
 import { type Color, measureWidth, paint, type RowPart, type TerminalStyle, wrapParts } from './terminal-style';
 
 /** Deeply nested text overflows instead of shrinking to one word per line. */
 const MIN_WIDTH = 20;
-/** A longer title is shown as it is written. */
-const MAX_TITLE_LENGTH = 1_000;
+/** HTML tables and lists take several levels each. */
+const MAX_DEPTH = 2 * MAX_MARKDOWN_DEPTH;
 const COLUMN_GAP = '  ';
 
 const INLINE_COLORS: Readonly<Partial<Record<string, Color>>> = { strong: 'bold', em: 'italic' };
@@ -22,45 +29,92 @@ const INLINE_COLORS: Readonly<Partial<Record<string, Color>>> = { strong: 'bold'
 const isFieldLabel = (source: string, offset: number): boolean =>
   (offset === 0 || source[offset - 1] === '\n') && /^\p{L}/u.test(readLabelKey(source.slice(offset, offset + 70)));
 
-/** Markdown also reads `handlers[0](event)`, `[a-z](\.\d*)` and a bare e-mail address as links, but their characters must stay. */
-const isWrittenAsLink = ({ raw, href }: Tokens.Link, characterBefore = ''): boolean =>
-  /^!?\[/.test(raw) &&
-  (/[./:#]/.test(href) || !raw.endsWith(')')) &&
-  (/^https?:/.test(href) || (!/[\w\])]/.test(characterBefore) && !/[*[\]^$|]/.test(href)));
+interface TextStyle extends TerminalStyle {
+  /** Whether the text is a record or a guide. */
+  readonly isDocument: boolean;
+}
 
-type InlineText = { readonly text: string; readonly tokens?: readonly Token[] | undefined };
+type InlineText = { readonly text?: string | undefined; readonly tokens?: readonly Token[] | undefined };
 
-function toParts({ text: source, tokens = [] }: InlineText, depth: number, color?: Color): RowPart[] {
-  const toPart = (text: string, partColor = color): RowPart => [text.replaceAll(/[ \t]?\n[ \t]*/g, ' '), partColor];
-  const shownTokens = tokens.filter(({ type }) => type !== 'checkbox');
+const ELEMENT_COLORS: Readonly<Partial<Record<string, Color>>> = {
+  b: 'bold',
+  i: 'italic',
+  code: 'cyan',
+  kbd: 'cyan',
+  ...INLINE_COLORS,
+};
+
+const toPart = (text: string, color?: Color): RowPart => [text.replaceAll(/[ \t]?\n[ \t]*/g, ' '), color];
+
+function toLinkParts(label: readonly RowPart[], link: Omit<Destination, 'text'>, isImage: boolean): RowPart[] {
+  const destination = escapeInvisible([link.href, ...(link.title ? [`"${link.title}"`] : [])].join(' '));
+  if (!isImage && label.map(([text]) => text).join('') === destination) return [...label];
+  return [[isImage ? 'Image: ' : '', 'dim'], ...label, toPart(` (${destination})`, 'dim')];
+}
+
+function toElementParts(element: ElementToken, style: TextStyle, depth: number, color?: Color): RowPart[] {
+  const { name, attributes, tokens } = element;
+  const { src, href = src, title, alt = '' } = Object.fromEntries(attributes);
+  const parts = toParts({ tokens }, style, depth + 1, ELEMENT_COLORS[name] ?? color);
+  if (name === 'br') return [['\n']];
+  if (href !== undefined) return toLinkParts([toPart(alt, color), ...parts], { href, title }, name === 'img');
+  if (title !== undefined) return [...parts, toPart(` (${title})`, 'dim')];
+  if (/^(?:del|s|strike)$/.test(name)) return [['~~'], ...parts, ['~~']];
+  return /^(?:p|li|div|t[dhr]|d[dt]|h\d|summary|pre)$/.test(name) ? [[' '], ...parts, [' ']] : parts;
+}
+
+/** @returns undefined for a token that is shown as it is written */
+function toDocumentParts(token: AnyToken, style: TextStyle, depth: number, color?: Color): RowPart[] | undefined {
+  const { type, raw, text = '' } = token;
+  if (type === 'element') return toElementParts(token as ElementToken, style, depth, color);
+  if (type === 'setting') return [];
+  if (type === 'escape') return [[printEscape(token), color]];
+  if (type === 'wikiLink') return [toPart(text, color)];
+  if (type === 'footnoteUse') return [[raw.replace('^', ''), 'dim']];
+  if (type === 'codespan' && raw.startsWith('{')) return [toPart(`\`${text}\``, 'cyan')];
+  if (type === 'link' && /^[{<]/.test(raw))
+    return toLinkParts([toPart(text, color)], { href: String(token['href']).replace(/^mailto:/, '') }, false);
+  if (type === 'span') return toParts(token, style, depth + 1, color);
+  return type === 'text' ? [toPart(replaceSymbols(decodeText({ raw, text })), color)] : undefined;
+}
+
+function toParts(
+  { text: written, tokens = [] }: InlineText,
+  style: TextStyle,
+  depth: number,
+  color?: Color,
+): RowPart[] {
+  const shownTokens = (style.isDocument ? nestElements(tokens) : tokens).filter(({ type }) => type !== 'checkbox');
+  const source = shownTokens.map(({ raw }) => raw).join('');
   // The lexer rewrites some text, and then only the source can be trusted.
-  if (depth > MAX_MARKDOWN_DEPTH || shownTokens.map(({ raw }) => raw).join('') !== source) return [toPart(source)];
+  if (!style.isDocument && source !== (written ?? source)) return [toPart(written ?? '', color)];
+  if (depth > MAX_DEPTH) return [toPart(style.isDocument ? getShownText(tokens) : source, color)];
   let end = 0;
   return shownTokens.flatMap((token): RowPart[] => {
     const { type, raw } = token;
     const start = end;
     end += raw.length;
+    const documentParts = style.isDocument ? toDocumentParts(token, style, depth, color) : undefined;
+    if (documentParts !== undefined) return documentParts;
     if (type === 'strong' || type === 'em' || type === 'del') {
-      const { text } = token as InlineText;
+      const { text = '' } = token as InlineText;
       const mark = raw.slice(0, (raw.length - text.length) / 2);
-      if (mark + text + mark !== raw) return [toPart(raw)];
-      const parts = toParts(token as InlineText, depth + 1, INLINE_COLORS[type] ?? color);
+      if (mark + text + mark !== raw) return [toPart(raw, color)];
+      const parts = toParts(token, style, depth + 1, INLINE_COLORS[type] ?? color);
       return isFieldLabel(source, start) ? parts : [[mark, color], ...parts, [mark, color]];
     }
-    if ((type === 'link' || type === 'image') && isWrittenAsLink(token as Tokens.Link, source[start - 1])) {
-      const { href, title, text } = token as Tokens.Link;
-      const destination = escapeInvisible([href, ...(title ? [`"${title}"`] : [])].join(' '));
-      if (type === 'link' && text === destination) return [toPart(destination)];
-      const label = toParts(token as InlineText, depth + 1, color);
-      return [[type === 'image' ? 'Image: ' : '', 'dim'], ...label, [` (${destination})`, 'dim']];
-    }
-    // A backslash at the end of a line continues a shell command.
-    if (type === 'br') return [[raw, color]];
+    if (
+      (type === 'link' || type === 'image') &&
+      isWrittenAsLink(token as Tokens.Link, source[start - 1], style.isDocument)
+    )
+      return toLinkParts(toParts(token, style, depth + 1, color), token as Tokens.Link, type === 'image');
+    // A backslash at the end of a line continues a shell command, unless it follows a word directly.
+    if (type === 'br') return [[style.isDocument && source[start - 1] !== ' ' ? '\n' : raw, color]];
     return [toPart(raw, type === 'codespan' ? 'cyan' : color)];
   });
 }
 
-const narrow = (style: TerminalStyle, columns: number): TerminalStyle => ({
+const narrow = (style: TextStyle, columns: number): TextStyle => ({
   ...style,
   width: Math.max(MIN_WIDTH, style.width - columns),
 });
@@ -72,9 +126,9 @@ const joinWithBlankLines = (blocks: readonly (readonly string[])[]): string[] =>
   blocks.filter(({ length }) => length > 0).flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]));
 
 /** A table that doesn't fit becomes one list of `header: value` lines for each row, without the empty cells. */
-function renderTable({ header, rows }: Tokens.Table, style: TerminalStyle, depth: number): string[] {
-  const headings = header.map((cell) => toParts(cell, depth, 'bold'));
-  const cellRows = rows.map((row) => row.map((cell) => toParts(cell, depth)));
+function renderTable({ header, rows }: Tokens.Table, style: TextStyle, depth: number): string[] {
+  const headings = header.map((cell) => toParts(cell, style, depth, 'bold'));
+  const cellRows = rows.map((row) => row.map((cell) => toParts(cell, style, depth)));
   const measure = (parts: readonly RowPart[] = []): number => measureWidth(parts.map(([text]) => text).join(''));
   const widths = headings.map((heading, column) =>
     cellRows.reduce((width, row) => Math.max(width, measure(row[column])), measure(heading)),
@@ -102,13 +156,13 @@ function renderTable({ header, rows }: Tokens.Table, style: TerminalStyle, depth
   return [headings, widths.map((width): RowPart[] => [['─'.repeat(width), 'dim']]), ...cellRows].map(renderRow);
 }
 
-function renderList({ ordered, start, items, loose }: Tokens.List, style: TerminalStyle, depth: number): string[] {
+function renderList({ ordered, start, items, loose }: Tokens.List, style: TextStyle, depth: number): string[] {
   const renderedItems = items.map(({ raw, task, checked, tokens }, index) => {
     // This is a cron schedule, and not a list within a list.
     if (/^ *\* +\*[ /]/.test(raw)) return raw.trim().split('\n');
     const bullet = ordered ? `${(start === '' ? 1 : start) + index}. ` : '• ';
     const marker = bullet + (task ? `[${checked === true ? 'x' : ' '}] ` : '');
-    const blocks = tokens.map((token) => renderBlock(token, narrow(style, marker.length), depth));
+    const blocks = listBlocks(tokens, style).map((token) => renderBlock(token, narrow(style, marker.length), depth));
     const lines = loose ? joinWithBlankLines(blocks) : blocks.flat();
     return indentLines(lines.length === 0 ? [''] : lines, marker, ' '.repeat(marker.length));
   });
@@ -118,18 +172,39 @@ function renderList({ ordered, start, items, loose }: Tokens.List, style: Termin
 const renderVerbatim = (text: string, color: Color, style: TerminalStyle): string[] =>
   text.split('\n').map((line) => paint(line, color, style));
 
-function renderBlock(token: Token, style: TerminalStyle, depth: number): string[] {
-  if (depth > MAX_MARKDOWN_DEPTH) return token.raw.trim().split('\n');
+/** A note looks like a quote with a title. */
+function renderNote({ alert, title, tokens }: NoteToken, style: TextStyle, depth: number): string[] {
+  if (title.length === 0) return renderBlocks(tokens, style, depth);
+  const color = alert === 'warning' || alert === 'caution' ? 'yellow' : undefined;
+  const heading = wrapParts(toParts({ tokens: title }, narrow(style, 2), depth, color ?? 'bold'), narrow(style, 2));
+  const body = renderBlocks(tokens, narrow(style, 2), depth);
+  if (alert === undefined) return [...indentLines(heading, '▸ ', '  '), ...indentLines(body, '  ')];
+  return indentLines([...heading, ...body], `${paint('│', color ?? 'dim', style)} `);
+}
+
+function renderBlock(token: Token, style: TextStyle, depth: number): string[] {
+  if (depth > MAX_DEPTH) return (token.raw.startsWith('<') ? getShownText([token]) : token.raw).trim().split('\n');
   const { type, tokens = [], text, lang } = token as Tokens.Generic & { readonly text: string; readonly lang?: string };
   switch (type) {
     case 'space':
     case 'checkbox':
+    case 'setting':
       return [];
+    case 'verbatim':
+      return token.raw.split('\n');
+    case 'note':
+      return renderNote(token as NoteToken, style, depth + 1);
+    case 'footnote':
+      return indentLines(
+        renderBlocks(tokens, narrow(style, 4), depth + 1),
+        `${token.raw.trimStart().split(']', 1)[0]?.replace('^', '')}] `,
+        '    ',
+      );
     case 'heading':
-      return wrapParts([['## ', 'dim'], ...toParts({ text, tokens }, depth + 1, 'bold')], style);
+      return wrapParts([['## ', 'dim'], ...toParts({ text, tokens }, style, depth + 1, 'bold')], style);
     case 'paragraph':
     case 'text':
-      return wrapParts(toParts({ text, tokens }, depth + 1), style);
+      return wrapParts(toParts({ text, tokens }, style, depth + 1), style);
     case 'code':
       return indentLines(
         [...(lang ? [paint(lang, 'dim', style)] : []), ...renderVerbatim(text, 'cyan', style)],
@@ -148,24 +223,17 @@ function renderBlock(token: Token, style: TerminalStyle, depth: number): string[
   }
 }
 
-const renderBlocks = (tokens: readonly Token[], style: TerminalStyle, depth: number): string[] =>
-  joinWithBlankLines(tokens.map((token) => renderBlock(token, style, depth)));
+const listBlocks = (tokens: readonly Token[], { isDocument }: TextStyle): readonly Token[] =>
+  isDocument ? toPlainBlocks(tokens) : tokens;
+
+const renderBlocks = (tokens: readonly Token[], style: TextStyle, depth: number): string[] =>
+  joinWithBlankLines(listBlocks(tokens, style).map((token) => renderBlock(token, style, depth)));
 
 export function renderTerminalTitle(title: string, style: TerminalStyle): string[] {
   const text = escapeInvisible(title);
-  return wrapParts(
-    text.length > MAX_TITLE_LENGTH ? [[text]] : toParts({ text, tokens: Lexer.lexInline(text) }, 0, 'bold'),
-    style,
-  );
+  return wrapParts(toParts({ text, tokens: lexLine(text) }, { ...style, isDocument: false }, 0, 'bold'), style);
 }
 
-export function renderTerminalMarkdown(markdown: string, style: TerminalStyle): string[] {
-  const text = escapeInvisible(markdown);
-  if (text.length > MAX_RENDERED_LENGTH) return text.split('\n');
-  try {
-    return renderBlocks(lexEntry(text), style, 0);
-  } catch {
-    // The lexer throws on some input, such as a thousand nested block quotes.
-    return text.split('\n');
-  }
-}
+/** @param isDocument whether the text is a record or a guide */
+export const renderTerminalMarkdown = (markdown: string, style: TerminalStyle, isDocument = false): string[] =>
+  renderBlocks(lexPage(escapeInvisible(markdown)), { ...style, isDocument }, 0);

@@ -69,5 +69,3 @@ export function getDisplayedBody(content: string, title: string): string {
     return ['', ...renderRecordFields(record, listPageFields(record)), toPageMarkdown(record)].join('\n\n');
   return removeTitleCopy(content.slice(title.length), title);
 }
-
-export const MAX_RENDERED_LENGTH = 200_000;
