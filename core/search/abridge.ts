@@ -12,6 +12,7 @@ import type { GuideCandidates } from './guide-candidates';
 import { findLandmarks, getFence, listHeadingLines } from './landmarks';
 import { type Query, toStemPrefix } from './query';
 import { getSearchLabels } from './rank';
+import { toSearchedText } from './searched-text';
 import { MAX_CORRECTED_WORDS } from './spelling';
 
 const MAX_WHOLE_LENGTH = 32 * 1024;
@@ -82,8 +83,9 @@ function listProbes({ terms, phrases, keywords = [], words = [] }: Query, docume
 /** Selects the best part for each probe, and then the best of the others. A probe weighs more the fewer parts it matches. */
 function selectParts(parts: readonly Part[], probes: readonly RegExp[]): Part[] {
   const scores = new Map(parts.map((part) => [part, 0]));
+  const texts = parts.map(({ text }) => toSearchedText(text));
   const matchesByProbe = probes.map((probe) => {
-    const matches = parts.filter(({ text }) => probe.test(text));
+    const matches = parts.filter((_, index) => probe.test(texts[index] ?? ''));
     const weight = Math.log(1 + parts.length / matches.length);
     for (const part of matches) {
       const isInHeading = part.text.match(/^#.*/gm)?.some((heading) => probe.test(heading)) === true;

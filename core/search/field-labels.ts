@@ -4,6 +4,7 @@
  */
 
 import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
+import { decodeEntities } from '../entry/text-symbols';
 import { capitalize, FIELD_NAMES, buildLabelPattern } from '../text/labels';
 
 export const STANDARD_LABELS: readonly string[] = [
@@ -30,5 +31,8 @@ export const removeLineLabel = (line: string): string => line.replace(LEADING_LA
 export function containsPhrases(text: string, phrases: readonly RegExp[]): boolean {
   // A record's document is quoted, and a phrase may span its lines.
   const unlabeledText = removeLabels(text).replaceAll('\n>', '\n');
-  return phrases.every((phrase) => phrase.test(phrase.source.includes(String.raw`\*`) ? text : unlabeledText));
+  return phrases.every((phrase) => {
+    const searched = phrase.source.includes(String.raw`\*`) ? text : unlabeledText;
+    return phrase.test(searched) || (searched.includes('&') && phrase.test(decodeEntities(searched)));
+  });
 }

@@ -3,6 +3,7 @@
 import { findQueryNumbers, type RecordNumber } from '../records/number';
 import { removeLabels } from './field-labels';
 import { createGermanMatcher, findGermanLines, looksGerman } from './german';
+import { toSearchedText } from './searched-text';
 import {
   findOtherSpellings,
   splitQueryWords,
@@ -58,7 +59,7 @@ export function createTermFinder(terms: readonly string[]): TermFinder {
   );
   const findGermanMatches = createGermanMatcher(terms);
   return (labeledText) => {
-    const text = removeLabels(labeledText);
+    const text = toSearchedText(removeLabels(labeledText));
     const matchedTerms: string[] = [];
     for (let match = candidatePattern.exec(text); match !== null; match = candidatePattern.exec(text)) {
       for (const term of findTermsInRun(match[1] ?? '')) matchedTerms.push(term);

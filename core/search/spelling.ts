@@ -4,6 +4,7 @@ import { lazy } from '../base/lazy';
 import type { Correction } from '../entry/search-corrections';
 import type * as EnglishWords from './english-words';
 import { isStopWord, MAX_WORD_LENGTH, type QueryWord } from './query';
+import { toSearchedText } from './searched-text';
 import { toWordTerm } from './terms';
 import { foldWord, splitCamelCase, splitWords } from './words';
 
@@ -73,7 +74,8 @@ export function classifyAlternatives(
 /** Lists the lowercase words of some texts, including the parts of camelCase names, most frequent first. */
 export function listVocabulary(texts: readonly string[]): readonly string[] {
   const counts = new Map<string, number>();
-  for (const text of texts) for (const word of splitWords(text)) counts.set(word, (counts.get(word) ?? 0) + 1);
+  for (const text of texts)
+    for (const word of splitWords(toSearchedText(text))) counts.set(word, (counts.get(word) ?? 0) + 1);
   const words = [...counts].sort(([, a], [, b]) => b - a).flatMap(([word]) => [word, ...splitCamelCase(word)]);
   return [...new Set(words.map((word) => word.toLowerCase()))].filter(
     (word) => word.length <= MAX_WORD_LENGTH && !isStopWord(word),

@@ -6,6 +6,7 @@
 import { removeLabels } from './field-labels';
 import { toGermanStem, findGermanLines, toCompoundNeedle, toGermanForms, createFormMatcher } from './german';
 import { type Searchable, splitSearchFields, HEADLINE_BOOST, getSearchLabels, type Postings } from './rank';
+import { toSearchedText } from './searched-text';
 import { splitTokens, toTokenTerms } from './terms';
 import { memoizeByWord, splitWords } from './words';
 
@@ -35,7 +36,7 @@ const listGermanTerms = memoizeByWord((word): readonly string[] => {
 export function countEntryTerms(entry: Pick<Searchable, 'content' | 'origin' | 'section' | 'tags'>): TermCounts {
   const counts = new Map<string, number>();
   const count = (labeledText: string, weight: number): void => {
-    const text = removeLabels(labeledText);
+    const text = toSearchedText(removeLabels(labeledText));
     const add = (terms: readonly string[]): void => {
       for (const term of terms) counts.set(term, (counts.get(term) ?? 0) + weight);
     };

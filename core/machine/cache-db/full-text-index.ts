@@ -3,6 +3,7 @@
 import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../../entry/entry';
 import { findGermanLines, toCompoundNeedle, toCompoundSuffixes, toGermanStem } from '../../search/german';
 import { type SearchFilter, splitSearchFields } from '../../search/search';
+import { toSearchedText } from '../../search/searched-text';
 import { SIMPLE_WORD, splitTokens, toTokenTerms } from '../../search/terms';
 import { memoizeByWord, splitWords, stemWord, toBasicTerms } from '../../search/words';
 import type { Sqlite } from '../database/sqlite';
@@ -48,8 +49,15 @@ const getExtraGermanTerms = memoizeByWord((word) => {
   ]);
 });
 
-function extractExtraTerms(text: string): string {
-  let terms = '';
+/** Older versions compute an entry's basic terms to erase it, so words with character references get extra terms. */
+function extractDecodedTerms(source: string, text: string): string {
+  const writtenWords = new Set(splitWords(source));
+  return joinTerms(splitWords(text).flatMap((word) => (writtenWords.has(word) ? [] : toBasicTerms(word))));
+}
+
+function extractExtraTerms(source: string): string {
+  const text = toSearchedText(source);
+  let terms = text === source ? '' : extractDecodedTerms(source, text);
   for (const token of splitTokens(text)) if (!SIMPLE_WORD.test(token)) terms += getExtraTokenTerms(token);
   for (const line of findGermanLines(text)) for (const word of splitWords(line)) terms += getExtraGermanTerms(word);
   return terms;

@@ -8,7 +8,7 @@ import { buildBasicIndexText, buildExtraIndexText } from './full-text-index';
 import { CHECKED_COUNT_SCHEMA, CHECKED_STATUSES_SCHEMA, EXTRA_TERMS_SCHEMA } from './schema';
 
 /** Increase this number when the extra terms, the term counts or the rules for statuses change, to reindex caches. */
-export const INDEX_VERSION = 5;
+export const INDEX_VERSION = 6;
 /** Erasing an entry is much slower than indexing it, so rebuild the index if more than this fraction is out of date. */
 const MAX_STALE_FRACTION = 0.05;
 /**
