@@ -3,9 +3,8 @@
 import { utf8Length } from '../entry/entry';
 import { escapeLine, toSingleLine } from '../entry/untrusted-text';
 import type { GuideView } from '../guides/guide';
-import { findSection, listSections, meansHeading, type Section, toAnchor } from '../page/sections';
+import { findSection, listSections, meansHeading, readHeading, type Section, toAnchor } from '../page/sections';
 import type { GuidePassage } from '../search/guide-passage';
-import { toReadableLine } from '../search/readable-text';
 
 /** A shorter page is about as cheap to read as one of its sections with the outline. */
 const MIN_LONG_PAGE_LENGTH = 4_000;
@@ -40,7 +39,7 @@ export function offerGuideSection({ id, document, abridged }: GuideView, passage
   if (abridged === undefined) return offerSection(id, document, passage.documentLine);
   const { title } = findSectionAt(document, passage.documentLine) ?? {};
   if (title === undefined) return undefined;
-  const isRepeated = abridged.repeated_headings.some((heading) => meansHeading(toReadableLine(heading), title));
+  const isRepeated = abridged.repeated_headings.some((heading) => meansHeading(readHeading(heading).title, title));
   return toReference(isRepeated ? `${id}:${passage.line}` : id, toAnchor(title));
 }
 

@@ -1,10 +1,12 @@
 /** Finds the section of a guide or a record that a reference such as `docs/jobs.md#retries` means. No I/O. */
 
 import GithubSlugger, { slug } from 'github-slugger';
-import { createLineCounter, scanBlocks } from '../base/blocks';
+import { createLineCounter } from '../base/blocks';
 import { type PagePlace, parseGuideReference } from '../guides/guide';
+import type { AnyToken, HeadingToken } from '../lexer/base/tokens';
+import { lexPage, scanPage } from '../lexer/lex-page';
+import { getShownText, toReadableLine } from '../lexer/shown-text';
 import { decodeHref } from '../markdown/site-links';
-import { toReadableLine } from '../search/readable-text';
 
 export interface Section {
   readonly level: number;
@@ -23,22 +25,36 @@ export interface Section {
 
 /** A whole paragraph above `---` is a heading too. */
 const MAX_HEADING_LENGTH = 400;
+const MAX_TARGET_LENGTH = 100;
+
+/** @param above the line above the heading, which may name it */
+export function readHeading(markdown: string, above = '') {
+  const tokens: AnyToken[] = lexPage(`${above}\n\n# ${markdown.slice(0, MAX_HEADING_LENGTH).replaceAll('\n', ' ')}`);
+  const { tokens: words = [] } = (tokens.at(-1) ?? {}) as Partial<HeadingToken>;
+  const customAnchor = tokens.findLast((token) => token['anchor'] !== undefined)?.['anchor'] as string | undefined;
+  return { title: toReadableLine(words), shownText: getShownText(words).trim(), customAnchor };
+}
 
 export function listSections(document: string): Section[] {
   const slugger = new GithubSlugger();
   const countLines = createLineCounter(document);
   const sections: (Omit<Section, 'end'> & { end: number })[] = [];
   let open: typeof sections = [];
-  for (const block of scanBlocks(document)) {
+  const blocks = scanPage(document);
+  for (const [index, block] of blocks.entries()) {
     if (block.kind !== 'heading') continue;
     const { level, start } = block;
-    const heading = document.slice(block.textStart, block.textEnd).slice(0, MAX_HEADING_LENGTH);
-    const title = toReadableLine(heading);
-    const customAnchor = /\{ ?#([\w.-]+) ?\}$/.exec(heading)?.[1];
+    const previous = blocks[index - 1];
+    const isShort = previous?.kind === 'paragraph' && previous.end - previous.start <= MAX_TARGET_LENGTH;
+    const above = isShort ? document.slice(previous.start, previous.end) : '';
+    const { title, shownText, customAnchor } = readHeading(
+      document.slice(block.textStart, block.textEnd),
+      /^\S+$/.test(above) ? above : '',
+    );
     const section = {
       level,
       title,
-      anchor: slugger.slug(title),
+      anchor: slugger.slug(shownText),
       customAnchor,
       line: countLines(start),
       start,

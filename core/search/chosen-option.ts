@@ -2,8 +2,9 @@
 
 import { scanBlocks } from '../base/blocks';
 import { toSingleLine } from '../entry/untrusted-text';
+import { lexLine } from '../lexer/lex-page';
+import { toReadableLine } from '../lexer/shown-text';
 import { MAX_CONVERTED_CHARS, splitSentences } from '../text/plain';
-import { toReadableLine } from './readable-text';
 
 const WORD = '(?:[Oo]ption|[Aa]lternative|[Aa]pproach|[Ss]olution|[Pp]roposal|[Vv]ariant|OPTION)';
 const KEY = String.raw`(\d{1,2}[a-z]?|[A-Z])`;
@@ -30,7 +31,7 @@ function listOptions(document: string): ReadonlyMap<string, string> {
     if (block.kind === 'code' || block.kind === 'html' || block.depth > 0) continue;
     const start = block.kind === 'heading' ? block.textStart : block.kind === 'item' ? block.contentStart : block.start;
     const [line = ''] = document.slice(start, block.kind === 'heading' ? block.textEnd : block.end).split('\n', 1);
-    const text = toReadableLine(line);
+    const text = toReadableLine(lexLine(line));
     if (block.kind === 'heading' && block.level <= (optionsLevel ?? 0)) optionsLevel = undefined;
     const isNumberedItem = block.kind === 'item' && block.isOrdered;
     // Markdown numbers a list itself, so every item may be written as `1.`.

@@ -8,6 +8,7 @@ import { parseEntryText } from '../text/parse';
 import { toPlainText } from '../text/plain';
 import { parseRecordContent, toProse } from '../text/record-content';
 import { extractSentences } from './excerpts';
+import { readBestPart } from './page-parts';
 import {
   buildPassage,
   DETAILED_RESULTS,
@@ -20,7 +21,7 @@ import {
 } from './passage';
 import { countRows, fitToRows, type PassageLine } from './passage-lines';
 import type { Hit, SearchableEntry } from './rank';
-import { findLine, readSentences, type Sentence } from './sentences';
+import type { Sentence } from './sentences';
 
 const MAX_SCANNED_LENGTH = 64 * 1024;
 
@@ -51,6 +52,8 @@ function createNoveltyTest(shownTexts: readonly string[]): (sentence: Sentence) 
   };
 }
 
+const isOpening = ({ headings }: Sentence): boolean => !isBookkeepingField(headings.at(-1)?.toLowerCase() ?? '');
+
 /** @param position the result's place in its list, from 0 */
 export function findExcerpts({ entry, match }: Hit<SearchableEntry>, position: number): Excerpts {
   const prefix = match.isDraft === true ? '(draft) ' : '';
@@ -67,16 +70,19 @@ export function findExcerpts({ entry, match }: Hit<SearchableEntry>, position: n
   const body = toProse(removeQuestions(content)).slice(title.length).replace(/^\n\n/, '');
   // The summary may have gained an option's name, which the document's sentence lacks.
   const writtenSummary = toPlainText(record?.summary ?? '').slice(0, summary.length);
-  const sentences = readSentences(body.slice(0, MAX_SCANNED_LENGTH)).filter(
-    createNoveltyTest([title, summary, writtenSummary]),
-  );
-  const best = findBestMatch(sentences, match, getMatchLength(position));
-  const opening = sentences.find(({ headings }) => !isBookkeepingField(headings.at(-1)?.toLowerCase() ?? ''));
-  const matching = best ?? (summary === '' && opening !== undefined ? [opening] : []);
+  const part = readBestPart(body.slice(0, MAX_SCANNED_LENGTH), {
+    match,
+    isGuide: false,
+    isWanted: createNoveltyTest([title, summary, writtenSummary]),
+    isOpening: summary === '' ? isOpening : undefined,
+    findBest: (sentences) => findBestMatch(sentences, match, getMatchLength(position)),
+  });
+  const { sentences = [], matching: best = [] } = part ?? {};
+  const matching = best.length > 0 ? best : sentences.filter(isOpening).slice(0, 1);
   if (matching.length === 0) return { summary, prefix };
   const rows = Math.max(MIN_ROWS, getResultRows(position) - countRows(summary));
-  const passage = buildPassage(sentences, matching, position, rows);
-  return { summary, prefix, passage, line: record && best?.[0] && findLine(body, best[0]) };
+  const passage = buildPassage(sentences, matching, match, position, rows);
+  return { summary, prefix, passage, line: record && best[0] && part?.findLine(best[0]) };
 }
 
 /** Lists the lines to show below a result's title. */

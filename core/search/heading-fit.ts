@@ -6,10 +6,9 @@
 import { getTitle } from '../entry/entry';
 import { toProse } from '../text/record-content';
 import { isGuideHit, type MixedHit, type SearchResult } from './guide-hits';
-import { listHeadingLines } from './landmarks';
+import { listHeadingLines, skimText } from './landmarks';
 import { extractQueryTerms } from './query';
 import type { Match, Searchable } from './rank';
-import { toReadableLine } from './readable-text';
 
 export const FITTED_RESULTS = 30;
 /** A perfect fit raises a score by half. */
@@ -43,7 +42,7 @@ function findBestFit(match: Match): number {
   let bestFit = 0;
   for (const markdown of listHeadings(content)) {
     if (measureCoverage(match, markdown) === 0) continue;
-    const heading = toReadableLine(markdown);
+    const heading = skimText(markdown);
     const terms = extractQueryTerms(heading).filter(isWord);
     const headingShare = terms.filter((term) => weights.has(term)).length / terms.length;
     const fit = measureCoverage(match, heading) * headingShare;

@@ -1,9 +1,10 @@
 /**
- * Finds a page's headings and code fences without reading the text between them. `scanBlocks` is exact, but too slow for
+ * Skims a page for its headings, code fences and words. `scanBlocks` and `lexPage` are exact, but too slow for
  * every candidate of a search. A mistake here, such as a heading in a comment, only affects a guess. No I/O.
  */
 
 import { splitFence } from '../base/code-fence';
+import { decodeEntities } from '../entry/text-symbols';
 
 const LANDMARK = /^(?:(#{1,6}) |[ \t]*(?:```|~~~)|(=|-)\2{2,}[ \t]*$).{0,400}/gm;
 const MAX_HEADING_LENGTH = 400;
@@ -46,3 +47,22 @@ export function findLandmarks(document: string): Landmark[] {
 
 export const listHeadingLines = (document: string): string[] =>
   findLandmarks(document).flatMap((landmark) => (landmark.kind === 'heading' ? landmark.line : []));
+
+const ADDRESS_OR_TAG = /!\[[^[\]]*\](?=[([])|\]\([^()]*\)|<\/?[a-z]\w*(?:\s[\w-]+=[^<>]*)?\/?>|\{[#:%{][^{}]*\}/gi;
+
+/** Roughly removes what a page doesn't show as words. */
+export const skimText = (markdown: string): string =>
+  decodeEntities(markdown.replaceAll(ADDRESS_OR_TAG, '').replaceAll(/[*`[]/g, ''));
+
+/** A line in a table of contents has the right words, but no answer. Neither has a badge or a breadcrumb trail. */
+const NAVIGATION = /^\[[^[\]]*\]\(#[^()]*\)$|^\[!\[|^\[[^[\]]*\]\([^()]*\) [/>›] [^.\n]{0,200}$/;
+
+export const isNavigation = (paragraph: string): boolean => NAVIGATION.test(paragraph);
+
+const DIAGRAM_LANGUAGE =
+  /^[\s{.]*(?:mermaid|plantuml|puml|uml|c4\w*|structurizr|dot|graphviz|d2|ditaa|nomnoml|(?:block|seq|act|nw)diag|kroki)\b/i;
+const DIAGRAM_START = /^\s*(?:@startuml|sequenceDiagram|(?:graph|flowchart) (?:T[BD]|LR)|digraph\b)/;
+
+/** @param language what follows the opening fence */
+export const isDiagram = (language: string, code: string): boolean =>
+  DIAGRAM_LANGUAGE.test(language) || DIAGRAM_START.test(code.slice(0, 200));

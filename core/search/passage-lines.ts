@@ -2,7 +2,8 @@
 
 import { getAt } from '../base/get-at';
 import { escapeLine, toSingleLine } from '../entry/untrusted-text';
-import type { Sentence } from './sentences';
+import { type Sentence, toLabel } from './sentences';
+import { GAP, markGaps, type TableCompleter } from './table-rows';
 
 export interface PassageLine {
   /** Escaped. It starts with its indentation and its list marker. */
@@ -13,7 +14,6 @@ export interface PassageLine {
 
 /** About this much text fits in an indented row of a terminal with 100 columns. */
 const ROW_LENGTH = 90;
-const OMISSION = '…';
 
 export const countRows = ({ length }: string): number => Math.ceil(length / ROW_LENGTH);
 
@@ -24,10 +24,6 @@ export function fitToRows(text: string, rows: number): string {
   const line = toSingleLine(text, rows * ROW_LENGTH);
   return line.length < rows * ROW_LENGTH ? line : line.replace(/ \S{0,30}…$/, ' …');
 }
-
-/** Makes a heading introduce the text that follows it. */
-export const toLabel = (heading: string): string =>
-  heading.endsWith('?') ? heading : `${heading.replace(/[.:]$/, '')}:`;
 
 interface Range {
   readonly start: number;
@@ -40,8 +36,7 @@ function addContext(sentences: readonly Sentence[]): Sentence[] {
   return [...new Set(sentences.flatMap((sentence) => [...sentence.leadIns, sentence.header ?? [], sentence].flat()))];
 }
 
-function layOut(sentences: readonly Sentence[], { start, end }: Range): PassageLine[] {
-  const shown = addContext(sentences.slice(start, end));
+function toLines(shown: readonly Sentence[]): PassageLine[] {
   const margin = Math.min(...shown.map(({ indent }) => indent));
   const lines: PassageLine[] = [];
   for (const [index, { text, block, headings, isCode, startsLine, indent, marker }] of shown.entries()) {
@@ -52,10 +47,22 @@ function layOut(sentences: readonly Sentence[], { start, end }: Range): PassageL
     const opening = continued === undefined ? ' '.repeat(indent - margin) + marker : `${continued.text} `;
     lines.push({ text: opening + text, isCode });
   }
+  return lines;
+}
+
+/** @param chosen the range's sentences, unless a table's rows were exchanged */
+function layOut(
+  sentences: readonly Sentence[],
+  { start, end }: Range,
+  chosen: readonly Sentence[] = sentences.slice(start, end),
+): PassageLine[] {
+  const lines = toLines(markGaps(addContext(chosen), sentences));
   // A part of a script must not pass for all of it.
   const splitsCode = (index: number): boolean =>
-    sentences[index]?.isCode === true && sentences[index].block === sentences[index - 1]?.block;
-  const omission = { text: OMISSION, isCode: true };
+    sentences[index]?.isCode === true &&
+    sentences[index].block === sentences[index - 1]?.block &&
+    lines.some(({ isCode }) => isCode);
+  const omission = { text: GAP, isCode: true };
   if (splitsCode(start))
     lines.splice(
       lines.findIndex(({ isCode }) => isCode),
@@ -175,14 +182,23 @@ function findCommand(sentences: readonly Sentence[], { start, end }: Range): Ran
 }
 
 /** Prose can fill a passage before it reaches the command that the reader came for, so some of it is then left out. */
-function layOutWithCommand(sentences: readonly Sentence[], matching: Range, maxRows: number): PassageLine[] {
+function layOutWithCommand(
+  sentences: readonly Sentence[],
+  matching: Range,
+  maxRows: number,
+  tables: TableCompleter,
+): PassageLine[] {
   const widen = (rows: number): Range => new Widening(sentences, matching.start, rows).run(matching.end);
   const range = widen(maxRows);
-  const lines = layOut(sentences, range);
-  const command = lines.some(({ isCode }) => isCode) ? undefined : findCommand(sentences, range);
+  const fitsRows = (shown: readonly Sentence[]): boolean => sumRows(layOut(sentences, range, shown)) <= maxRows;
+  const chosen = tables.complete(sentences.slice(range.start, range.end), fitsRows);
+  const lines = layOut(sentences, range, chosen);
+  const command = chosen.some(({ isCode, header }) => isCode || header !== undefined)
+    ? undefined
+    : findCommand(sentences, range);
   if (command === undefined) return lines;
   const { headings } = getAt(sentences, command.start);
-  const gap = headings === sentences[range.start]?.headings ? OMISSION : toLabel(headings.at(-1) ?? '');
+  const gap = headings === sentences[range.start]?.headings ? GAP : toLabel(headings.at(-1) ?? '');
   const commandLines = [{ text: gap, isCode: false }, ...layOut(sentences, command)];
   const shorter = widen(maxRows - sumRows(commandLines));
   const result = [...layOut(sentences, shorter), ...commandLines];
@@ -198,13 +214,16 @@ export function widenPassage(
   sentences: readonly Sentence[],
   matching: readonly Sentence[],
   maxRows: number,
+  tables: TableCompleter,
 ): PassageLine[] {
   const [first] = matching;
   if (first === undefined) return [];
   const start = sentences.indexOf(first);
-  return layOutWithCommand(sentences, { start, end: start + matching.length }, maxRows).map(({ text, isCode }) => {
-    const indentation = /^ */.exec(text)?.[0] ?? '';
-    const isWhole = isCode && countRows(text) <= maxRows;
-    return { text: isWhole ? escapeLine(text) : indentation + fitToRows(text, maxRows), isCode };
-  });
+  return layOutWithCommand(sentences, { start, end: start + matching.length }, maxRows, tables).map(
+    ({ text, isCode }) => {
+      const indentation = /^ */.exec(text)?.[0] ?? '';
+      const isWhole = isCode && countRows(text) <= maxRows;
+      return { text: isWhole ? escapeLine(text) : indentation + fitToRows(text, maxRows), isCode };
+    },
+  );
 }

@@ -3,9 +3,10 @@
 import { getTitle } from '../entry/entry';
 import { toSingleLine } from '../entry/untrusted-text';
 import { renderLabel } from '../text/labels';
-import { type PassageLine, toLabel, widenPassage } from './passage-lines';
+import { type PassageLine, widenPassage } from './passage-lines';
 import type { Match } from './rank';
-import type { Sentence } from './sentences';
+import { type Sentence, toLabel } from './sentences';
+import { markGaps, TableCompleter } from './table-rows';
 
 /** How many rows of a terminal the text of each result gets. With their titles, the first five fit on a screen. */
 const RESULT_ROWS = [10, 5, 3];
@@ -138,16 +139,20 @@ function addCode(taken: readonly Sentence[], sentences: readonly Sentence[], max
 export function buildPassage(
   sentences: readonly Sentence[],
   matching: readonly Sentence[],
+  match: Match,
   position: number,
   rows = getResultRows(position),
 ): Passage {
   const [first] = matching;
   const maxLength = getMatchLength(position);
   const following = first === undefined ? [] : takeSentences(sentences, sentences.indexOf(first), maxLength);
+  const tables = new TableCompleter(sentences, matching, match);
+  const fitsBrief = (shown: readonly Sentence[]): boolean => joinLines(shown).length <= maxLength;
+  const brief = markGaps(tables.complete(addCode(following, sentences, maxLength), fitsBrief), sentences);
   return {
     headings: (first?.headings ?? []).map(toHeading),
-    lines: widenPassage(sentences, matching, rows),
-    brief: formatBrief(addCode(following, sentences, maxLength), maxLength),
+    lines: widenPassage(sentences, matching, rows, tables),
+    brief: formatBrief(brief, maxLength),
   };
 }
 

@@ -1,18 +1,15 @@
 /** Splits Markdown into plain sentences, each with the headings that it stands under. No I/O. */
 
-import { getLineNumberAt, type ItemBlock, type MarkdownBlock, scanBlocks } from '../base/blocks';
-import { removeFenceLines, splitFence } from '../base/code-fence';
-import { toLetters } from '../guides/line-map';
+import type { Token, Tokens } from 'marked';
+import { splitTableRow } from '../base/table-row';
+import { MAX_MARKDOWN_DEPTH } from '../entry/untrusted-markdown';
+import { type AnyToken, type NoteToken, toText } from '../lexer/base/tokens';
+import { lexLine, lexPage } from '../lexer/lex-page';
+import { toPlainBlocks } from '../lexer/plain-blocks';
+import { toReadableLine } from '../lexer/shown-text';
 import { buildLabelPattern } from '../text/labels';
 import { splitSentences } from '../text/plain';
-import {
-  createShortcutRemover,
-  decodeEntities,
-  isDiagram,
-  removeNoteMarkers,
-  splitHtml,
-  toReadableLine,
-} from './readable-text';
+import { isDiagram, isNavigation } from './landmarks';
 
 export interface Sentence {
   /** A list item, a table row and a line of code count as sentences too. */
@@ -26,13 +23,21 @@ export interface Sentence {
   /** For a table's row, its first row. */
   readonly header?: Sentence | undefined;
   readonly isCode: boolean;
-  readonly block: MarkdownBlock;
+  /** The same for the sentences of one paragraph, table or code block. */
+  readonly block: object;
   /** False if it continues a paragraph. */
   readonly startsLine: boolean;
   /** In columns. */
   readonly indent: number;
   /** Such as `- ` or `2. `, for the first sentence of a list item. */
   readonly marker: string;
+}
+
+export interface ReadingOptions {
+  /** In a guide, a bold label starts no section, and a table of contents is left out. */
+  readonly isGuide?: boolean;
+  /** The whole page, which may define the text's links. */
+  readonly context?: string;
 }
 
 /** A bold label or line is a heading below all real ones. */
@@ -48,45 +53,44 @@ const LABEL = new RegExp(
 const RELATION = String.raw`\b(?:super[sc]ede|replace|amend|extend|deprecate|obsolete|clarifie|revert)(?:s|e?d by)\b`;
 const ENDS_WITH_RELATION = new RegExp(`${RELATION}:?$`, 'i');
 const endsWithRelation = (sentence?: Sentence): boolean => ENDS_WITH_RELATION.test(sentence?.text ?? '');
-/** Matches the text of a link, and the records after a word such as "Supersedes", whose numbers end with a period. */
+/** Matches a name in brackets, and the records after a word such as "Supersedes", whose numbers end with a period. */
 const NAME = new RegExp(String.raw`\[[^[\]]{1,300}\]|${RELATION}[^.\n[]{1,12}\d\. .{1,300}`, 'gi');
 
+const joinName = (name: string): string => name.replaceAll(/[.!?](?= )/g, '$&\0');
+
 /** Never splits within a record's name. Its second half would lack the words that say how the record relates. */
-function splitProse(markdown: string): readonly string[] {
-  const joined = markdown.replaceAll(NAME, (name) => name.replaceAll(/[.!?]/g, '$&\0'));
-  return splitSentences(toReadableLine(joined)).map((sentence) => sentence.replaceAll('\0', ''));
+function splitProse(tokens: readonly Token[]): readonly string[] {
+  const joined = tokens.map((token): Token => {
+    if (token.type !== 'link' || !/[.!?] /.test(token.raw)) return token;
+    return { type: 'codespan', raw: token.raw, text: joinName(toReadableLine([token])) };
+  });
+  const line = toReadableLine(joined).replaceAll(NAME, joinName);
+  return splitSentences(line).map((sentence) => sentence.replaceAll('\0', ''));
 }
 
-const isTableRule = (line: string): boolean => line.includes('|') && /^[\s|:-]+$/.test(line);
-
-/** A cell may have an escaped `|`. */
-const toTableRow = (line: string): string =>
-  line
-    .trim()
-    .replaceAll(/^\||(?<!\\)\|$/g, '')
-    .split(/(?<!\\)\|/)
-    .map((cell) => toReadableLine(cell.replaceAll('\\|', '|')))
-    .join(' | ');
-
-const hasWords = (text: string): boolean => /[^\s|:{}[\](),-]/.test(text);
-
-const expandTabs = (text: string): string => text.replaceAll('\t', '    ');
-
-const getColumn = (text: string, offset: number): number =>
-  expandTabs(text.slice(text.lastIndexOf('\n', offset - 1) + 1, offset)).length;
-
-/** Lists the lines of a code block that aren't blank, without the indentation and the quote marks around the block. */
-function splitCode(markdown: string, { depth }: MarkdownBlock, isFenced: boolean, column = 0): string[] {
-  // The block starts at a column of its first line, but later lines still have their indentation.
-  const [first = '', ...otherLines] = expandTabs(markdown).split('\n');
-  const getIndent = (line: string): number =>
-    /^[ >]*$/.test(line) ? column : line.search(depth > 0 ? /[^ >]|$/ : /\S/);
-  const margin = otherLines.reduce((least, line) => Math.min(least, getIndent(line)), column);
-  const text = [first, ...otherLines.map((line) => line.slice(margin))].join('\n');
-  const code = isFenced ? removeFenceLines(text) : text;
-  if (isDiagram(splitFence(first)?.info ?? '', code)) return [];
-  return code.split('\n').flatMap((line) => line.trimEnd() || []);
+/** Splits a paragraph before each line that starts with a bold label. */
+function splitAtLabels(tokens: readonly Token[]): Token[][] {
+  const parts: Token[][] = [];
+  for (const [index, token] of tokens.entries()) {
+    const startsLine = tokens[index - 1]?.raw.endsWith('\n') === true;
+    if (index === 0 || (startsLine && LABEL.test(token.raw + (tokens[index + 1]?.raw ?? '')))) parts.push([]);
+    parts.at(-1)?.push(token);
+  }
+  return parts;
 }
+
+const joinCells = (cells: readonly (readonly Token[])[]): string => cells.map(toReadableLine).join(' | ');
+
+const hasWords = (text: string): boolean => /[^\s|:{}[\](),\\-]/.test(text);
+
+const splitCode = (code: string): string[] =>
+  code
+    .replaceAll('\t', '    ')
+    .split('\n')
+    .flatMap((line) => line.trimEnd() || []);
+
+/** Makes a title introduce the text that follows it. */
+export const toLabel = (title: string): string => (/[?!]$/.test(title) ? title : `${title.replace(/[.:]$/, '')}:`);
 
 class SentenceReader {
   readonly sentences: Sentence[] = [];
@@ -96,53 +100,98 @@ class SentenceReader {
   private leadIns: (Sentence | undefined)[] = [];
   /** The marker of a list item whose text comes next. */
   private marker = '';
-  /** The number of the last item in the open list at each depth. */
-  private itemNumbers: (number | undefined)[] = [];
+  /** The title of a note whose text comes next. */
+  private title = '';
+  /** The number of list items around the current block. */
+  private depth = 0;
 
-  constructor(
-    private readonly areLabelsHeadings: boolean,
-    private readonly removeShortcuts: (markdown: string) => string,
-  ) {}
+  constructor(private readonly isGuide: boolean) {}
 
-  read(block: MarkdownBlock, markdown: string): void {
-    const text = markdown.slice(block.start, block.end);
-    if (block.kind !== 'item') this.itemNumbers = this.itemNumbers.slice(0, block.depth);
-    if (block.kind === 'heading') this.startSection(block.level, markdown.slice(block.textStart, block.textEnd));
-    else if (block.kind === 'item') this.startItem(block, text);
-    else if (block.kind === 'code')
-      this.add(splitCode(text, block, block.isFenced, getColumn(markdown, block.start)), block, block.depth, 'code');
-    else if (block.kind === 'html' && !block.isComment) this.readHtml(text, block);
-    else if (block.kind === 'paragraph')
-      for (const part of text.split(/\n(?=\*\*)/)) this.readParagraph(part, block, block.depth);
+  /** @param nesting the number of blocks of any kind around the tokens */
+  readBlocks(tokens: readonly Token[], nesting: number): void {
+    for (const token of toPlainBlocks(tokens)) this.readBlock(token, nesting);
+  }
+
+  finish(): void {
+    if (this.title !== '') this.addProse([], {});
+  }
+
+  private readBlock(token: AnyToken, nesting: number): void {
+    const { type, raw, tokens = [], text = '' } = token;
+    if (type === 'heading') this.startSection((token as Tokens.Heading).depth, toReadableLine(tokens));
+    else if (type === 'paragraph' || type === 'text') this.readParagraph(token, nesting);
+    else if (type === 'code') this.readCode(token as Tokens.Code);
+    else if (type === 'table') this.readTable(token as Tokens.Table);
+    else if (type === 'tag') this.addProse([toText(text)], token);
+    else if (type === 'verbatim' || nesting > 2 * MAX_MARKDOWN_DEPTH) this.addProse([toText(raw)], token);
+    else if (type === 'list') this.readList(token as Tokens.List, nesting);
+    else {
+      const title = type === 'note' ? toReadableLine((token as NoteToken).title) : '';
+      if (title !== '') this.title += `${toLabel(title)} `;
+      this.readBlocks(tokens, nesting + 1);
+    }
   }
 
   /** Markdown numbers a list itself, so every item may be written as `1.`. */
-  private startItem({ depth, isOrdered }: ItemBlock, text: string): void {
-    const number = isOrdered ? (this.itemNumbers[depth] ?? Number.parseInt(text, 10) - 1) + 1 : undefined;
-    this.itemNumbers = this.itemNumbers.slice(0, depth);
-    this.itemNumbers[depth] = number;
-    this.marker = number === undefined ? '- ' : `${number}. `;
+  private readList({ ordered, start, items }: Tokens.List, nesting: number): void {
+    this.finish();
+    this.depth++;
+    for (const [index, { tokens, task, checked }] of items.entries()) {
+      const checkbox = checked === true ? '[x] ' : '[ ] ';
+      this.marker = (ordered ? `${(start === '' ? 1 : start) + index}. ` : '- ') + (task ? checkbox : '');
+      this.readBlocks(tokens, nesting + 1);
+    }
+    this.marker = '';
+    this.depth--;
   }
 
-  private readHtml(html: string, block: MarkdownBlock): void {
-    if (!/^<pre(?:>| (?![^<>]*mermaid))/i.test(html))
-      for (const part of splitHtml(html)) this.readParagraph(part, block, 1);
-    else
-      this.add(splitCode(decodeEntities(html.replaceAll(/<[^<>]*>/g, '')), block, false), block, block.depth, 'code');
+  private readCode(code: Tokens.Code): void {
+    if (isDiagram(code.lang ?? '', code.text)) return;
+    this.finish();
+    this.add(splitCode(code.text), code, 'code');
   }
 
-  private readParagraph(markdown: string, block: MarkdownBlock, depth: number): void {
-    const [label = '', fieldName, name = fieldName] =
-      (depth === 0 && this.areLabelsHeadings ? LABEL.exec(markdown) : null) ?? [];
+  private readTable(table: Tokens.Table): void {
+    const [header = '', ...rows] = [table.header, ...table.rows].map((row) =>
+      joinCells(row.map(({ tokens }) => tokens)),
+    );
+    this.finish();
+    this.add([header, ...rows].filter(hasWords), table, 'table');
+    this.leadIns = this.leadIns.slice(0, this.depth);
+  }
+
+  private readParagraph(paragraph: AnyToken, nesting: number): void {
+    const { text = '', tokens = [] } = paragraph;
+    if (this.isGuide && isNavigation(text)) return;
+    if (/^\|.*\|/.test(text)) {
+      // The excerpt of a long page may start below a table's header.
+      const rows = text.split('\n').map((row) => joinCells(splitTableRow(row, true).map(lexLine)));
+      this.finish();
+      this.add(rows.filter(hasWords), paragraph, 'rows');
+      return;
+    }
+    for (const part of splitAtLabels(tokens))
+      this.addProse(nesting === 0 && !this.isGuide ? this.readLabel(part) : part, paragraph);
+  }
+
+  /** @returns the tokens after the label, if there is one */
+  private readLabel(tokens: readonly Token[]): readonly Token[] {
+    const [first, next, ...rest] = tokens as readonly AnyToken[];
+    const [, fieldName, name = fieldName] =
+      (first?.type === 'strong' ? LABEL.exec(first.raw + (next?.raw ?? '')) : null) ?? [];
+    if (name === undefined) return tokens;
     // A label such as "Pros:" stays under a bold line such as "Option 2".
-    if (name !== undefined) this.startSection(LABEL_LEVEL + Number(fieldName !== undefined), name);
-    const unquoted = markdown.slice(label.length).replaceAll(/^[ \t]*>[ >]*|^\[[^\][\n]+\]: .*/gm, '');
-    const text = this.removeShortcuts(removeNoteMarkers(unquoted.trim()));
-    const rows = text.split('\n');
-    const added =
-      text.startsWith('|') || rows.some(isTableRule)
-        ? this.add(rows.map(toTableRow).filter(hasWords), block, depth, rows.some(isTableRule) ? 'table' : 'rows')
-        : this.add(splitProse(text).filter(hasWords), block, depth, 'prose');
+    this.startSection(LABEL_LEVEL + Number(fieldName !== undefined), toReadableLine(first?.tokens ?? []));
+    if (next === undefined) return [];
+    return [next.type === 'text' ? { ...next, text: next.text?.replace(/^\s*:/, '') } : next, ...rest];
+  }
+
+  private addProse(tokens: readonly Token[], block: object): void {
+    const { depth, title } = this;
+    const [first = '', ...others] = splitProse(tokens).filter(hasWords);
+    if (first === '' && tokens.length > 0) return;
+    this.title = '';
+    const added = this.add([title + first, ...others].filter(hasWords), block, 'prose');
     const last = added.at(-1);
     this.leadIns = this.leadIns.slice(0, depth);
     this.leadIns[depth] =
@@ -150,7 +199,8 @@ class SentenceReader {
   }
 
   private startSection(level: number, heading: string): void {
-    const name = toReadableLine(heading.slice(0, MAX_HEADING_LENGTH)).replace(/:$/, '');
+    const name = heading.slice(0, MAX_HEADING_LENGTH).replace(/:$/, '');
+    this.finish();
     this.sections = [...this.sections.filter((section) => section.level < level), { level, name }];
     this.headings = this.sections.map((section) => section.name);
     this.leadIns = [];
@@ -158,15 +208,11 @@ class SentenceReader {
   }
 
   /** @param form `rows` for a table without a header */
-  private add(
-    texts: readonly string[],
-    block: MarkdownBlock,
-    depth: number,
-    form: 'prose' | 'code' | 'table' | 'rows',
-  ): Sentence[] {
+  private add(texts: readonly string[], block: object, form: 'prose' | 'code' | 'table' | 'rows'): Sentence[] {
+    const { depth } = this;
     const leadInCount = depth === 0 && endsWithRelation(this.leadIns[0]) ? 1 : depth;
     const leadIns = this.leadIns.slice(0, leadInCount).filter((sentence) => sentence !== undefined);
-    const margin = LIST_INDENT * Math.max(0, block.depth - Number(this.marker !== ''));
+    const margin = LIST_INDENT * Math.max(0, depth - Number(this.marker !== ''));
     const added: Sentence[] = [];
     for (const text of texts) {
       const sentence = {
@@ -189,21 +235,20 @@ class SentenceReader {
   }
 }
 
-/** Returns the line of the document on which a sentence starts. */
-export function findLine(document: string, { text, block }: Sentence): number {
-  const lines = document.slice(block.start, block.end).split('\n').map(toReadableLine).map(toLetters);
-  let offset = lines.join('').indexOf(toLetters(text));
-  const index = lines.findIndex(({ length }) => (offset -= length) < 0);
-  return getLineNumberAt(document, block.start) + Math.max(0, index);
+const REFERENCE = /(?<![\w\]`])\[[^[\]]{1,300}\]\[([^[\]\n]{1,100})\]/g;
+const DEFINITION = /^ {0,3}(\[[^[\]\n]+\]): .*/gm;
+
+/** A passage shows no address, so a link needs only its label to be defined. The excerpt of a long page may lack that. */
+function defineLinks(markdown: string, context: string): string {
+  const lowercase = markdown.toLowerCase();
+  const defined = Array.from(context.matchAll(DEFINITION), ([, label = '']) => label.toLowerCase());
+  const used = Array.from(markdown.matchAll(REFERENCE), ([, label = '']) => `[${label}]`);
+  return [...defined.filter((label) => lowercase.includes(label)), ...used].map((label) => `${label}: #`).join('\n');
 }
 
-/** @param areLabelsHeadings whether a bold label starts a section, as it does in an entry */
-export function readSentences(
-  markdown: string,
-  blocks: readonly MarkdownBlock[] = scanBlocks(markdown),
-  areLabelsHeadings = true,
-): readonly Sentence[] {
-  const reader = new SentenceReader(areLabelsHeadings, createShortcutRemover(markdown));
-  for (const block of blocks) reader.read(block, markdown);
+export function readSentences(markdown: string, { isGuide = false, context = '' }: ReadingOptions = {}): Sentence[] {
+  const reader = new SentenceReader(isGuide);
+  reader.readBlocks(lexPage(markdown, { context: markdown.includes('[') ? defineLinks(markdown, context) : '' }), 0);
+  reader.finish();
   return reader.sentences;
 }

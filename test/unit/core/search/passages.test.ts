@@ -61,7 +61,7 @@ describe("a guide's passage", () => {
     [
       'has no gaps where a block of HTML has links or emphasis',
       '<ul><li>See the <a href="a">gallery</a>, or type <code>!go</code>.</li></ul>',
-      'See the gallery, or type !go.',
+      '- See the gallery, or type !go.',
     ],
     [
       'keeps placeholders and code spans',
@@ -74,12 +74,46 @@ describe("a guide's passage", () => {
   it("keeps a table's header and a list's introduction for a match far below them", () => {
     assert.match(
       read(`| Name | Size |\n|-|-|\n${'| a | 1 |\n'.repeat(40)}| Gallery | 2 |`, 'gallery'),
-      /^Name \| Size\n[^]*Gallery \| 2$/,
+      /^Name \| Size\n…\n(a \| 1\n)+Gallery \| 2$/,
     );
     assert.match(
       read(`Never delete:\n\n${'- a\n'.repeat(40)}- the gallery`, 'gallery'),
       /^Never delete:\n[^]*- the gallery$/,
     );
+  });
+
+  it('has the rows of a table that the query names, and marks the gaps', () => {
+    for (const count of [30, 1_500])
+      for (const position of [0, 2, 9]) {
+        const others = '| Other | Anything else |\n'.repeat(count / 3);
+        const rows = `| Sinatra | Small sites |\n${others}| Rails | Records |\n${others}| Grape | JSON |\n${others}`;
+        const page = toPage(`Use Sinatra or Rails.\n\n| Name | Best for |\n|-|-|\n${rows}`);
+        for (const query of ['Rails or Sinatra small', 'small records']) {
+          const { lines, brief } = findPassage(page, query, position);
+          const text = lines.map((line) => line.text).join('\n');
+          assert.match(text, /Name \| Best for\nSinatra \| Small sites\n[^]*Rails \| Records\n[^]*…$/);
+          assert.match(brief, /Sinatra \| Small sites.*Rails \| Records.*…$/);
+          assert.doesNotMatch(text, /sites\nRails|…\n…/);
+        }
+      }
+  });
+
+  it("doesn't take a comment between highlight tags for a heading", () => {
+    const text = 'Free space:\n\n{% highlight sh %}\n# only the gallery\ndu /srv/*/a/*\n{% endhighlight %}';
+    assert.equal(read(text, 'gallery'), 'Free space:\n# only the gallery\ndu /srv/*/a/*');
+  });
+
+  it('comes from another section if the words are only in markup', () => {
+    const text =
+      '## A\n\n{% include gallery.html gallery=open %}\n\n[gallery]: open.md\n\n## B\n\nThe gallery is shut.';
+    assert.equal(read(text, 'gallery open'), 'The gallery is shut.');
+  });
+
+  it('is found by words that are written with character references', () => {
+    const page = 'Erst das.\n\n## B\n\nDie Pr&uuml;fung der Ge&shy;r&#228;te: &#x41F;&#x440;&#x438; `&nbsp;`';
+    for (const query of ['Geräte', 'prüfung', '"Prüfung der Geräte"', 'Gerätte', 'при', 'nbsp'])
+      assert.equal(read(page, query), 'Die Prüfung der Geräte: При &nbsp;', query);
+    assert.match(read(`${paragraphs(3_000)}${page}\n\n${paragraphs(3_000)}`, 'Geräte'), /Geräte/);
   });
 
   it('marks a script that it cuts off', () => {
@@ -137,7 +171,7 @@ describe("a guide's passage", () => {
       'See the gallery or [a name].',
     );
     assert.equal(read('> [!WARNING]\n> The gallery is shut.', 'gallery'), 'Warning: The gallery is shut.');
-    assert.equal(read('!!! note "Hours"\n    The gallery is shut.', 'gallery'), 'Hours: The gallery is shut.');
+    assert.equal(read('!!! note "Hours"\n    The gallery is shut.', 'gallery'), 'Note: Hours: The gallery is shut.');
     assert.deepEqual(findPassage('## <a id="x"></a> Gallery {#art}\n\nOpen.', 'gallery').headings, ['Gallery']);
   });
 
