@@ -924,6 +924,21 @@ export const mutants = [
     edits: [['layOut', 'splitsCode(end) ?', 'false ?']],
   },
   {
+    name: 'leaves the row that a query names out of a passage',
+    tests: ['test/unit/core/search/passages.test.ts'],
+    edits: [['TableCompleter.complete', 'named.every((row) => shown.includes(row))', 'true']],
+  },
+  {
+    name: 'shows some rows of a table as if they were all of it',
+    tests: ['test/unit/core/search/passages.test.ts'],
+    edits: [['markGaps', 'return isCut ?', 'return false ?']],
+  },
+  {
+    name: "hides a sentence in the argument of a site's tag",
+    tests: ['test/unit/core/lexer/constructs.test.ts'],
+    edits: [['isLayout', 'LAYOUT_KEY.test(key) && WORD.test(value)', 'LAYOUT_KEY.test(key)']],
+  },
+  {
     name: "dates a shallow clone's guides by its first commit",
     tests: ['test/integration/cli/reading/guides.test.ts'],
     edits: [

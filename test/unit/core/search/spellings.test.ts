@@ -41,6 +41,7 @@ const FIRST_HITS: Readonly<Record<string, readonly string[]>> = {
   'Die Rechnung geht an den Kunden': ['rechnungen', 'Kunde'],
   'Häuser, Ergebnisse, Regeln': ['Haus', 'Haeuser', 'Ergebnis', 'Regel'],
   'Der Zahlungsanbieterwechsel ist teuer': ['Zahlungen', 'Anbieter', 'Wechsel'],
+  'Das Ger&auml;t steht im Caf&#233;': ['Gerät', 'Geraet', 'café', 'auml'],
   'Important Transport notes': [],
 };
 
