@@ -24,7 +24,7 @@ const EMPTY_ELEMENT = /^(?:br|hr|img|source|col|wbr)$/;
 /** These need no end tag. */
 const OPEN_ELEMENT = /^(?:li|p|t[dhr]|d[dt])$/;
 const ELEMENTS = new Set(
-  `a abbr aside b big blockquote br caption center cite code col colgroup dd del details dfn div dl dt em figcaption figure
+  `a abbr article aside b big blockquote br button caption center cite code col colgroup dd del details dfn div dl dt em figcaption figure
   font h1 h2 h3 h4 h5 h6 hr i iframe img ins kbd li mark ol p picture pre q s samp section small source span strike strong sub
   summary sup table tbody td tfoot th thead tr tt u ul var video wbr`.split(/\s+/),
 );

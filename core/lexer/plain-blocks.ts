@@ -8,7 +8,7 @@ import { getShownText } from './shown-text';
 
 const BLOCK_TYPE = /^(?:space|paragraph|heading|code|hr|blockquote|list|table|def|note|footnote|verbatim)$/;
 const BLOCK_ELEMENT =
-  /^(?:aside|blockquote|caption|center|d[dlt]|details|div|fig\w+|h[\dr]|li|[ou]l|p|pre|section|summary|t(?:able|body|foot|head|[dhr]))$/;
+  /^(?:article|aside|blockquote|caption|center|d[dlt]|details|div|fig\w+|h[\dr]|li|[ou]l|p|pre|section|summary|t(?:able|body|foot|head|[dhr]))$/;
 
 const isElement = (token: AnyToken, names: RegExp): token is ElementToken =>
   token.type === 'element' && names.test((token as ElementToken).name);

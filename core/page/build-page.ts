@@ -194,12 +194,12 @@ function buildElement({ name, attributes, tokens }: ElementToken, scope: Scope):
   if (/^h\d$/.test(name)) return [target, buildHeading({ depth: Number(name[1]), tokens }, scope)];
   const children = buildTokens(tokens, scope);
   if (src !== '') return [target, buildLink(src, { href: src, title, text: src }, scope), ' ', children];
-  if (/^(?:a|picture|source|col|colgroup|font|iframe|video)$/.test(name)) return [target, children];
+  if (/^(?:a|button|picture|source|col|colgroup|font|iframe|video)$/.test(name)) return [target, children];
   if (name === 'table') return [target, buildScrollingTable(children)];
   const kept = Object.fromEntries([...attributes].filter(([key, value]) => KEPT_ATTRIBUTES.get(key)?.test(value)));
   const own = { id: id && toAnchorId(id), title, open: attributes.has('open'), tabindex: name === 'pre' && 0 };
   // The page's own landmarks are the only ones.
-  return element(/^(?:aside|section)$/.test(name) ? 'div' : name, { ...kept, ...own }, children);
+  return element(/^(?:article|aside|section)$/.test(name) ? 'div' : name, { ...kept, ...own }, children);
 }
 
 function buildToken(token: AnyToken, scope: Scope): PageNode {

@@ -15,6 +15,7 @@ import {
   findBestMatch,
   getMatchLength,
   getResultRows,
+  getSourceLength,
   listPassageLines,
   MIN_ROWS,
   type Passage,
@@ -73,6 +74,7 @@ export function findExcerpts({ entry, match }: Hit<SearchableEntry>, position: n
   const part = readBestPart(body.slice(0, MAX_SCANNED_LENGTH), {
     match,
     isGuide: false,
+    room: getSourceLength(position),
     isWanted: createNoveltyTest([title, summary, writtenSummary]),
     isOpening: summary === '' ? isOpening : undefined,
     findBest: (sentences) => findBestMatch(sentences, match, getMatchLength(position)),

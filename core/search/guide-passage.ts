@@ -4,7 +4,7 @@ import type { GuideView } from '../guides/guide';
 import { toFileLine } from '../guides/line-map';
 import { measureCoverage } from './heading-fit';
 import { readBestPart } from './page-parts';
-import { buildPassage, findBestMatch, getMatchLength, type Passage, type SectionFactors } from './passage';
+import { buildPassage, findBestMatch, getMatchLength, getSourceLength, type Passage, type SectionFactors } from './passage';
 import type { Hit } from './rank';
 
 export interface GuidePassage extends Passage {
@@ -24,6 +24,7 @@ export function findGuidePassage({ entry, match }: Hit<GuideView>, position: num
   const part = readBestPart(document, {
     match,
     isGuide: true,
+    room: getSourceLength(position),
     isOpening: () => true,
     findBest: (sentences, startsPage) =>
       findBestMatch(sentences, match, getMatchLength(position), {

@@ -26,6 +26,8 @@ type Piece = MarkdownBlock & { readonly openingLine?: string | undefined };
 export interface PartSearch {
   readonly match: Match;
   readonly isGuide: boolean;
+  /** About how many characters the passage shows. A shorter section may only introduce its subsections. */
+  readonly room: number;
   readonly isWanted?: (sentence: Sentence) => boolean;
   /** Whether a passage can start with a sentence if none matches. */
   readonly isOpening: ((sentence: Sentence) => boolean) | undefined;
@@ -44,8 +46,6 @@ export interface ReadPart {
 const MAX_SKIMMED_PARTS = 4;
 const MAX_OPENING_PARTS = 10;
 const MAX_PART_LENGTH = 8 * 1024;
-/** A shorter section may only introduce its subsections. */
-const MAX_INTRODUCTION_LENGTH = 1_000;
 const MAX_HEADING_LENGTH = 400;
 /** A sentence may have words that its source lacks, but rarely both at its start and at its end. */
 const KEY_LENGTH = 20;
@@ -152,7 +152,7 @@ class PartReader {
     const continues = next !== undefined && part.headings.every((heading, level) => next.headings[level] === heading);
     const markdown = [
       ...this.printPart(part, 0),
-      ...(continues && end - start < MAX_INTRODUCTION_LENGTH ? this.printPart(next, part.headings.length) : []),
+      ...(continues && end - start < search.room ? this.printPart(next, part.headings.length) : []),
     ].join('\n\n');
     const sentences = readSentences(markdown, { isGuide, context: document }).filter(isWanted);
     return {

@@ -15,6 +15,7 @@ export const MIN_ROWS = 2;
 export const DETAILED_RESULTS = RESULT_ROWS.length;
 /** Words that are within this many characters count as one match. */
 const MATCH_LENGTHS = [560, 320, 320];
+const SOURCE_ROW_LENGTH = 100;
 const MIN_MATCH_LENGTH = 200;
 const MAX_HEADING_LENGTH = 80;
 
@@ -55,6 +56,9 @@ function takeSentences(sentences: readonly Sentence[], start: number, maxLength:
 
 export const getMatchLength = (position: number): number => MATCH_LENGTHS[position] ?? MIN_MATCH_LENGTH;
 export const getResultRows = (position: number): number => RESULT_ROWS[position] ?? MIN_ROWS;
+
+/** Markup makes a passage's source somewhat longer than its rows. */
+export const getSourceLength = (position: number): number => getResultRows(position) * SOURCE_ROW_LENGTH;
 
 /** Returns a function that says how strongly some of the query's terms point to a passage. */
 export function weighTerms({ findTerms, weights, content }: Match): (terms?: readonly string[]) => number {

@@ -15,6 +15,7 @@ export function parseArguments(text: string): Argument[] | undefined {
 const LAYOUT_KEY =
   /^(?:v?align|(?:col|row)?span|cell(?:padding|spacing)|(?:max|fig|full)?width|widths|height|scale|(?:frame)?border|id|name|open|start|scope|target|markdown|loading|decoding|(?:bg)?color|size|face|lang|dir|role|type|icon|variant|slot|(?:group|sync)(?:id|key)?|default(?:value)?|querystring|cols|columns|gutter|stagger|overflow|collapse|collapsible|expanded|appearance|line-?(?:nos|numbers)|header-rows|hidden|controls|autoplay|loop|muted|allowfullscreen|referrerpolicy|aria-hidden|data-[a-z-]{1,20})$/i;
 const WORD = /^[\w#%.:-]{0,60}$/;
+const FOREIGN_ANCHOR = /^[\p{L}\d_.-]{1,30}$/u;
 const CLASS_NAMES = /^(?:[\w-]{0,60}|[\w-]{1,30} [\w-]{1,30})$/;
 const STYLE_RULE =
   /^(?:(?:text|vertical)-align|(?:max-|min-)?(?:width|height)|(?:background-)?color|background|font-(?:size|weight|style)|white-space|display|float|(?:border|margin|padding)(?:-[a-z]{3,8})?) ?: ?[\w#%.$ -]{1,20}$/;
@@ -29,6 +30,7 @@ export function isLayout([key, value]: Argument): boolean {
   if (key === 'allow') return value.split(/; ?/).every((name) => PERMISSION.test(name));
   if (key === 'srcset') return /^[\w./:%-]{1,100}$/.test(value);
   if (/^(?:fig)?class(?:name)?$/i.test(key)) return CLASS_NAMES.test(value);
+  if (/^(?:id|name)$/.test(key) && !WORD.test(value)) return FOREIGN_ANCHOR.test(value);
   if (key !== 'style') return LAYOUT_KEY.test(key) && WORD.test(value);
   // MDX writes a style as an object.
   const css = value.startsWith('{')

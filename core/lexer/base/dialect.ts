@@ -3,6 +3,7 @@
 import type { Token, TokenizerExtensionFunction } from 'marked';
 import { BoundedLexer } from '../../entry/bounded-lexer';
 import { MAX_MARKDOWN_DEPTH } from '../../entry/untrusted-markdown';
+import { QuickTokenizer } from './quick-tokenizer';
 
 export interface Rule {
   /** Starts with `^`. A block's pattern also decides which lines end a paragraph. */
@@ -38,11 +39,11 @@ export class DialectLexer extends BoundedLexer {
   private lookahead = 0;
 
   constructor(dialects: readonly Dialect[]) {
-    super({ gfm: true });
+    super({ gfm: true, tokenizer: new QuickTokenizer() });
     const blocks = dialects.flatMap((dialect) => dialect.blocks ?? []);
     const inlines = dialects.flatMap((dialect) => dialect.inlines ?? []);
     const readBlock: TokenizerExtensionFunction = (source, siblings) =>
-      this.readsDialects ? applyRules(blocks, source, this, siblings) : undefined;
+      this.readsDialects ? (applyRules(blocks, source, this, siblings) ?? this.readHtmlAbove(blocks, source)) : undefined;
     const findInline = (source: string): number => source.slice(0, INLINE_LOOKAHEAD).search(/[${]/);
     this.options.extensions = {
       renderers: {},
@@ -80,13 +81,24 @@ export class DialectLexer extends BoundedLexer {
     return tokens;
   }
 
-  /** Finds the first line of a paragraph on which a dialect's block starts. */
+  /** A site runs its tags before it reads the Markdown, so they also end a block of HTML. */
+  private readHtmlAbove(rules: readonly Rule[], source: string): Token | undefined {
+    const html = /^ {0,3}<\/?[a-z]/i.test(source) ? this.tokenizer.html(source) : undefined;
+    const end = html?.pre === false ? this.findBlockStart(rules, html.raw) : undefined;
+    const raw = source.slice(0, end ?? 0);
+    return html === undefined || raw === '' ? undefined : { ...html, raw, text: raw };
+  }
+
   private findInterruption(rules: readonly Rule[], source: string): number | undefined {
     if (!this.state.top || !this.readsDialects) return undefined;
-    const [paragraph = ''] = this.tokenizer.rules.block.paragraph.exec(source) ?? [];
-    for (const { 1: line = '', index } of paragraph.matchAll(/\n( {0,3}[^\s\w].*)/g)) {
+    return this.findBlockStart(rules, this.tokenizer.rules.block.paragraph.exec(source)?.[0] ?? '');
+  }
+
+  /** Finds the end of the first line that has the start of a dialect's block below it. */
+  private findBlockStart(rules: readonly Rule[], text: string): number | undefined {
+    for (const { 1: line = '', index } of text.matchAll(/\n( {0,3}[^\s\w].*)/g)) {
       if (!rules.some(({ pattern }) => pattern.test(line))) continue;
-      this.countLookahead(paragraph.length);
+      this.countLookahead(text.length);
       return index;
     }
     return undefined;

@@ -36,7 +36,15 @@ const block: Rule = {
 
 const inline: Rule = { pattern: new RegExp(`^${TAG}`), read: ([raw]) => toTag(raw) };
 
-/** mdBook replaces such a tag with another file's text. */
-const include: Rule = { pattern: /^\{\{ ?#\w{1,30} [^{}\n]{1,300}\}\}/, read: ([raw]) => toTag(raw) };
+/** Markdown allows no spaces in an address, but a site has replaced `{{ site.repository }}` before it reads the link. */
+const link: Rule = {
+  pattern: /^(!?)\[([^[\]]{0,300})\]\(([^\s(){}]{0,200}\{\{[^{}\n]{1,200}\}\}[^\s()]{0,300})\)/,
+  read([raw, mark, text = '', href], lexer) {
+    return { type: mark === '' ? 'link' : 'image', raw, href, text, tokens: lexer.inlineTokens(text) };
+  },
+};
 
-export const templateTags: Dialect = { blocks: [block], inlines: [rawTag, inline, include] };
+/** mdBook replaces such a tag with another file's text. */
+const include: Rule = { pattern: /^\{\{ ?#\w[^{}\n]{1,300}\}\}/, read: ([raw]) => toTag(raw) };
+
+export const templateTags: Dialect = { blocks: [block], inlines: [rawTag, inline, link, include] };

@@ -107,6 +107,8 @@ const CONSTRUCTS: readonly Construct[] = [
     /\{/,
   ],
   ["a site's own tag", '{% include note.html content="It erases all." %}', 'It erases all.'],
+  ['tag below HTML', '<p>First.</p>\n{% highlight sh %}\ndu /*/a/*\n{% endhighlight %}', 'First. … du /*/a/*', /\{%/],
+  ['variable in an address', 'See [setup]({{ site.wiki }}/a).', 'See setup', /\[/],
   ['raw tags', 'Write {% raw %}{{ a }}{% endraw %} there.', 'Write {{ a }} there.'],
   ['template link', 'See [setup]({% link a.md %}).', 'See setup', /\{%/],
   [

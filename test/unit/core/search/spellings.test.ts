@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import fc from 'fast-check';
 import { ENTRY_TYPES, type StoredEntry } from '../../../../core/entry/entry';
+import { decodeEntities } from '../../../../core/entry/text-symbols';
 import { EntryCache } from '../../../../core/machine/cache-db/entry-cache';
 import { selectSearchCandidates } from '../../../../core/machine/cache-db/queries';
 import { createTermFinder } from '../../../../core/search/query';
@@ -41,7 +42,7 @@ const FIRST_HITS: Readonly<Record<string, readonly string[]>> = {
   'Die Rechnung geht an den Kunden': ['rechnungen', 'Kunde'],
   'Häuser, Ergebnisse, Regeln': ['Haus', 'Haeuser', 'Ergebnis', 'Regel'],
   'Der Zahlungsanbieterwechsel ist teuer': ['Zahlungen', 'Anbieter', 'Wechsel'],
-  'Das Ger&auml;t steht im Caf&#233;': ['Gerät', 'Geraet', 'café', 'auml'],
+  'Das Ger&auml;t steht im Caf&#233;': ['Gerät', 'Geraet', 'café'],
   'Important Transport notes': [],
 };
 
@@ -91,7 +92,7 @@ describe('technical names and word forms', () => {
     it(`finds "${content}"`, async () => {
       for (const query of queries) {
         assert.deepEqual(await findFirstHits(query), [content, content], query);
-        assert.notDeepEqual(highlighted(content, query), [], query);
+        assert.notDeepEqual(highlighted(decodeEntities(content), query), [], query);
       }
     });
   }

@@ -1,0 +1,26 @@
+/** Rules blocks out by their first lines. The full patterns take longer to compile than a search's passages take to lex. */
+
+import { Tokenizer, type Tokens } from 'marked';
+
+const MAY_BE_QUOTE = /^ {0,3}>/;
+const MAY_BE_HTML = /^ {0,3}</;
+const MAY_BE_TABLE = /^[^\n]*\n[ \t|:]*-[ \t|:-]*(?:\n|$)/;
+const MAY_BE_UNDERLINED = /^(?:[^\n]+\n){1,50}? {0,3}[=-]+[ \t]*(?:\n|$)|^(?:[^\n]+\n){51}/;
+
+export class QuickTokenizer extends Tokenizer {
+  override blockquote(source: string): Tokens.Blockquote | undefined {
+    return MAY_BE_QUOTE.test(source) ? super.blockquote(source) : undefined;
+  }
+
+  override html(source: string): Tokens.HTML | undefined {
+    return MAY_BE_HTML.test(source) ? super.html(source) : undefined;
+  }
+
+  override table(source: string): Tokens.Table | undefined {
+    return MAY_BE_TABLE.test(source) ? super.table(source) : undefined;
+  }
+
+  override lheading(source: string): Tokens.Heading | undefined {
+    return MAY_BE_UNDERLINED.test(source) ? super.lheading(source) : undefined;
+  }
+}
