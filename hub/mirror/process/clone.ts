@@ -117,14 +117,13 @@ async function download(request: CallRequest<'fetch'>, signal: AbortSignal, maxB
   if (head !== tip) await fsp.writeFile(marker, '');
   const args = ['fetch', ...FETCH_OPTIONS, '--update-shallow', '--', url, `+refs/heads/${branch}:${TIP_REF}`];
   await watchSpace(clone, maxBytes, signal, (limitedSignal) => runRemoteGit(clone, request, args, limitedSignal));
-  const hasLostCommits = !isNew && (await runGit(clone, ['rev-list', '-1', ...known, `^${TIP_REF}`], signal)) !== '';
+  // The runner's commit stays, even if the branch has lost it.
+  const target = isExact ? await requireFetched(clone, commit, signal) : TIP_REF;
+  const kept = [`^${TIP_REF}`, `^${target}`];
+  const hasLostCommits = !isNew && (await runGit(clone, ['rev-list', '-1', ...known, ...kept], signal)) !== '';
   if (hasLostCommits) await fsp.writeFile(marker, '');
   else if (!wasMarked) await fsp.rm(marker, { force: true });
-  await runGit(
-    clone,
-    ['update-ref', '--no-deref', 'HEAD', isExact ? await requireFetched(clone, commit, signal) : TIP_REF],
-    signal,
-  );
+  await runGit(clone, ['update-ref', '--no-deref', 'HEAD', target], signal);
   // A repack briefly doubles the clone.
   await watchSpace(clone, Infinity, signal, (limitedSignal) =>
     runGit(clone, ['gc', '--auto', '--quiet'], limitedSignal),
