@@ -4,6 +4,7 @@ import * as z from 'zod';
 import { commitSchema } from '../../core/protocol/mirror';
 import { projectSchema } from '../../core/protocol/schemas';
 import { MIRROR_PREFIX } from '../state/shared-items';
+import { keptLinesSchema } from '../withholding/kept-lines';
 import type { ListFile } from './list-file';
 
 /** The point in the branch and in the log after which a mirror publishes records as documents. */
@@ -69,6 +70,8 @@ const storedMirrorSchema = mirrorSettingsSchema.extend({
   position: z.object({ sequence: z.number(), digest: z.string() }),
   /** The keys of the held-back texts that an operator has released. */
   allowed: z.array(z.string()).readonly(),
+  /** Missing until a pass has read the guides. Version 0.10.0 stores none, and drops it. */
+  keptLines: keptLinesSchema.optional(),
   paused: z.boolean(),
   /** The node that runs it, while the nodes share their mirrors. */
   runner: z.string().optional(),

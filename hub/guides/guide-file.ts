@@ -8,7 +8,10 @@ import fs from 'node:fs';
 import type { Guide, GuideName } from '../../core/guides/guide';
 import type { TermTable } from '../../core/search/term-table';
 
-/** Increase this when the layout or the search terms change. Other formats then fail the checksum, and are rebuilt. */
+/**
+ * Increase this when the layout changes. Other formats then fail the checksum, and are rebuilt. For new search terms,
+ * increase `READER_VERSION` instead, because an upgrade from 0.10.0 reads the kept lines from this file.
+ */
 const FORMAT = 1;
 const CHECKSUM_BYTES = 32;
 
@@ -38,6 +41,8 @@ const computeChecksum = (parts: readonly Uint8Array[]): Buffer =>
 
 export const encodeGuide = ({ path, title, document, lineMap, changed, commit, filesUrl }: Guide): Buffer =>
   Buffer.from(JSON.stringify({ path, title, document, lineMap, changed, commit, filesUrl }));
+
+export const decodeGuide = (json: Buffer): Guide => JSON.parse(json.toString()) as Guide;
 
 /** Doesn't wait for the disk, because the checksum reveals a torn file. */
 export function writeGuideFile(file: string, { guides, terms: { cells, ...table } }: GuideFile): void {
@@ -70,7 +75,7 @@ export function readGuide(file: string, { start, byteLength }: TextRange): Guide
   const descriptor = fs.openSync(file, 'r');
   try {
     const bytes = Buffer.allocUnsafe(byteLength);
-    return JSON.parse(bytes.toString('utf8', 0, fs.readSync(descriptor, bytes, 0, byteLength, start))) as Guide;
+    return decodeGuide(bytes.subarray(0, fs.readSync(descriptor, bytes, 0, byteLength, start)));
   } finally {
     fs.closeSync(descriptor);
   }

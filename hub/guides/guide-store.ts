@@ -66,6 +66,10 @@ export class GuideStore {
     return mirror !== undefined && mirror.id === this.publishers.get(project) && mirror.archived_at === undefined;
   }
 
+  getFile(project: string): string {
+    return path.join(this.folder, project);
+  }
+
   setWaiting(project: string, paths: readonly string[]): void {
     this.waitingPaths.set(project, new Set(paths));
   }
@@ -141,7 +145,7 @@ export class GuideStore {
   private remove(project: string): Promise<void> {
     this.waitingPaths.delete(project);
     if (this.worker.isRunning) return this.worker.call('remove', project);
-    return fs.rm(path.join(this.folder, project), { force: true, recursive: true });
+    return fs.rm(this.getFile(project), { force: true, recursive: true });
   }
 
   private enqueue<T>(project: string, job: () => Promise<T>): Promise<T> {

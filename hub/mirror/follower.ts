@@ -4,6 +4,7 @@
  * while its clone has later ones.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from 'pino';
 import { HubError, onHubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
@@ -40,12 +41,18 @@ interface Following {
   /** The address and branch that this node has reached. */
   reached?: string;
   lastPass?: PassResult | undefined;
+  /** The settings that the last pass started with. They may have changed while it ran. */
+  lastSettings?: StoredMirror;
   /** Whether the clone has commits that the runner may never see, and so never report as lost. */
   hasUnpublished?: boolean;
   failure?: CallFailure | undefined;
   retryDelayMs: number;
   retryAtMs: number;
 }
+
+/** The runner stores each commit in the settings before it reports it, which is no reason to read the last one again. */
+const hasSameSettings = (a: StoredMirror, b: StoredMirror): boolean =>
+  a === b || isDeepStrictEqual({ ...a, guideCommit: b.guideCommit, position: b.position }, b);
 
 export class Follower {
   private readonly followings = new Map<string, Following>();
@@ -95,14 +102,10 @@ export class Follower {
         guideRevision: context.guides.getRevision(project),
       };
       const { attempted } = following;
-      if (
-        attempted?.mirror === mirror &&
-        attempted.task === attempt.task &&
-        attempted.guideRevision === attempt.guideRevision
-      )
-        continue;
-      if (attempted?.mirror !== mirror || attempted.task !== attempt.task) following.lastPass = undefined;
+      const isSameTask = attempted?.task === attempt.task && hasSameSettings(attempted.mirror, mirror);
       following.attempted = attempt;
+      if (isSameTask && attempted.guideRevision === attempt.guideRevision) continue;
+      if (!isSameTask) following.lastPass = undefined;
       void this.runNow(project);
     }
   }
@@ -190,7 +193,8 @@ export class Follower {
       following.hasUnpublished = hasUnpublished;
     };
     const prune = (): Promise<void> => context.process.call('prune', { clone }, signal);
-    if (await isCurrentPass(context, mirror, commit, following.lastPass)) {
+    const { lastPass, lastSettings = mirror } = following;
+    if (hasSameSettings(lastSettings, mirror) && (await isCurrentPass(context, mirror, commit, lastPass))) {
       // The guides are current, so a failure only means another attempt at the next check.
       if (following.hasUnpublished === true)
         await fetchCommit()
@@ -201,9 +205,10 @@ export class Follower {
     await retryWithNewClone(clone, async () => {
       await fetchCommit();
       const settings = { ...mirror, guideCommit: commit, pinnedPaths: await this.findPinnedPaths(mirror, task) };
-      const { report, applied } = await planClone(context, settings, commit, signal).finally(prune);
+      const { report, applied } = await planClone(context, settings, commit, signal, false).finally(prune);
       if (applied instanceof HubError) throw applied;
       following.lastPass = { ...report, publishedIds: [], retired: [] };
+      following.lastSettings = mirror;
     });
   }
 

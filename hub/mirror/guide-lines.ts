@@ -1,19 +1,11 @@
-/** Remembers the lines of a hidden or redacted guide, and those that other guides may keep. */
+/** Remembers the lines of a hidden or redacted guide. */
 
-import { onHubError } from '../../core/base/errors';
 import type { GuideView } from '../../core/guides/guide';
 import type { LogEngine } from '../engine/log-engine';
-import { getGroupKey, storeGroup, storeHashes, tryToRemember } from '../engine/remember-lines';
-import { findSharedLines, type Match, type SharedLines } from '../server/find-repeats';
-import type { HashGroup } from '../state/erased-lines';
+import { getGroupKey, storeGroup, tryToRemember } from '../engine/remember-lines';
 import type { GuideHold, GuideMark, HoldDetails } from '../state/guide-holds';
 import { listErasedLines } from '../withholding/comparable-lines';
-import { encloseHashes, hashAll, toGuideErasureId, toKeptLine } from '../withholding/erased-hashes';
-
-interface GuideReader {
-  listPaths(project: string): Promise<readonly string[] | undefined>;
-  read(project: string, path: string): Promise<Pick<GuideView, 'content'> | undefined>;
-}
+import { encloseHashes, hashAll, toGuideErasureId } from '../withholding/erased-hashes';
 
 export interface RememberedGuide {
   readonly details: HoldDetails;
@@ -55,23 +47,4 @@ export async function rememberGuide(
   const hashes = encloseHashes(known.key, toGuideErasureId({ path, at }), known.hashes);
   const warning = await tryToRemember(() => storeGroup(engine, { project, by: 'operator', key: known.key, hashes }));
   return { details: { at, hasErasedLines: warning === undefined }, lines, warning };
-}
-
-/** Finds the published guides that have any of these lines, and lets each keep those even if the index is lost. */
-export async function keepGuideLines(
-  engine: LogEngine,
-  guides: GuideReader,
-  project: string,
-  lines: ReadonlySet<string>,
-  by: HashGroup['by'],
-): Promise<readonly Match[]> {
-  const found: { readonly path: string; readonly shared: SharedLines }[] = [];
-  for (const path of (await guides.listPaths(project)) ?? []) {
-    const shared = findSharedLines((await guides.read(project, path))?.content ?? '', lines);
-    if (shared.lineCount > 0) found.push({ path, shared });
-  }
-  const kept = found.flatMap(({ path, shared }) => shared.lines.map((line) => toKeptLine(path, line)));
-  // Without them, a guide is at worst held back.
-  if (kept.length > 0) await storeHashes(engine, project, by, kept).catch(onHubError(() => undefined));
-  return found.map(({ path, shared }) => ({ kind: 'guide', name: `${project}/${path}`, ...shared }));
 }

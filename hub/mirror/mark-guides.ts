@@ -8,9 +8,9 @@ import type { GuideMarkReport } from '../../core/protocol/responses';
 import { GUIDE_MARK } from '../monitoring/audit-log';
 import type { GuideMarker, MarkedGuide } from '../server/entry-marker';
 import type { Match } from '../server/find-repeats';
-import type { HashGroup } from '../state/erased-lines';
 import { ALL_GUIDES, type GuideMark, type HoldDetails } from '../state/guide-holds';
-import { keepGuideLines, rememberGuide } from './guide-lines';
+import { rememberGuide } from './guide-lines';
+import { keepGuideLines } from './keep-guide-lines';
 import type { MirrorService } from './mirror-service';
 import { findMirror, isPublisher, toHubError } from './pass-context';
 import { nameRunner } from './sharing/silent-nodes';
@@ -34,10 +34,9 @@ export class MirrorGuideMarker implements GuideMarker {
     });
   }
 
-  keepLines(project: string, lines: ReadonlySet<string>, by: HashGroup['by']): Promise<readonly Match[]> {
-    const { hub, guides } = this.getService().context;
+  keepLines(project: string, lines: ReadonlySet<string>): Promise<readonly Match[]> {
     // The erasure has succeeded, even if the index has just failed.
-    return keepGuideLines(hub.engine, guides, project, lines, by).catch(() => []);
+    return keepGuideLines(this.getService().context, project, lines).catch(() => []);
   }
 
   private async markPath(request: GuideMark, actor: string): Promise<MarkedGuide> {
@@ -107,7 +106,7 @@ export class MirrorGuideMarker implements GuideMarker {
     if (mark === 'shown' || !WRITE_FAILURES.includes(code) || !(await this.isServed(project, path))) return error;
     const name = path === ALL_GUIDES ? `the guides of ${project}` : toSingleLine(`${project}/${path}`, 300);
     const place = this.getService().context.sharing.nodeId === undefined ? '' : ' on every running node';
-    const advice = `Readers still get ${name}. To stop that now, run "ctx hub stop"${place}. Once the cause is fixed, start the hub and repeat this command.`;
+    const advice = `Readers still get ${name}. To stop that now, run "ctx hub stop"${place}. A start brings that back, so once the cause is fixed, block readers with a firewall or your proxy, start the hub, and repeat this command.`;
     return new HubError(code, message, {
       advice,
       outcome,

@@ -8,7 +8,7 @@ import type { Baseline, MirrorSettings } from '../data-dir/mirror-list';
 import type { GuideChanges } from '../guides/guide-index';
 import type { HashGroup } from '../state/erased-lines';
 import type { GuideHold } from '../state/guide-holds';
-import type { Remembered } from '../withholding/erased-hashes';
+import type { KeptLines } from '../withholding/kept-lines';
 
 export interface BranchTip {
   readonly branch: string;
@@ -96,6 +96,8 @@ export interface GuideReport {
 export interface GuideRequest {
   /** What the index has, by path. */
   readonly hashes: ReadonlyMap<string, string>;
+  readonly indexFile: string;
+  readonly keptLines: KeptLines | undefined;
   readonly holds: readonly GuideHold[];
   /** Why none may be published. */
   readonly refusal: string | undefined;
@@ -109,8 +111,8 @@ export interface Chapter {
 export interface GuideUpdate extends GuideChanges {
   /** The guides that entries came from. */
   readonly sources: readonly GuideHold[];
-  /** The withheld lines that published guides have kept, and that the hub hasn't stored yet. */
-  readonly kept: readonly Remembered[];
+  /** Missing if the pass couldn't read the guides. */
+  readonly keptLines?: KeptLines | undefined;
   /** The held guides that readers may know of. */
   readonly waiting: readonly string[];
   /** The guides that go when their record does. */

@@ -5,7 +5,13 @@ import type { Logger } from 'pino';
 import { HubError, onHubError } from '../../core/base/errors';
 import { hideLogins } from '../../core/git/remote-url';
 import type { MirrorInfo } from '../../core/protocol/mirror';
-import { hasFormerGuides, type Membership, type MirrorSettings, type StoredMirror } from '../data-dir/mirror-list';
+import {
+  hasFormerGuides,
+  type Membership,
+  type MirrorSettings,
+  pauseMirror,
+  type StoredMirror,
+} from '../data-dir/mirror-list';
 import type { Organization } from '../data-dir/organization-list';
 import type { GuideStore } from '../guides/guide-store';
 import { describeMirror } from '../state/mirrors';
@@ -32,6 +38,7 @@ import { PublishedGuides } from './published-guides';
 import type { PassResult } from './run-pass';
 import { createMirrorKind } from './sharing/list-kinds';
 import { createReachWarner } from './sharing/reach';
+import { RestoreWatch } from './sharing/restore-watch';
 import type { SharedState } from './sharing/shared-state';
 import { Sharing } from './sharing/sharing';
 import { type RunnerNode, SilentNodes } from './sharing/silent-nodes';
@@ -127,7 +134,9 @@ export class MirrorService {
     const mirrors = new StoredList(createMirrorKind(state), state, (changed) => this.applyChanges(changed));
     const onOutdated = (project: string): void => this.outdate(project);
     const guides = new PublishedGuides(hub, guideStore, () => mirrors.all, state, onOutdated, onError);
-    this.sharing = new Sharing(state, [mirrors, organizations.list, guides.holds], () => this.switchSharing(), onError);
+    const restoreWatch = new RestoreWatch(state, () => this.pauseAll());
+    const lists = [mirrors, organizations.list, guides.holds];
+    this.sharing = new Sharing(state, lists, restoreWatch, () => this.switchSharing(), onError);
     this.context = {
       hub,
       organizations,
@@ -238,7 +247,7 @@ export class MirrorService {
     const { project } = settings;
     let previous: StoredMirror | undefined;
     await context.mirrors.update(async (mirrors) => {
-      const allowed = this.findExisting(settings, project)?.allowed ?? [];
+      const { allowed = [], keptLines } = this.findExisting(settings, project) ?? {};
       const others = mirrors.filter((mirror) => mirror.project !== project);
       if (others.length >= MAX_MIRRORS)
         throw new HubError('too_large', `A hub can run at most ${MAX_MIRRORS} mirrors.`);
@@ -246,7 +255,7 @@ export class MirrorService {
       if (previous !== undefined) await context.guides.copyHolds(project, previous.folder, settings.folder);
       const position = context.hub.engine.head();
       const runner = context.sharing.nodeId;
-      const mirror = await setPublisher(context, { ...settings, position, allowed, paused: false, runner });
+      const mirror = await setPublisher(context, { ...settings, position, allowed, keptLines, paused: false, runner });
       this.passes.start(project);
       return [...others, mirror];
     });
@@ -374,6 +383,12 @@ export class MirrorService {
       await context.pending.remove(mirror);
     };
     for (const mirror of context.pending.all) await finish(mirror).catch((error: unknown) => this.logError(error));
+  }
+
+  private async pauseAll(): Promise<void> {
+    await this.context.mirrors.update((all) => all.map(pauseMirror));
+    await this.organizations.list.update((all) => all.map((organization) => ({ ...organization, paused: true })));
+    this.log.warn('mirrors paused, because the database was restored to an older state');
   }
 
   private noteGuideChange(previous: MirrorSettings | undefined, settings: MirrorSettings): void {

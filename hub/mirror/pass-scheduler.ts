@@ -218,7 +218,6 @@ export class PassScheduler {
       ...(stored.publisher === mirror.publisher && {
         baseline: pass.baseline,
         templateLines: pass.templateLines,
-        ...pass.guideCheck,
       }),
     }));
     const { commit, publishedIds, retired, held, problems } = pass;

@@ -149,7 +149,7 @@ export async function previewMirror(
     settings,
     log: await readProjectLog(hub, project, await hub.lines.count(project)),
     allowed: existing?.allowed ?? [],
-    guides: await context.guides.prepare(project),
+    guides: await context.guides.prepare(project, existing?.keptLines),
     lastCommit: findLastCommit(context, project),
     // Other folders would have no effect while their files wait.
     reread: request.reread === true || records.join('\n') !== (existing?.records ?? records).join('\n'),

@@ -1,13 +1,12 @@
 /** Keeps the guide store in step with the mirrors, their passes and the holds. Taking a guide away needs no pass. */
 
 import { posix } from 'node:path';
-import { getErrorMessage, onHubError } from '../../core/base/errors';
+import { getErrorMessage } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { entryKey, isFlagKind, type StoredEntry } from '../../core/entry/entry';
 import type { GuideView } from '../../core/guides/guide';
 import { getSourcePath } from '../../core/text/parse';
 import type { MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
-import { storeHashes } from '../engine/remember-lines';
 import type { GuideStore } from '../guides/guide-store';
 import type { HubContext } from '../server/hub-context';
 import {
@@ -21,6 +20,7 @@ import {
 import type { SharedPass } from '../state/records';
 import { type LogLine, parseMark } from '../store/log-reader';
 import { isReleasedHold } from '../withholding/guide-releases';
+import type { KeptLines } from '../withholding/kept-lines';
 import { rememberGuide } from './guide-lines';
 import type { Chapter, GuideRequest, GuideUpdate } from './messages';
 import { createHoldKind } from './sharing/list-kinds';
@@ -33,6 +33,7 @@ type GuideSource = Omit<SharedPass, 'has_findings'>;
 export class PublishedGuides {
   readonly holds: StoredList<GuideHold>;
   private hasHolds = false;
+  private hasFailedToLoad = false;
   /** The projects whose guides the store may have. */
   private projects: ReadonlySet<string> = new Set();
   private readonly revisions = new Map<string, number>();
@@ -47,7 +48,13 @@ export class PublishedGuides {
 
   /** @throws HubError if the holds can't be read, in which case nothing is published */
   readonly load = loadOnce(async () => {
-    await this.holds.load();
+    await this.holds.load().catch((error: unknown) => {
+      this.hasFailedToLoad = true;
+      throw error;
+    });
+    // Another node may have published later commits meanwhile. But after a pass of 0.10.0, only the index has the kept lines.
+    const rebuilt = this.holds.isCopy ? this.listMirrors().filter(({ keptLines }) => keptLines !== undefined) : [];
+    for (const { project } of rebuilt) await this.discard(project).catch(this.onError);
     this.hasHolds = true;
     await this.selectProjects();
     // An entry or a guide may have been marked while this process was stopped.
@@ -72,6 +79,8 @@ export class PublishedGuides {
 
   /** Stops serving, and deletes, the guides of every mirror that may not publish them now. */
   async selectProjects(): Promise<void> {
+    // The mirrors are loaded before the holds, which is no reason to delete their indexes.
+    if (!this.hasHolds && !this.hasFailedToLoad) return;
     const stopped = new Set([
       ...this.hub.engine.clients.listArchivedProjects(),
       ...this.holds.all.flatMap(({ project, path }) => (path === ALL_GUIDES ? project : [])),
@@ -123,13 +132,15 @@ export class PublishedGuides {
   }
 
   /** Gathers what the mirror process needs to plan a project's guides. */
-  async prepare(project: string): Promise<GuideRequest> {
+  async prepare(project: string, keptLines: KeptLines | undefined): Promise<GuideRequest> {
     const loadError = await this.load().then(() => undefined, getErrorMessage);
     await this.settled();
     const holds = this.listHolds(project);
     const isHidden = holds.some(({ path }) => path === ALL_GUIDES);
     return {
       holds,
+      keptLines,
+      indexFile: this.store.getFile(project),
       hashes: (await this.store.describe(project))?.hashes ?? new Map(),
       refusal: isHidden ? `The project is hidden. To undo that: ctx hub unhide --project ${project}` : loadError,
     };
@@ -139,9 +150,6 @@ export class PublishedGuides {
   async apply(project: string, update: GuideUpdate, revision: number, signal: AbortSignal): Promise<boolean> {
     const { changed, removed, sources, chapters, waiting, isFirst } = update;
     await this.note(sources);
-    // Without them, another node or a new index would hold those guides back.
-    if (update.kept.length > 0)
-      await storeHashes(this.hub.engine, project, 'operator', update.kept).catch(onHubError(() => undefined));
     signal.throwIfAborted();
     if (revision !== this.getRevision(project)) return false;
     this.chapters.set(project, chapters);

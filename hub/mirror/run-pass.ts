@@ -1,5 +1,6 @@
 /** One pass of a mirror: compares the tip of its branch with the log, and publishes the difference. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { HubError, onHubError } from '../../core/base/errors';
 import { MAX_BATCH_ENTRIES, MAX_CONTENT_BYTES } from '../../core/base/limits';
 import { DAY_MS, HOUR_MS, pluralize } from '../../core/base/units';
@@ -8,8 +9,8 @@ import type { Baseline, StoredMirror } from '../data-dir/mirror-list';
 import type { LineCounts } from '../engine/project-lines';
 import { handlePublish } from '../server/publish';
 import { createOldEpochError } from '../state/mirrors';
-import type { BranchTip, PassReport } from './messages';
-import { changeMirror, getRemote, type PassContext, retryWithNewClone, toHubError } from './pass-context';
+import type { BranchTip, GuideCheck, GuideUpdate, PassReport } from './messages';
+import { changeMirror, findMirror, getRemote, type PassContext, retryWithNewClone, toHubError } from './pass-context';
 import { readProjectLog } from './project-log';
 
 /** A user can take a version's ID, or retract an entry, between planning and publishing. */
@@ -142,16 +143,40 @@ export async function runPass(
 }
 
 /**
+ * Stores what a pass has decided about the guides. That comes before the index and the report of the commit, so that
+ * no other node, new index or backup decides otherwise.
+ */
+async function saveGuideDecisions(
+  context: PassContext,
+  { project, publisher }: StoredMirror,
+  decisions: GuideCheck & Pick<GuideUpdate, 'keptLines'>,
+): Promise<void> {
+  const { guideCommit, pinnedPaths, keptLines } = findMirror(context, project) ?? {};
+  if (isDeepStrictEqual({ guideCommit, pinnedPaths, keptLines }, decisions)) return;
+  await changeMirror(context, project, (stored) =>
+    stored.publisher === publisher ? { ...stored, ...decisions } : stored,
+  );
+}
+
+/**
  * Plans a pass from the clone, and stores its guides. A failure of those doesn't keep the entries from readers.
+ * @param isRunner otherwise, the pass only follows the runner's decisions
  * @returns in `applied` false if the guides' plan was outdated, or their failure
  */
-export async function planClone(context: PassContext, mirror: StoredMirror, commit: string, signal: AbortSignal) {
+export async function planClone(
+  context: PassContext,
+  mirror: StoredMirror,
+  commit: string,
+  signal: AbortSignal,
+  isRunner = true,
+) {
   const { hub, process } = context;
   const { project, allowed } = mirror;
   await hub.engine.catchUp();
   await context.sync();
   const guideRevision = context.guides.getRevision(project);
-  const guides = mirror.guides === true ? await context.guides.prepare(project) : undefined;
+  const { keptLines } = findMirror(context, project) ?? mirror;
+  const guides = mirror.guides === true ? await context.guides.prepare(project, keptLines) : undefined;
   const counts = await hub.lines.count(project);
   const log = await readProjectLog(hub, project, counts);
   const clone = context.clones.getPath(mirror);
@@ -164,8 +189,21 @@ export async function planClone(context: PassContext, mirror: StoredMirror, comm
       throw error;
     }),
   );
-  const applied =
-    guideUpdate && (await context.guides.apply(project, guideUpdate, guideRevision, signal).catch(toHubError));
+  const applyGuides = async (update: GuideUpdate): Promise<boolean> => {
+    const apply = (changes: GuideUpdate): Promise<boolean> =>
+      context.guides.apply(project, changes, guideRevision, signal);
+    if (!isRunner || plan.guideCheck === undefined) return apply(update);
+    if (guideRevision !== context.guides.getRevision(project)) return false;
+    await saveGuideDecisions(context, mirror, { ...plan.guideCheck, keptLines: update.keptLines }).catch(
+      async (error: unknown) => {
+        // Taking a guide away must not wait for a full disk.
+        await apply({ ...update, changed: [], isFirst: false });
+        throw error;
+      },
+    );
+    return apply(update);
+  };
+  const applied = guideUpdate && (await applyGuides(guideUpdate).catch(toHubError));
   const report: PassResult = { ...plan, commit, guideRevision, counts };
   return { versions, report, applied };
 }
@@ -185,11 +223,6 @@ async function publishClone(
       const isIntact = guideCheck !== undefined && guideCheck.pinnedPaths === undefined;
       context.guides.sources.set(mirror.project, { guide_commit: commit, exclusions_intact: isIntact || undefined });
     }
-    // Other nodes must know of a broken exclusion before they hear of this commit, even if publishing fails.
-    if (guideCheck !== undefined && guideCheck.pinnedPaths?.join() !== mirror.pinnedPaths?.join())
-      await changeMirror(context, mirror.project, (stored) =>
-        stored.publisher === mirror.publisher ? { ...stored, ...guideCheck } : stored,
-      );
     const storedCount = await publish(context, mirror, versions, counts, signal);
     for (const entry of report.retired) retired.set(entry.id, entry);
     for (const id of report.publishedIds) publishedIds.add(id);

@@ -7,7 +7,6 @@ import type { GuideMarkReport, MarkReport } from '../../core/protocol/responses'
 import { checkReason } from '../../core/protocol/secret-scanner';
 import { findGuideMark, parseGuideMark } from '../engine/guide-selection';
 import { isClientOf, markEntries, type MarkAuthor, OPERATOR } from '../engine/mark-entries';
-import type { HashGroup } from '../state/erased-lines';
 import { ALL_GUIDES, type GuideMark } from '../state/guide-holds';
 import { listErasedLines } from '../withholding/comparable-lines';
 import { type Identity, getAuditName } from './authenticator';
@@ -32,7 +31,7 @@ export interface MarkedGuide {
 export interface GuideMarker {
   readonly markGuide: (mark: GuideMark, actor: string) => Promise<MarkedGuide>;
   /** Finds the published guides that have any of these lines, and lets each keep those. */
-  readonly keepLines: (project: string, lines: ReadonlySet<string>, by: HashGroup['by']) => Promise<readonly Match[]>;
+  readonly keepLines: (project: string, lines: ReadonlySet<string>) => Promise<readonly Match[]>;
   /** @returns undefined if the project has no guides */
   readonly markProject: (
     project: string,
@@ -147,7 +146,7 @@ export class EntryMarker {
   ): Promise<Pick<MarkReport, 'repeats'>> {
     if (withheldLines.length === 0) return {};
     const lines = new Set(withheldLines);
-    const guides = await this.guides.keepLines(project, lines, author.ownership ? 'writer' : 'operator');
+    const guides = await this.guides.keepLines(project, lines);
     const entries = await findEntriesWith(this.context, project, lines, author.readFilter, ownKeys);
     const repeats = toRepeats([...entries, ...(mayReadGuides(author, project) ? guides : [])]);
     return repeats.length === 0 ? {} : { repeats };

@@ -16,12 +16,13 @@ import {
 import { type Meta, writeMeta } from '../data-dir/meta-file';
 import { MIRROR_LIST, type StoredMirror } from '../data-dir/mirror-list';
 import { ORGANIZATION_LIST } from '../data-dir/organization-list';
-import { removeSharedItems } from '../data-dir/shared-items-file';
+import { SHARED_ITEMS } from '../data-dir/shared-items-file';
 import { listAuditFiles, listRotatedFiles } from '../monitoring/audit-log';
 import { parseHubKey } from '../network/tls-certificate';
 import { type ClientTable, NO_CLIENTS, withErasedLines } from '../state/client-table';
 import { addHolds } from '../state/guide-holds';
 import { isActiveMirror } from '../state/mirrors';
+import { intersectKeptLines } from '../withholding/kept-lines';
 import { requireIntact } from './integrity/diagnose';
 import { restoreAccess } from './replay/access';
 import { readAuditHistory } from './replay/audit-history';
@@ -63,6 +64,12 @@ function createMirrorRedoItem(project: string, mirror: StoredMirror | undefined)
       ? `${project} is still mirrored, but the backup lacks its mirror. Repeat any later redactions, and add it again: ctx hub mirror <url> --project ${project}`
       : `The mirror of ${name} is paused, because it would publish again what was redacted after the backup. Repeat those redactions, start the hub, and run: ctx hub mirror --resume`;
   return { code: 'mirror', subject: project, message };
+}
+
+/** A guide keeps only the lines that it kept at the backup too. */
+function limitKeptLines(mirror: StoredMirror, savedMirrors: readonly StoredMirror[]): StoredMirror {
+  const saved = savedMirrors.find(({ project }) => project === mirror.project);
+  return { ...mirror, keptLines: mirror.keptLines && intersectKeptLines(mirror.keptLines, saved?.keptLines) };
 }
 
 export type RestorePlan = Awaited<ReturnType<typeof planRestore>>;
@@ -122,7 +129,8 @@ export async function planRestore(
   const mirrorRecords = access.table.records.filter(isActiveMirror);
   const saved = await readSavedMirrors(disk, NO_CLIENTS, backupDir);
   const surviving = await readSavedMirrors(disk, survivingClients ?? NO_CLIENTS, isSameHub ? dataDir : undefined);
-  const mirrors = mergeLists(MIRROR_LIST, saved.mirrors, surviving.mirrors).filter(({ project }) =>
+  const survivingMirrors = surviving.mirrors.map((mirror) => limitKeptLines(mirror, saved.mirrors));
+  const mirrors = mergeLists(MIRROR_LIST, saved.mirrors, survivingMirrors).filter(({ project }) =>
     mirrorRecords.some((record) => record.project === project),
   );
   const replayedHolds = replayGuideMarks(saved.holds, history.lines, backupTime);
@@ -174,7 +182,7 @@ export async function applyRestore(disk: Disk, plan: RestorePlan, now: Date): Pr
   if (key !== undefined) await replaceWholeFile(disk, targetFiles.hubKey, key);
   await writeClients(disk, targetFiles, clients);
   await writeSavedMirrors(disk, targetFiles.folder, plan);
-  await removeSharedItems(disk, targetFiles.folder);
+  await SHARED_ITEMS.remove(disk, targetFiles.folder);
   const log_inode = (await disk.stat(targetFiles.entries))?.inode;
   const changes = { raft: undefined, closed: true, watermark: end, log_inode, clients: clients.version };
   await writeMeta(disk, targetFiles, { ...meta, ...changes });

@@ -9,7 +9,7 @@ import type { GuideHold } from '../state/guide-holds';
 /**
  * - `line` is an erased line, paragraph or list item, and `page` all of a redacted guide.
  * - `release` is a hold of the share job that an operator has released.
- * - `kept` is a guide's path and a line that it had when that line was erased or hidden.
+ * - `kept` is a line that a guide had when it was erased or hidden. Only version 0.10.0 adds those to a group.
  * - `start` and `end` have an erasure's ID, and enclose the hashes that it added.
  */
 export type Remembered = `${'line' | 'page' | 'release' | 'kept' | 'start' | 'end'} ${string}`;
@@ -28,8 +28,6 @@ export const encloseHashes = (key: string, erasureId: string, hashes: string): s
   hashWithKey(key, `start ${erasureId}`) + hashes + hashWithKey(key, `end ${erasureId}`);
 
 export const toGuideErasureId = ({ path, at = '' }: Pick<GuideHold, 'path' | 'at'>): string => `${path} ${at}`;
-
-export const toKeptLine = (path: string, line: string): Remembered => `kept ${path} ${line}`;
 
 export const listHashGroups = ({ erasedLines = [] }: ClientTable, project: string): readonly HashGroup[] =>
   erasedLines.filter((group) => group.project === project);

@@ -1,5 +1,6 @@
 /** The nodes of one hub, as a Raft cluster or on PostgreSQL, for tests of mirrors that outlive a node. */
 
+import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { GUIDE_SEARCH_PATH, type GuideSearchResponse } from '../../core/protocol/guide-search';
@@ -38,10 +39,15 @@ export class MirrorNode {
 
   /** @param program a released version */
   async restart(program?: string): Promise<void> {
-    if (this.isRunning) await this.hub.stop();
+    await this.stop();
     this.program = program;
     this.hub = await this.launch(this, program);
     this.isRunning = true;
+  }
+
+  async stop(): Promise<void> {
+    if (this.isRunning) await this.hub.stop();
+    this.isRunning = false;
   }
 
   async kill(): Promise<void> {
@@ -153,6 +159,17 @@ export class MirrorNodes {
   async skipSilence(): Promise<void> {
     for (const node of this.running) await node.waitFor(/which isn't answering/, 'mirror');
     await Promise.all(this.running.map(({ clock }) => clock.jump(TAKEOVER_AFTER_MS)));
+  }
+
+  /** Copies the database as it is now, and returns a function that puts the copy back while the nodes are stopped. */
+  async copyDatabase(): Promise<() => Promise<void>> {
+    const server = this.server ?? assert.fail('Raft has no database');
+    const file = path.join(tempDir('ctx-dump'), 'dump.sql');
+    await server.dump(file);
+    return async () => {
+      await server.ask('drop schema mirrors cascade');
+      await server.load(file);
+    };
   }
 
   async stopDatabase(): Promise<void> {

@@ -93,7 +93,10 @@ export class Mirror {
         templateLines: this.templateLines,
       },
       reread,
-      guides: settings.guides === true ? { hashes: this.guides, holds: [], refusal: undefined } : undefined,
+      guides:
+        settings.guides === true
+          ? { hashes: this.guides, indexFile: '', keptLines: undefined, holds: [], refusal: undefined }
+          : undefined,
       log: { lines, withheldIds: this.withheldIds, erasedLines: [] },
       allowed: this.allowed,
     });

@@ -135,19 +135,19 @@ export class PostgresServer {
     return `postgres://${USER}@127.0.0.1:${port}/postgres?schema=${schema}`;
   }
 
+  dump(file: string): Promise<void> {
+    return this.runClient('pg_dump', '-f', file);
+  }
+
   /** Loads a `pg_dump` file. */
-  async load(file: string): Promise<void> {
-    const command = [
-      path.join(this.bin, 'psql'),
-      '-q',
-      '-v',
-      'ON_ERROR_STOP=1',
-      '-f',
-      file,
-      `${this.own} dbname=postgres`,
-    ];
+  load(file: string): Promise<void> {
+    return this.runClient('psql', '-q', '-v', 'ON_ERROR_STOP=1', '-f', file);
+  }
+
+  private async runClient(name: string, ...args: readonly string[]): Promise<void> {
+    const command = [path.join(this.bin, name), ...args, `${this.own} dbname=postgres`];
     const { code, stderr } = await run(command, { cwd: this.folder }).finished;
-    if (code !== 0) throw new Error(`psql: ${stderr}`);
+    if (code !== 0) throw new Error(`${name}: ${stderr}`);
   }
 
   /** Runs statements as the operator. */

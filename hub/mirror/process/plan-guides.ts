@@ -12,7 +12,6 @@ import { parseGuide } from '../../../core/guides/parse-guide';
 import { explainReason } from '../../../core/guides/reasons';
 import { sha256Hex } from '../../../core/machine/files/sha256';
 import type { GuideHold } from '../../state/guide-holds';
-import type { Remembered } from '../../withholding/erased-hashes';
 import {
   type FileProblem,
   type GuideCheck,
@@ -25,6 +24,7 @@ import {
 import { chooseGuides, type ChosenGuides, createRecordGuard } from './choose-guides';
 import { listChapters, type PassFacts, traceGuides } from './guide-sources';
 import { findGuideHold } from './hold-guide';
+import { KeptLineTracker } from './kept-line-tracker';
 import { findGuideFilesUrl } from './source-links';
 import { tryRead } from './tip-files';
 
@@ -58,7 +58,6 @@ const publishNone = ({ hashes }: GuideRequest, errors: readonly string[]): Guide
     removed: [...hashes.keys()],
     sources: [],
     chapters: [],
-    kept: [],
     waiting: [],
     isFirst: hashes.size === 0,
   },
@@ -73,25 +72,23 @@ async function readChanged(
   facts: PassFacts,
   paths: readonly string[],
   holds: ReadonlyMap<string, readonly GuideHold[]>,
-  known: GuideRequest,
+  kept: KeptLineTracker,
 ) {
   const guides: Guide[] = [];
   const held: HeldGuide[] = [];
   const skipped: FileProblem[] = [];
-  const kept: Remembered[] = [];
   for (const [file, read] of await facts.tip.files.read(paths, MAX_GUIDE_BYTES)) {
     let message = 'It has no text of its own.';
     const guide = tryRead(
       () => parseGuide(file, read()),
       (problem) => (message = problem),
     );
-    const hold =
-      guide && (await findGuideHold({ guide, bytes: read(), redactions: holds.get(file) ?? [] }, facts, known, kept));
+    const hold = guide && findGuideHold({ guide, bytes: read(), redactions: holds.get(file) ?? [] }, facts, kept);
     if (guide === undefined) skipped.push({ file, message });
     else if (hold === undefined) guides.push(guide);
     else held.push(hold);
   }
-  return { guides, held, skipped, kept };
+  return { guides, held, skipped };
 }
 
 const BAD_PATH = /[\p{Cc}\\]/u;
@@ -136,10 +133,11 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
     return hold === undefined ? [] : { file, reason: WITHHELD, message: describeHold(hold) };
   });
   const withheldFiles = new Set(withheld.map(({ file }) => file));
+  const kept = await KeptLineTracker.open(facts, known, active);
   // A redacted guide may have been cleaned and released, which every pass checks.
-  const needsReading = (file: string): boolean => !isIndexed(file) || active.has(file);
+  const needsReading = (file: string): boolean => !isIndexed(file) || !kept.currentPaths.has(file) || active.has(file);
   const openPaths = paths.filter((file) => !withheldFiles.has(file));
-  const { guides, held, skipped, kept } = await readChanged(facts, openPaths.filter(needsReading), active, known);
+  const { guides, held, skipped } = await readChanged(facts, openPaths.filter(needsReading), active, kept);
   const published = new Set([...openPaths.filter((file) => !needsReading(file)), ...guides.map(({ path }) => path)]);
   const changed = guides.filter(({ path }) => !isIndexed(path));
   return {
@@ -156,7 +154,10 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
       changed: changed.map((guide) => ({ ...guide, filesUrl, hash: getHash(guide.path) })),
       removed: [...known.hashes.keys()].filter((file) => !published.has(file)),
       sources,
-      kept,
+      keptLines: kept.finish(
+        published,
+        held.map(({ file }) => file),
+      ),
       waiting: held.filter(({ isWaiting }) => isWaiting).map(({ file }) => file),
       chapters: listChapters(facts, [...published], guard),
       isFirst: known.hashes.size === 0,

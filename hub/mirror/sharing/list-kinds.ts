@@ -7,16 +7,29 @@ import { addHolds, getHoldKey, type GuideHold } from '../../state/guide-holds';
 import type { SharedState } from './shared-state';
 import type { ListKind } from './stored-list';
 
+/**
+ * Version 0.10.0 doesn't update the kept lines, but leaves a shared item alone until one of its own fields changes. Its
+ * first pass drops this from the template's lines, and so rewrites the item without the fields that it doesn't know.
+ */
+const KEPT_LINES_MARK = 'kept-lines';
+
+function toSharedMirror({ position: _position, ...mirror }: StoredMirror): object {
+  if (mirror.keptLines === undefined) return mirror;
+  const lines = (mirror.templateLines ?? []).filter((line) => line !== KEPT_LINES_MARK);
+  return { ...mirror, templateLines: [...lines, KEPT_LINES_MARK] };
+}
+
 export function createMirrorKind({ engine, nodeId }: SharedState): ListKind<StoredMirror> {
   const isCurrent = (mirror: StoredMirror | undefined): boolean =>
     mirror !== undefined && engine.clients.findMirror(mirror.project)?.id === mirror.publisher;
   return {
     file: MIRROR_LIST,
-    toShared: ({ position: _position, guideCommit: _commit, ...settings }) => settings,
+    toShared: toSharedMirror,
     fromShared: (value, previous) => ({
+      // Version 0.10.0 doesn't share the commit.
+      guideCommit: previous?.guideCommit,
       ...value,
       position: previous?.position ?? engine.head(),
-      guideCommit: previous?.guideCommit,
     }),
     isOwn: ({ runner }) => runner === nodeId,
     merge(shared, file) {

@@ -2,7 +2,7 @@
 
 import { onHubError } from '../../../core/base/errors';
 import { nodeDisk } from '../../data-dir/disk';
-import { readSharedItems, writeSharedItems } from '../../data-dir/shared-items-file';
+import { SHARED_ITEMS } from '../../data-dir/shared-items-file';
 import { executeCommand, type LogEngine } from '../../engine/log-engine';
 import { putSharedItem } from '../../engine/shared-store';
 import { mergeSharedItems, MIRROR_PREFIX, MODE_KEY, type SharedItem } from '../../state/shared-items';
@@ -32,7 +32,7 @@ export class SharedState {
   }
 
   async load(): Promise<void> {
-    this.saved = mergeSharedItems(await readSharedItems(nodeDisk, this.dataDir, this.engine.hubId));
+    this.saved = mergeSharedItems((await SHARED_ITEMS.read(nodeDisk, this.dataDir, this.engine.hubId)) ?? []);
     this.merged = undefined;
   }
 
@@ -93,7 +93,7 @@ export class SharedState {
   async save(): Promise<void> {
     const items = this.listItems();
     if (items.size === this.saved.size && [...items].every(([key, item]) => this.saved.get(key) === item)) return;
-    await writeSharedItems(nodeDisk, this.dataDir, this.engine.hubId, [...items.values()]);
+    await SHARED_ITEMS.write(nodeDisk, this.dataDir, this.engine.hubId, [...items.values()]);
     this.saved = items;
   }
 }

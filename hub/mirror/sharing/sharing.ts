@@ -8,6 +8,7 @@ import { SerialQueue } from '../../../core/base/serial-queue';
 import { canShare, listOlderNodes, retryOnConflict } from '../../engine/shared-store';
 import { MODE_KEY, type SharingMode } from '../../state/shared-items';
 import { hasRunOlderVersion } from './older-version';
+import type { RestoreWatch } from './restore-watch';
 import type { SharedState } from './shared-state';
 import { loadOnce, type StoredList } from './stored-list';
 
@@ -38,6 +39,7 @@ export class Sharing {
   constructor(
     private readonly state: SharedState,
     private readonly lists: readonly List[],
+    private readonly restoreWatch: RestoreWatch,
     private readonly onSwitch: () => void,
     private readonly onError: (error: unknown) => void,
   ) {}
@@ -46,6 +48,7 @@ export class Sharing {
   async prepare(): Promise<void> {
     if (this.state.nodeId === undefined) return;
     this.state.engine.onClients(() => this.syncInBackground());
+    this.restoreWatch.onMark(() => this.syncInBackground());
     this.timer = setInterval(() => this.syncInBackground(), CHECK_MS).unref();
     await this.steps.run(() => this.load().then(() => this.follow())).catch(this.onError);
   }
@@ -62,13 +65,12 @@ export class Sharing {
         () => false,
       );
       if (!isLoaded) return;
+      await this.restoreWatch.compare();
       await this.follow();
       await this.endFinishedRollback();
-      if (!this.isWanted()) return;
-      if (this.state.listLost().length > 0) await this.state.restoreLost();
-      for (const list of this.lists) await list.adopt();
-      if (this.getMode() === undefined && !this.state.isEmpty) await this.setMode('shared');
-      await this.follow();
+      if (this.isWanted()) await this.shareFiles();
+      await this.restoreWatch.pauseIfRestored();
+      await this.saveSeenState();
     });
   }
 
@@ -95,7 +97,19 @@ export class Sharing {
     this.isClosed = true;
     // An older version may start next, and needs the files as they are now.
     if (this.followed !== undefined) await this.steps.run(() => this.follow()).catch(this.onError);
-    await this.steps.settled();
+    await this.steps.run(() => this.saveSeenState());
+  }
+
+  private async shareFiles(): Promise<void> {
+    if (this.state.listLost().length > 0) await this.state.restoreLost();
+    for (const list of this.lists) await list.adopt();
+    if (this.getMode() === undefined && !this.state.isEmpty) await this.setMode('shared');
+    await this.follow();
+  }
+
+  /** A full disk must not stop a pass. Its alert says enough, and the next check tries again. */
+  private saveSeenState(): Promise<void> {
+    return this.restoreWatch.save().catch(() => undefined);
   }
 
   private syncInBackground(): void {

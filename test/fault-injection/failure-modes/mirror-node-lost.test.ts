@@ -267,3 +267,58 @@ for (const engine of ENGINES)
       }
     });
   });
+
+story("a database that is restored with its own tools, without a mirror's node (needs PostgreSQL)", function () {
+  this.timeout(600_000);
+  let nodes: MirrorNodes;
+  let [runner, second, third] = [] as unknown as [MirrorNode, MirrorNode, MirrorNode];
+  let shop: Upstream;
+
+  /** Loses what `work` does, and then starts only this node. */
+  async function restoreAfter(survivor: MirrorNode, work: () => Promise<unknown>): Promise<void> {
+    const restoreDatabase = await nodes.copyDatabase();
+    await work();
+    // A command makes the node catch up.
+    await survivor.run('mirror');
+    await Promise.all(nodes.all.map((node) => node.kill()));
+    await restoreDatabase();
+    await survivor.restart();
+    const { code, stdout } = await hubCommand(survivor.dataDir, 'mirror', '--now');
+    assert.deepEqual([code, stdout.match(/^\w+(?=: paused)/gm)], [78, ['shop', 'web']]);
+  }
+
+  before(async function () {
+    if (!isPostgresHere) this.skip();
+    nodes = await MirrorNodes.start('PostgreSQL');
+    [runner, second, third] = nodes.all;
+    shop = newUpstream('shop', { 'docs/adr/0001-cron.md': formatAdr('Use cron'), ...toPages('a', 'b') });
+    await runner.run('mirror', shop.dir, '--guides', '--yes');
+    await third.run('mirror', newUpstream('web', toPages('a')).dir, '--guides', '--yes');
+  });
+  after(async () => {
+    await (nodes as MirrorNodes | undefined)?.close();
+    removeTempDirs();
+  });
+
+  it('FM-73: has all its mirrors paused by a node that has seen a later redaction, whose lines stay held back', async () => {
+    await restoreAfter(second, async () => {
+      shop.merge({ 'docs/adr/0002-pause.md': formatAdr('Pause', LINE) });
+      await runner.run('mirror', '--now');
+      await runner.run('redact', 'shop/ADR-2');
+    });
+    assert.match(await second.run('mirror', '--resume', '--yes'), /0002-pause.md: .*redacted/);
+    assert.doesNotMatch(await nodes.readLog(), /Vandelay/);
+  });
+
+  it("isn't paused again by a restart", async () => {
+    await second.restart();
+    await second.run('mirror', '--now');
+    await nodes.waitForGuides('shop/a shop/b web/a');
+  });
+
+  it('is noticed even if the log is the same', async () => {
+    await restoreAfter(second, () => second.run('hide', 'shop/docs/b.md'));
+    await second.run('mirror', '--resume', '--yes');
+    await nodes.waitForGuides('shop/a web/a');
+  });
+});

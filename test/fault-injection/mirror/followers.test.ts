@@ -13,6 +13,7 @@ import { newUpstream, type Upstream } from '../../support/upstream';
 import { type Runner, startRunners } from './runners';
 
 const excluding = (folder: string) => ({ '.context/project.yml': `name: shop\nexcludeGuides:\n  - ${folder}/**\n` });
+const LINE = 'Our largest customer is leaving at the end of this quarter.';
 const SALARIES = formatGuide('Salaries');
 
 async function listGuides({ service }: Runner): Promise<readonly string[] | undefined> {
@@ -86,11 +87,74 @@ describe('the nodes that follow a mirror (needs Git)', function () {
     assert.deepEqual(await listGuides(follower), ['docs/a.md']);
   });
 
+  it('keep a folder excluded that was renamed while the project was hidden, after a takeover', async () => {
+    const [runner, successor] = hub.runners;
+    await runner.service.context.guides.mark({ project: 'shop', path: ALL_GUIDES, mark: 'hidden' });
+    shop.merge({ 'docs/ours/b.md': undefined, 'docs/renamed/b.md': SALARIES });
+    await runner.service.update();
+    await successor.service.update();
+    await successor.service.context.guides.mark({ project: 'shop', path: ALL_GUIDES, mark: 'shown' });
+    assert.deepEqual(await listGuides(successor), ['docs/a.md']);
+  });
+
+  it('let a guide keep a line that was redacted on a node without an index', async () => {
+    const [runner, follower] = hub.runners;
+    shop.merge({ 'docs/accounts.md': formatGuide('Accounts', LINE), 'docs/a.md': formatGuide('A', LINE) });
+    await runner.service.update();
+    await listGuides(follower);
+    await follower.service.context.guides.discard('shop');
+    const marker = new MirrorGuideMarker(() => follower.service);
+    await marker.markGuide({ project: 'shop', path: 'docs/accounts.md', mark: 'redacted' }, 'control');
+    await runner.service.update();
+    await follower.service.context.guides.discard('shop');
+    assert.deepEqual(await listGuides(follower), ['docs/a.md']);
+  });
+
+  it('hold back a reverted line, although they have missed the commit without it', async () => {
+    const [runner, follower] = hub.runners;
+    const page = { 'docs/a.md': formatGuide('A', LINE) };
+    shop.merge({ 'docs/accounts.md': formatGuide('Accounts', LINE), ...page });
+    await runner.service.update();
+    const marker = new MirrorGuideMarker(() => runner.service);
+    await marker.markGuide({ project: 'shop', path: 'docs/accounts.md', mark: 'redacted' }, 'control');
+    await runner.service.update();
+    assert.deepEqual(await listGuides(follower), ['docs/a.md']);
+    await follower.service.context.clones.use({ url: shop.dir, folder: '' }, async () => {
+      for (const files of [{ 'docs/a.md': formatGuide('A') }, page]) {
+        shop.merge(files);
+        await runner.service.update();
+      }
+    });
+    assert.deepEqual(await listGuides(follower), []);
+  });
+
+  it("don't prune again and again while the branch has lost the runner's commit", async () => {
+    const { clones, process } = hub.runners[1].service.context;
+    const source = { url: shop.dir, folder: '' };
+    const { signal } = new AbortController();
+    const fetch = (clone: string, commit: string) =>
+      process.call('fetch', { ...source, clone, branch: 'main', commit, isExact: true }, signal);
+    const published = shop.git('rev-parse', 'HEAD').trim();
+    shop.merge({ 'docs/c.md': formatGuide('C') });
+    await clones.use(source, async (clone) => {
+      await fetch(clone, shop.git('rev-parse', 'HEAD').trim());
+      await fetch(clone, published);
+      shop.git('reset', '-q', '--soft', published);
+      shop.git('commit', '-q', '--amend', '-m', 'Rewritten');
+      const needsPruning = async (): Promise<boolean> => {
+        await fetch(clone, published);
+        const isMarked = fs.existsSync(`${clone}/.git/ctx-prune`);
+        await process.call('prune', { clone }, signal);
+        return isMarked;
+      };
+      assert.deepEqual([await needsPruning(), await needsPruning()], [true, false]);
+    });
+  });
+
   for (const mark of ['hidden', 'redacted'] as const)
     it(`remember the lines of a guide that is ${mark} on a node without its text`, async () => {
       const [runner, follower] = hub.runners;
-      const line = 'Our largest customer is leaving at the end of this quarter.';
-      shop.merge({ 'docs/accounts.md': formatGuide('Accounts', line) });
+      shop.merge({ 'docs/accounts.md': formatGuide('Accounts', LINE) });
       await runner.service.update();
       await listGuides(follower);
       // As after a failed fetch.
@@ -99,7 +163,7 @@ describe('the nodes that follow a mirror (needs Git)', function () {
       const { guides } = await marker.markGuide({ project: 'shop', path: 'docs/accounts.md', mark }, 'control');
       assert.doesNotMatch(guides.notice ?? '', /publishes no guides/);
 
-      shop.merge({ 'docs/a.md': formatGuide('A', line) });
+      shop.merge({ 'docs/a.md': formatGuide('A', LINE) });
       await runner.service.update();
       assert.deepEqual(await listGuides(runner), []);
     });

@@ -89,6 +89,29 @@ export const mirrorPassMutants = [
     edits: [['PublishedGuides.apply', 'revision !== this.getRevision(project)', 'false']],
   },
   {
+    name: 'kept lines: a guide keeps a line that an edit has removed',
+    tests: ['test/integration/hub/withholding.test.ts'],
+    grep: 'no new index',
+    edits: [['KeptLineTracker.publish', '...hashes,', '...hashes, ...(this.pages.get(guide.path) ?? []),']],
+  },
+  {
+    name: 'kept lines: a node trusts an index that has missed a commit',
+    tests: ['test/fault-injection/mirror/followers.test.ts'],
+    grep: 'missed the commit',
+    edits: [['listCurrentPaths', '!held.has(path) && isCurrent(path)', 'path !== undefined']],
+  },
+  {
+    name: 'kept lines: a pass of 0.10.0 leaves them as they were',
+    tests: ['test/compat/kept-lines-with-0.10.0.test.ts'],
+    edits: [['toSharedMirror', 'mirror.keptLines === undefined', 'true']],
+  },
+  {
+    name: "mirror: a restored database doesn't pause other nodes' mirrors",
+    tests: ['test/fault-injection/failure-modes/mirror-node-lost.test.ts'],
+    grep: 'FM-73',
+    edits: [['RestoreWatch.pauseIfRestored', 'await this.pause();', '']],
+  },
+  {
     name: 'mirror: a pass follows a symbolic link as if it were text',
     tests,
     grep: 'symbolic link',

@@ -9,7 +9,7 @@ import { JOB_TOOL } from '../../../core/entry/stage';
 import type { MarkReport } from '../../../core/protocol/responses';
 import { filesWith } from '../../support/files-with';
 import { sendWithToken } from '../../support/guide-permissions';
-import { hubCommand, logEntries, published, publishEach } from '../../support/hub-log';
+import { backupTarget, hubCommand, logEntries, published, publishEach } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';
 import { succeeded } from '../../support/projects';
@@ -268,6 +268,30 @@ describe('withheld text', function () {
     await shop.merge({ [PAGE]: formatGuide('Accounts') });
     await shop.merge({ [PAGE]: formatGuide('Accounts', LINE) });
     assert.equal(await shop.listGuides(), '', 'a line that was removed counts again');
+  });
+
+  it("lets no new index bring back a line that a guide has lost, or didn't show", async () => {
+    const shop = await createShop({ [PAGE]: formatGuide('Accounts', LINE), 'docs/a.md': formatGuide('A', LINE) });
+    const loseIndex = (): void => fs.rmSync(path.join(hub.dataDir, 'guides'), { recursive: true });
+    await shop.share('draft', LINE);
+    await shop.retract('draft');
+    loseIndex();
+    await shop.merge({ [PAGE]: formatGuide('Accounts', `<!-- ${LINE} -->`) });
+    loseIndex();
+    await shop.merge({ [PAGE]: formatGuide('Accounts', LINE) });
+    assert.equal(await shop.listGuides(), 'docs/a.md');
+
+    await run('mirror', '--allow', PAGE);
+    const backup = backupTarget();
+    await run('backup', backup);
+    await shop.merge({ 'docs/b.md': formatGuide('B', OTHER_LINE) });
+    await shop.share('later', OTHER_LINE);
+    await shop.retract('later');
+    await hub.stop();
+    await run('restore', backup, '--yes');
+    hub = await startHub({ dataDir: hub.dataDir });
+    await run('mirror', '--resume', '--yes');
+    assert.equal(await shop.listGuides(), 'docs/a.md', 'a restore ends releases, and what was kept after its backup');
   });
 
   it('holds back a sentence of an erased paragraph, unless readers have it anyway', async () => {

@@ -1,0 +1,117 @@
+/** Follows the kept lines through a pass. See `kept-lines.ts`. */
+
+import { hasCommittedPath } from '../../../core/git/committed-files';
+import { type Guide, toSearchableText } from '../../../core/guides/guide';
+import { sha256Hex } from '../../../core/machine/files/sha256';
+import { decodeGuide, readGuideFile } from '../../guides/guide-file';
+import type { GuideHold } from '../../state/guide-holds';
+import { listComparableLines } from '../../withholding/comparable-lines';
+import { toFindingKey } from '../../withholding/guide-releases';
+import { formatKeptHashes, hashKeptLine, type KeptLines, readKeptHashes } from '../../withholding/kept-lines';
+import type { GuideRequest, ProjectLog } from '../messages';
+import type { PassFacts } from './guide-sources';
+import { TipFiles } from './tip-files';
+
+/** Erased lines are only ever added, so their number identifies them. */
+function hashWithheld({ erasedLines, withheldIds, guideHolds = [] }: ProjectLog): string {
+  const erased = erasedLines.map(({ key, hashes }) => `${key} ${hashes.length}`);
+  const hidden = guideHolds.flatMap(({ lines }) => lines?.hashes ?? []);
+  return sha256Hex([...erased, ...withheldIds, ...hidden].sort().join('\n')).slice(0, 16);
+}
+
+/** Leaves out what the index has only because it has missed a commit, as it may have on another node. */
+async function listCurrentPaths({ request, withheld }: PassFacts, known: GuideRequest): Promise<ReadonlySet<string>> {
+  const { clone, settings } = request;
+  const { hashes, keptLines } = known;
+  // After a pass of 0.10.0, only the index knows what readers have.
+  if (keptLines === undefined || withheld.isEmpty || hashes.size === 0) return new Set(hashes.keys());
+  const { guideCommit, folder } = settings;
+  if (guideCommit === undefined || !(await hasCommittedPath(clone, guideCommit, folder))) return new Set();
+  const published = await TipFiles.open(clone, folder, guideCommit);
+  const held = new Set(keptLines.heldPaths);
+  const isCurrent = (path: string): boolean => hashes.get(path)?.split(' ')[1] === published.getBlob(path);
+  return new Set([...hashes.keys()].filter((path) => !held.has(path) && isCurrent(path)));
+}
+
+/** @returns undefined if the hub is just replacing the file, or it is lost */
+function readStoredGuides({ indexFile }: GuideRequest): readonly Guide[] | undefined {
+  try {
+    return readGuideFile(indexFile).guides.map(({ json }) => decodeGuide(json));
+  } catch {
+    return undefined;
+  }
+}
+
+export class KeptLineTracker {
+  private readonly pages: Map<string, ReadonlySet<string>>;
+  private readonly allowed: ReadonlySet<string>;
+  private basis: string;
+
+  private constructor(
+    private readonly facts: PassFacts,
+    private readonly holds: ReadonlyMap<string, readonly GuideHold[]>,
+    /** The paths for which the index has what readers got at the last pass. */
+    readonly currentPaths: ReadonlySet<string>,
+    previous: KeptLines | undefined,
+  ) {
+    this.pages = new Map(readKeptHashes(previous));
+    this.allowed = new Set(facts.request.allowed);
+    this.basis = previous?.basis ?? '';
+  }
+
+  /** @param holds those that apply to each guide */
+  static async open(
+    facts: PassFacts,
+    known: GuideRequest,
+    holds: ReadonlyMap<string, readonly GuideHold[]>,
+  ): Promise<KeptLineTracker> {
+    const tracker = new KeptLineTracker(facts, holds, await listCurrentPaths(facts, known), known.keptLines);
+    tracker.addMissedErasures(known);
+    return tracker;
+  }
+
+  has(path: string, line: string): boolean {
+    return this.pages.get(path)?.has(hashKeptLine(path, line)) === true;
+  }
+
+  /**
+   * Call this for a guide that has passed the gate. It loses the lines that it no longer has.
+   * @param excused the lines that it has passed with because they were kept
+   */
+  publish(guide: Guide, excused: readonly string[]): void {
+    const hashes = excused.map((line) => hashKeptLine(guide.path, line));
+    this.pages.set(guide.path, new Set([...hashes, ...this.hashWithheldLines(guide)]));
+  }
+
+  /** A guide that readers don't get keeps nothing. */
+  finish(publishedPaths: ReadonlySet<string>, heldPaths: readonly string[]): KeptLines {
+    const pages = new Map([...this.pages].filter(([path]) => publishedPaths.has(path)));
+    return { basis: this.basis, pages: formatKeptHashes(pages), heldPaths: heldPaths.toSorted() };
+  }
+
+  /**
+   * The node that took an erasure may have had no index, or an older version. The lines come from the stored documents,
+   * because a newer parser may find text in a file that readers never had.
+   */
+  private addMissedErasures(known: GuideRequest): void {
+    const basis = hashWithheld(this.facts.request.log);
+    if (basis === this.basis) return;
+    const guides = this.facts.withheld.isEmpty || this.currentPaths.size === 0 ? [] : readStoredGuides(known);
+    if (guides === undefined) return;
+    for (const guide of guides.filter(({ path }) => this.currentPaths.has(path)))
+      this.pages.set(guide.path, new Set([...(this.pages.get(guide.path) ?? []), ...this.hashWithheldLines(guide)]));
+    this.basis = basis;
+  }
+
+  /** Leaves out the released lines, which a restore must hold back again. */
+  private hashWithheldLines(guide: Guide): readonly string[] {
+    const { withheld } = this.facts;
+    if (withheld.isEmpty) return [];
+    const { path } = guide;
+    const isReleased = (text: string): boolean =>
+      this.allowed.has(toFindingKey(path, this.holds.get(path) ?? [], { cause: 'erased', text }));
+    return listComparableLines(toSearchableText(guide).content)
+      .filter((line) => withheld.find(line, false) !== undefined && !isReleased(line))
+      .map((line) => hashKeptLine(path, line));
+  }
+}

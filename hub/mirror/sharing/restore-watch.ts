@@ -1,0 +1,97 @@
+/**
+ * Notices that the database was restored with its own tools, by comparing it with what this node has seen. Such a
+ * database lacks later redactions, and the nodes that run the mirrors may be gone.
+ */
+
+import { isDeepStrictEqual } from 'node:util';
+import * as z from 'zod';
+import { onHubError } from '../../../core/base/errors';
+import { nodeDisk } from '../../data-dir/disk';
+import { NodeCopy } from '../../data-dir/node-copy';
+import { executeCommand } from '../../engine/log-engine';
+import { type HashGroup, hashGroupSchema, splitHashes } from '../../state/erased-lines';
+import type { SharedState } from './shared-state';
+
+const positionSchema = z.object({ sequence: z.number(), digest: z.string(), clientsVersion: z.number() });
+type Position = Readonly<z.infer<typeof positionSchema>>;
+
+/** The position changes often, and the lines can take megabytes. */
+const SEEN_POSITION = new NodeCopy('seen-position', 'position', positionSchema);
+const SEEN_LINES = new NodeCopy('seen-erased-lines', 'groups', z.array(hashGroupSchema).readonly());
+
+export class RestoreWatch {
+  private position: Position | undefined;
+  private groups: readonly HashGroup[] = [];
+  /** Undefined until this process has compared. A process exits if the database is restored while it runs. */
+  private isRestored: boolean | undefined;
+
+  /** @param pause pauses every mirror and organization */
+  constructor(
+    private readonly state: SharedState,
+    private readonly pause: () => Promise<void>,
+  ) {}
+
+  private get hasDatabase(): boolean {
+    return this.state.engine.status().database !== undefined;
+  }
+
+  /** Other lines can wait for the next periodic {@link save}. */
+  onMark(listener: () => void): void {
+    if (!this.hasDatabase) return;
+    this.state.engine.onCommit((lines) => {
+      if (lines.some(({ type }) => type === 'mark')) listener();
+    });
+  }
+
+  /** Call this before this node writes anything. */
+  async compare(): Promise<void> {
+    const { engine, dataDir } = this.state;
+    if (this.isRestored !== undefined || !this.hasDatabase) return;
+    this.position = await SEEN_POSITION.read(nodeDisk, dataDir, engine.hubId);
+    this.groups = (await SEEN_LINES.read(nodeDisk, dataDir, engine.hubId)) ?? [];
+    // Other nodes may have raised the clients' version again since the restore.
+    this.isRestored = this.listLostLines().length > 0 || !(await this.hasPosition());
+  }
+
+  /** Also brings back the erased lines, because an operator can't redact an entry that the log has lost. */
+  async pauseIfRestored(): Promise<void> {
+    if (this.isRestored !== true) return;
+    await this.pause();
+    for (const group of this.listLostLines())
+      await executeCommand(this.state.engine, { kind: 'erased_lines', group }, 'applied').catch(
+        onHubError(() => undefined, 'unsupported_version'),
+      );
+    this.isRestored = false;
+  }
+
+  /** The files stay as they are until the mirrors are paused, so that a crash loses nothing. */
+  async save(): Promise<void> {
+    const { engine, dataDir, isEmpty } = this.state;
+    // A hub without mirrors needs no files.
+    if (this.isRestored !== false || (isEmpty && this.position === undefined)) return;
+    const { sequence, digest } = engine.head();
+    const { version: clientsVersion, erasedLines = [] } = engine.clients.table;
+    const position = { sequence, digest, clientsVersion };
+    if (!isDeepStrictEqual(erasedLines, this.groups))
+      await SEEN_LINES.write(nodeDisk, dataDir, engine.hubId, erasedLines);
+    this.groups = erasedLines;
+    if (!isDeepStrictEqual(position, this.position))
+      await SEEN_POSITION.write(nodeDisk, dataDir, engine.hubId, position);
+    this.position = position;
+  }
+
+  private async hasPosition(): Promise<boolean> {
+    const { position, state } = this;
+    if (position === undefined) return true;
+    return state.engine.clients.table.version >= position.clientsVersion && state.engine.hasCursor(position);
+  }
+
+  private listLostLines(): readonly HashGroup[] {
+    const { erasedLines = [] } = this.state.engine.clients.table;
+    return this.groups.flatMap((group) => {
+      const stored = new Set(splitHashes(erasedLines.find(({ key }) => key === group.key)?.hashes ?? ''));
+      const lost = splitHashes(group.hashes).filter((hash) => !stored.has(hash));
+      return lost.length === 0 ? [] : { ...group, hashes: lost.join('') };
+    });
+  }
+}

@@ -1,0 +1,52 @@
+/**
+ * A published guide keeps the withheld lines that it had at their erasure, until an edit removes them. The guide index
+ * is disposable and differs between nodes, so a mirror's settings say which lines those are. No I/O.
+ */
+
+import * as z from 'zod';
+import { splitHashes } from '../state/erased-lines';
+import { hashWithKey } from './erased-hashes';
+
+export const keptLinesSchema = z.object({
+  /** Identifies what was withheld when a pass last compared all published guides with it. */
+  basis: z.string(),
+  pages: z.array(z.object({ path: z.string(), hashes: z.string() })).readonly(),
+  /** The guides that are held back. Another node's index may still have an earlier copy of the same file. */
+  heldPaths: z.array(z.string()).readonly(),
+});
+export type KeptLines = Readonly<z.infer<typeof keptLinesSchema>>;
+
+/** The hashes of the kept lines, by path. */
+export type KeptHashes = ReadonlyMap<string, ReadonlySet<string>>;
+
+/** Readers have these lines, so their hashes need no secret key. */
+export const hashKeptLine = (path: string, line: string): string => hashWithKey(path, `kept ${line}`);
+
+export const readKeptHashes = (kept: KeptLines | undefined): KeptHashes =>
+  new Map(kept?.pages.map(({ path, hashes }) => [path, new Set(splitHashes(hashes))]));
+
+/** Sorted, so that the same lines never make a new version of the settings. */
+export const formatKeptHashes = (pages: KeptHashes): KeptLines['pages'] =>
+  [...pages.keys()].sort().flatMap((path) => {
+    const hashes = [...(pages.get(path) ?? [])].sort().join('');
+    return hashes === '' ? [] : { path, hashes };
+  });
+
+/** A guide that is held back gains nothing. */
+export function addKeptLines(
+  kept: KeptLines,
+  added: readonly { readonly path: string; readonly lines: readonly string[] }[],
+): KeptLines {
+  const pages = new Map(readKeptHashes(kept));
+  for (const { path, lines } of added.filter((page) => !kept.heldPaths.includes(page.path)))
+    pages.set(path, new Set([...(pages.get(path) ?? []), ...lines.map((line) => hashKeptLine(path, line))]));
+  return { ...kept, pages: formatKeptHashes(pages) };
+}
+
+export function intersectKeptLines(kept: KeptLines, other: KeptLines | undefined): KeptLines {
+  const otherPages = readKeptHashes(other);
+  const pages = [...readKeptHashes(kept)].map(
+    ([path, hashes]) => [path, new Set([...hashes].filter((hash) => otherPages.get(path)?.has(hash)))] as const,
+  );
+  return { ...kept, pages: formatKeptHashes(new Map(pages)) };
+}
