@@ -27,9 +27,18 @@ async function findDisplacedHits({ entries, hasMore }: Answer, searchKeywords: (
 const toGuidesJson = ({ results }: Answer) =>
   results.flatMap((result, index) => {
     if (!isGuideHit(result)) return [];
-    const { project, path, title, changed } = result.entry;
+    const { project, path, title, changed, facts } = result.entry;
     const passage = findGuidePassage(result, index);
-    return { project, path, title, line: passage.line, passage: toPassageText(passage), position: index + 1, changed };
+    return {
+      project,
+      path,
+      title,
+      line: passage.line,
+      passage: toPassageText(passage),
+      position: index + 1,
+      changed,
+      ...facts,
+    };
   });
 
 /**

@@ -5,7 +5,8 @@ import type { ProgramIo } from '../../core/base/program-io';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
 import { escapeLine, toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
-import { describeChange, type GuideView } from '../../core/guides/guide';
+import { type GuideView, listGuideDetails } from '../../core/guides/guide';
+import { DEPRECATED_LABEL, describeFacts } from '../../core/guides/guide-facts';
 import { findExcerpts, listEntryLines } from '../../core/search/entry-passage';
 import { isGuideHit, listEntryHits, type MixedHit } from '../../core/search/guide-hits';
 import { findGuidePassage } from '../../core/search/guide-passage';
@@ -82,15 +83,17 @@ function formatTerminalEntry(hit: Hit<EntryView>, id: string, position: number, 
 function formatTerminalGuide(hit: Hit<GuideView>, position: number, style: TerminalStyle): string {
   const { headings, lines, line } = findGuidePassage(hit, position);
   const title = toSingleLine(hit.entry.title);
-  const room = Math.max(MIN_HEADING_WIDTH, style.width - measureWidth(` · ${title}`));
+  const label = hit.entry.facts?.deprecated ? `[${DEPRECATED_LABEL}] ` : '';
+  const room = Math.max(MIN_HEADING_WIDTH, style.width - measureWidth(`${label} · ${title}`));
   // The innermost heading says the most, so the outer ones give way.
   const paths = headings.map((_, index) => headings.slice(index).join(' › '));
   const heading = paths.find((path) => measureWidth(path) <= room) ?? fitToWidth(paths.at(-1) ?? '', room);
   const titleParts: RowPart[] =
     heading === '' || heading === title ? [[title, 'bold']] : [[heading, 'bold'], [` · ${title}`]];
+  const details = [...listGuideDetails({ changed: hit.entry.changed }), ...describeFacts(hit.entry.facts)];
   return (
-    formatRow(titleParts, style) +
-    formatPlace(`${escapeLine(hit.entry.id)}:${line}`, describeChange(hit.entry), style) +
+    formatRow([[label, 'yellow'], ...titleParts], style) +
+    formatPlace(`${escapeLine(hit.entry.id)}:${line}`, details, style) +
     formatLines(lines, style)
   );
 }
@@ -132,10 +135,12 @@ function formatForTerminal(
 
 function formatPipedGuide(hit: Hit<GuideView>, position: number, style: TerminalStyle): string {
   const passage = findGuidePassage(hit, position);
-  const { project, title, id } = hit.entry;
+  const { project, title, id, changed, facts } = hit.entry;
   const row = `${escapeLine(project)}  guide  ${toSingleLine(title)}  ${escapeLine(id)}:${passage.line}\n`;
-  const day = describeChange(hit.entry).map((text) => `${INDENT}(${text})\n`);
-  return [row, formatLines(listPassageLines(passage), style), ...day].join('');
+  const [factLine, dayLine] = [listGuideDetails({ facts }), listGuideDetails({ changed })].map((details) =>
+    details.length === 0 ? '' : `${INDENT}(${details.join(' · ')})\n`,
+  );
+  return [row, factLine, formatLines(listPassageLines(passage), style), dayLine].join('');
 }
 
 /**

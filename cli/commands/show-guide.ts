@@ -12,7 +12,9 @@ import {
 } from '../../core/client/catalog/guide-pages';
 import { readQueryAccess } from '../../core/client/catalog/query-access';
 import { describeLaterVersion, NO_PAGES, toSearchableText } from '../../core/guides/guide';
+import { DEPRECATED_NOTICE } from '../../core/guides/guide-facts';
 import { toDocumentLine, toFileLine } from '../../core/guides/line-map';
+import type { GuideFacts } from '../../core/protocol/guide-search';
 import { createNoticePrinter, formatFieldLines, type JsonFlag, printResult, sanitizeBlock } from '../common/output';
 import { requestQueryAccess } from '../common/query-consent';
 import { selectPagePart } from './page-part';
@@ -25,8 +27,18 @@ export interface ResolvedGuide {
 const selectGuidePart = ({ id, title, document, lineMap, line, heading }: RequestedGuide) =>
   selectPagePart(id, title, document, { heading, line: line && toDocumentLine(lineMap, line) });
 
+const toFactFields = (facts: GuideFacts = {}) => ({
+  warning: facts.deprecated && DEPRECATED_NOTICE,
+  status: facts.status,
+  owner: facts.owner,
+  reviewed: facts.last_reviewed,
+  review: facts.review_due
+    ? `${facts.review_overdue ? 'overdue since' : 'due'} ${facts.review_due}`
+    : facts.review_date,
+});
+
 export async function showGuide({ guide, catalog }: ResolvedGuide, options: JsonFlag, io: ProgramIo): Promise<void> {
-  const { project, path, title, document, lineMap, changed, origin } = guide;
+  const { project, path, title, document, lineMap, changed, facts, origin } = guide;
   const access = await readQueryAccess(catalog.reader, io.env, 'guide-search');
   const checkout = origin === undefined ? await loadCheckoutPages(catalog) : NO_PAGES;
   const later = await findLaterVersion(guide, checkout, access);
@@ -37,12 +49,13 @@ export async function showGuide({ guide, catalog }: ResolvedGuide, options: Json
   if (io.stdoutIsTty && options.json !== true) {
     const pages = origin === undefined ? checkout : await loadHubPages(access, origin);
     const { showGuideInTerminal } = await import('./show-in-terminal');
-    await showGuideInTerminal(shown, { catalog, pages, sourceUrl, note }, io);
+    const notes = [facts?.deprecated && DEPRECATED_NOTICE, note].filter(Boolean).join(' ');
+    await showGuideInTerminal(shown, { catalog, pages, sourceUrl, note: notes || undefined }, io);
   } else {
     const fields = formatFieldLines({ changed, source: sourceUrl, note });
     const text =
       origin === undefined
-        ? `${formatFieldLines({ type: 'guide', file: path })}${fields}\n${sanitizeBlock(shown.content)}\n`
+        ? `${formatFieldLines({ type: 'guide', file: path, ...toFactFields(facts) })}${fields}\n${sanitizeBlock(shown.content)}\n`
         : formatFullGuide({ ...shown, line: undefined, heading: undefined }) + fields;
     const section = part.section && {
       title: part.section.title,
@@ -50,7 +63,7 @@ export async function showGuide({ guide, catalog }: ResolvedGuide, options: Json
       line: toFileLine(lineMap, part.section.line),
       text: part.text,
     };
-    const details = { changed, source_url: sourceUrl, later_version: later?.changed, section };
+    const details = { changed, ...facts, source_url: sourceUrl, later_version: later?.changed, section };
     printResult(options, io, 'guide', { guide: { kind: 'guide', project, path, title, document, ...details } }, text);
   }
   if (part.notice !== undefined) io.stderr(`${part.notice}\n`);

@@ -22,7 +22,7 @@ import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
 import { getStageLabel } from '../../core/entry/stage';
 import { listCredits } from '../../core/entry/stage-notes';
 import { formatAuthor, toPlainTitle } from '../../core/entry/untrusted-text';
-import { describeChange, type GuideView, type ProjectPages } from '../../core/guides/guide';
+import { type GuideView, listGuideDetails, type ProjectPages } from '../../core/guides/guide';
 import { toPlaceId } from '../../core/guides/guide-link';
 import { printPaged } from '../../core/machine/terminal/pager';
 import { parseRecordContent } from '../../core/text/record-content';
@@ -127,7 +127,7 @@ interface GuideDetails {
 export async function showGuideInTerminal(guide: GuideView, details: GuideDetails, io: ProgramIo): Promise<void> {
   const { catalog, pages, sourceUrl, note } = details;
   const style = getPageStyle(io);
-  const header = joinDetails([`Guide from ${guide.project}`, guide.path, ...describeChange(guide)]);
+  const header = joinDetails([`Guide from ${guide.project}`, guide.path, ...listGuideDetails(guide)]);
   const footer = [...(sourceUrl ? [`Source: ${sourceUrl}`] : []), `Link: ${shellCommand`ctx show ${guide.id} --link`}`];
   const lines = [
     ...renderVersion(guide.content, header, note === undefined ? [] : [note], style, true),

@@ -2,7 +2,8 @@
 
 import { utf8Length } from '../entry/entry';
 import { escapeInvisible, escapeLine, toSafeName, toSingleLine, wrapInFence } from '../entry/untrusted-text';
-import { describeChange, type GuideView, type PagePlace } from '../guides/guide';
+import { type GuideView, listGuideDetails, type PagePlace } from '../guides/guide';
+import { DEPRECATED_NOTICE, describeFacts } from '../guides/guide-facts';
 import { toDocumentLine, toFileLine } from '../guides/line-map';
 import { findGuidePassage } from '../search/guide-passage';
 import { listPassageLines } from '../search/passage';
@@ -19,7 +20,7 @@ export function formatGuideSummary(hit: Hit<GuideView>, position: number): strin
     'guide',
     // Another project's ID starts with its name.
     ...(origin === undefined ? ['this project'] : []),
-    ...describeChange(hit.entry),
+    ...listGuideDetails(hit.entry),
   ];
   const lines = [fields.join(' · '), toSingleLine(title), ...listPassageLines(passage).map(({ text }) => text)];
   return `${lines.join('\n  ')}\n`;
@@ -34,13 +35,15 @@ function takeLines(text: string, maxBytes: number): string {
 
 /** A guide that doesn't fit is shown from the requested line on, so that an agent can read it in parts. */
 export function formatFullGuide(guide: RequestedGuide, maxBytes = Infinity): string {
-  const { id, origin, title, document, lineMap } = guide;
+  const { id, origin, title, document, lineMap, facts } = guide;
   const line = guide.line && toDocumentLine(lineMap, guide.line);
   const { section, outline, note } = findPagePart(title, document, { heading: guide.heading, line }, maxBytes);
   const heading = origin === undefined ? "This project's guide" : `Guide · \`${toSafeName(origin)}\``;
-  const opening = `${toSingleLine(title)} (${toSingleLine(id, 200)})\n\n`;
+  const warning = facts?.deprecated ? `${DEPRECATED_NOTICE}\n\n` : '';
+  const opening = `${[`${toSingleLine(title)} (${toSingleLine(id, 200)})`, ...describeFacts(facts)].join('\n')}\n\n`;
   const closing = outline === '' ? '' : `\n\n${outline}`;
-  const render = (text: string): string => `## ${heading}\n\n${wrapInFence(opening + text + closing)}\n\n${note}`;
+  const render = (text: string): string =>
+    `## ${heading}\n\n${warning}${wrapInFence(opening + text + closing)}\n\n${note}`;
   // Both fences grow with the longest run of backticks.
   const measure = (text: string): number => utf8Length(render(text));
   const whole = escapeInvisible(document.slice(section?.start, section?.end).trimEnd());

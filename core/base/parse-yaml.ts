@@ -13,7 +13,7 @@ import {
 
 interface YamlOptions extends Pick<
   ParseOptions & DocumentOptions & SchemaOptions,
-  'lineCounter' | 'logLevel' | 'schema'
+  'lineCounter' | 'logLevel' | 'merge' | 'schema'
 > {
   /** Keys are duplicates if this returns the same for them. */
   readonly normalizeKey?: (key: unknown) => unknown;

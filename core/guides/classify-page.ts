@@ -63,7 +63,7 @@ function findPublishingReason(page: string, publishing: Publishing, marks: PageM
   if (publishing.formerPaths?.has(page) === false) return 'new_kind';
   const recordReason = publishing.findRecordReason(page);
   if (recordReason !== undefined) return recordReason;
-  if (marks?.isUnpublished === true) return 'unpublished';
+  if (marks?.isUnpublished() === true) return 'unpublished';
   return publishing.pinnedPaths?.has(page) === false ? 'new_page' : undefined;
 }
 

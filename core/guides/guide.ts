@@ -1,6 +1,7 @@
 /** A guide is a page that ctx finds and shows. It is never a decision, never news, and never in the hub's log. */
 
-import type { Abridgment } from '../protocol/guide-search';
+import type { Abridgment, GuideFacts } from '../protocol/guide-search';
+import { DEPRECATED_LABEL, describeFacts } from './guide-facts';
 import type { LineMap } from './line-map';
 import { removeExtension } from './page-names';
 
@@ -13,6 +14,7 @@ export interface Guide {
   readonly document: string;
   /** Where the document's lines are in the file. */
   readonly lineMap: LineMap;
+  readonly facts?: GuideFacts | undefined;
   /** The day of its last commit, as `YYYY-MM-DD`, if Git knows it. */
   readonly changed?: string | undefined;
   /** The other addresses that its front matter gives it on its site. One without a leading slash is in its folder. */
@@ -69,9 +71,15 @@ export const toGuideView = (guide: Guide, project: string, file?: string): Guide
   id: file === undefined ? `${project}/${guide.path}` : guide.path,
 });
 
-/** Returns `changed 2026-11-02` as a list's item, or no item. */
-export const describeChange = ({ changed }: Pick<Guide, 'changed'>): string[] =>
-  changed === undefined ? [] : [`changed ${changed}`];
+/** Lists what stands beside a guide's name, such as `deprecated`, `changed 2026-11-02` and its owner. */
+export const listGuideDetails = (
+  { changed, facts }: Pick<Guide, 'changed' | 'facts'>,
+  formatDay = (day: string): string => day,
+): string[] => [
+  ...(facts?.deprecated ? [DEPRECATED_LABEL] : []),
+  ...(changed === undefined ? [] : [`changed ${formatDay(changed)}`]),
+  ...describeFacts(facts, formatDay),
+];
 
 /** @param guide the hub's version of a guide in the checkout */
 export const describeLaterVersion = ({ changed = '' }: Pick<Guide, 'changed'>): string =>
@@ -104,9 +112,13 @@ export interface GuideReference {
   readonly line: number | undefined;
 }
 
+/** Results print an invisible character like this. See `escapeLine`. */
+const ESCAPE_CODE = /\\u\{([\da-f]{1,5})\}/g;
+
 /** Accepts a place as a result prints it or a link has it: `docs/jobs.md:41` or `docs\jobs.md#L41`. */
 export function parseGuideReference(text: string): GuideReference {
-  const place = text.trim().replaceAll('\\', '/');
+  const restore = (_code: string, digits: string): string => String.fromCodePoint(Number.parseInt(digits, 16));
+  const place = text.trim().replaceAll(ESCAPE_CODE, restore).replaceAll('\\', '/');
   const [suffix = '', line] = /(?:(?::|#L)(\d{1,9})(?:[-:]L?\d{1,9})?|#[^#/.]*)$/.exec(place) ?? [];
   return { name: place.slice(0, place.length - suffix.length), line: line === undefined ? undefined : Number(line) };
 }

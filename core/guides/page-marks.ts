@@ -3,16 +3,17 @@
 import { blankFencedCode } from '../base/code-fence';
 import { groupBy } from '../base/group-by';
 import { toLf } from '../markdown/fields';
+import { splitPageByLines } from '../markdown/front-matter-lines';
+import { splitPage } from '../markdown/read-front-matter';
 import { getName, getParent } from '../records/paths';
 import { detectBomEncoding } from '../rules/base/decode';
-import { hasDraftName, isDraftTitle } from './draft-marks';
-import { splitPage } from './page-settings';
+import { hasDraftName, hasUnpublishedField, hasUnpublishedLine, isDraftTitle } from './draft-marks';
 
 type FolderReason = 'generated' | 'data';
 
 export interface PageMarks {
-  /** Whether its front matter keeps it off its site, or its title or name calls it a draft. */
-  readonly isUnpublished: boolean;
+  /** Whether its front matter keeps it off its site, or its title or name calls it a draft. Only a mirror asks. */
+  readonly isUnpublished: () => boolean;
   readonly isIncidentReport: boolean;
   /** Set if most pages in its folder are like it. A few such pages, such as a command reference, are useful. */
   readonly folderReason: FolderReason | undefined;
@@ -23,19 +24,6 @@ const MIN_DATA_FIELDS = 6;
 /** A generator signs a page at its top or its bottom. */
 const SIGNATURE_LENGTH = 300;
 const SIGNATURE = /\b(?:auto[- ]?generated|automatically generated|generated (?:by|from|with|using)|do not edit)\b/i;
-
-const YES = /^(?:true|yes|on|1)$/i;
-const NO = /^(?:false|no|off|0)$/i;
-const UNPUBLISHED_FIELDS: readonly (readonly [name: string, value: RegExp])[] = [
-  ['draft', YES],
-  ['private', YES],
-  ['hidden', YES],
-  ['unlisted', YES],
-  ['published', NO],
-  ['publish', NO],
-  ['status', /^draft$/i],
-  ['visibility', /^private$/i],
-];
 
 const INCIDENT_TITLE = /\b(?:incident|post-? ?mortem|outage)\b/i;
 const INCIDENT_SECTIONS = [/timeline/i, /root cause|what went wrong|contributing factors|impact|detection/i];
@@ -60,16 +48,26 @@ function isIncidentReport(title: string | undefined, body: string): boolean {
   return INCIDENT_SECTIONS.every((section) => headings.some((heading) => section.test(heading)));
 }
 
+/** The parsers only add marks. To YAML, `draft:true` is no field, but its author means a draft. */
+function isUnpublished(page: string, text: string): boolean {
+  const parsed = splitPage(text);
+  return (
+    [splitPageByLines(text), parsed].some(
+      ({ fields, body }) => hasUnpublishedField(fields) || isDraft(page, fields.get('title'), body),
+    ) || hasUnpublishedLine(parsed.unparsed ?? '')
+  );
+}
+
 function readMarks(page: string, bytes: Uint8Array): PageMarks {
   const text = toLf(new TextDecoder(detectBomEncoding(bytes)).decode(bytes));
-  const { fields, body } = splitPage(text);
+  // The other marks are estimates, and a better reading of them could publish a page that was left out.
+  const { fields, body } = splitPageByLines(text);
   const edges = [text.slice(0, SIGNATURE_LENGTH), body.slice(0, SIGNATURE_LENGTH), body.slice(-SIGNATURE_LENGTH)];
   const isGenerated = edges.some((edge) => SIGNATURE.test(edge));
   const isData = fields.size >= MIN_DATA_FIELDS && 2 * body.length < text.length;
   const folderReason = isGenerated ? 'generated' : isData ? 'data' : undefined;
-  const isMarked = UNPUBLISHED_FIELDS.some(([name, value]) => value.test(fields.get(name) ?? ''));
   return {
-    isUnpublished: isMarked || isDraft(page, fields.get('title'), body),
+    isUnpublished: () => isUnpublished(page, text),
     isIncidentReport: isIncidentReport(fields.get('title'), body),
     folderReason: /^readme\./i.test(getName(page)) ? undefined : folderReason,
   };

@@ -7,29 +7,43 @@ import { removeDocumentComments } from '../markdown/comments';
 import { findConflicts } from '../markdown/conflict-markers';
 import { toLf } from '../markdown/fields';
 import { removeFrontMatterComments } from '../markdown/front-matter-comments';
+import type { PageParts } from '../markdown/front-matter-lines';
+import { splitPage } from '../markdown/read-front-matter';
+import type { GuideFacts } from '../protocol/guide-search';
 import { convertToMarkdown } from '../records/formats/markup-to-markdown';
 import { decodeSource, isOnlyPointer, normalizeText } from '../records/formats/source-text';
 import { convertFileNameToTitle } from '../records/formats/titles';
+import { expandToctrees } from '../records/formats/toctree';
 import { getName, getParent } from '../records/paths';
-import { toPlainText } from '../records/plain-text';
+import { createHelperPrinter } from './erb-helpers';
 import type { Guide } from './guide';
 import { buildLineMap } from './line-map';
 import { isTemplatedPage } from './page-names';
-import { type PageParts, splitPage } from './page-settings';
+import { MAX_TITLE_LENGTH, toTitle } from './page-title';
+import { sparePercentSigns } from './percent-signs';
+import { readFacts } from './read-facts';
 import { removeErb, removeSiteComments } from './site-code';
 
-const MAX_TITLE_LENGTH = 200;
 /** Badges and a logo may come first. */
 const MAX_TITLE_OFFSET = 8 * 1024;
 
-/** Leaves out badges, anchors and template code. */
-const toTitle = (markdown = ''): string =>
-  toPlainText(markdown.slice(0, 10 * MAX_TITLE_LENGTH).replaceAll(/!\[[^[\]]*\](?:\([^()]*\)|\[[^[\]]*\])/g, ''))
-    .replaceAll(/\[\](?:\([^()]*\)|\[[^[\]]*\])|\{ ?[#:][^{}]*\}|<%[^%]*%>|\{\{[^{}]*\}\}|`/g, '')
-    .trim()
-    .replace(/ [·|–—-]$/, '')
-    .slice(0, MAX_TITLE_LENGTH)
-    .toWellFormed();
+/** The steps in which versions of ctx differ. A mirror also needs the former readings, to recognize text that it withholds. */
+export interface Reading {
+  /** Returns a page as Markdown with its front matter, without comments and template code. */
+  readonly toMarkdown: (path: string, text: string) => string;
+  readonly splitPage: (markdown: string) => PageParts;
+  readonly toTitle: (markdown: string) => string;
+  readonly readFacts: (fields: PageParts['fields']) => GuideFacts | undefined;
+}
+
+function toMarkdown(path: string, text: string): string {
+  const isMdx = /\.mdx$/i.test(path);
+  const markup = isTemplatedPage(path) ? removeErb(text, createHelperPrinter(text)) : text;
+  const markdown = isMdx ? markup : convertToMarkdown(path, markup, { showsContents: true }).markdown;
+  return expandToctrees(sparePercentSigns(removeDocumentComments(markdown, isMdx), removeSiteComments));
+}
+
+const CURRENT_READING: Reading = { toMarkdown, splitPage, toTitle, readFacts };
 
 function toFallbackTitle(path: string): string {
   const name = getName(path).replace(/\.erb$/i, '');
@@ -41,14 +55,20 @@ function toFallbackTitle(path: string): string {
 }
 
 /** A first heading such as "Installation" in the middle of a page names only its section. */
-function splitTitle(path: string, { fields, body }: PageParts): { readonly title: string; readonly body: string } {
-  const statedTitle = toTitle(fields.get('title'));
+function splitTitle(
+  path: string,
+  { fields, body }: PageParts,
+  reading: Reading,
+): { readonly title: string; readonly body: string } {
+  const statedTitle = reading.toTitle(fields.get('title') ?? '');
   const opening = body.slice(0, MAX_TITLE_OFFSET);
   const [first, ...others] = scanBlocks(opening).filter((block) => block.kind === 'heading');
-  const htmlTitle = toTitle(/<h1\b[^<>]*>([^]{1,1000}?)<\/h1>/i.exec(opening.slice(0, first?.start))?.[1]);
+  const htmlTitle = reading.toTitle(
+    /<h1\b[^<>]*>([^]{1,1000}?)<\/h1>/i.exec(opening.slice(0, first?.start))?.[1] ?? '',
+  );
   const isTitle = first !== undefined && (first.level === 1 || others.every(({ level }) => level > first.level));
   const isOnTop = first?.level === 1 || body.slice(0, first?.start).trim() === '';
-  const heading = isTitle && isOnTop ? toTitle(body.slice(first.textStart, first.textEnd)) : '';
+  const heading = isTitle && isOnTop ? reading.toTitle(body.slice(first.textStart, first.textEnd)) : '';
   const title = statedTitle || htmlTitle || heading || toFallbackTitle(path);
   const isRepeated = first !== undefined && title === heading && title.length < MAX_TITLE_LENGTH;
   return { title, body: isRepeated ? body.slice(0, first.start) + body.slice(first.end) : body };
@@ -79,28 +99,32 @@ function listUrls(fields: PageParts['fields']): string[] | undefined {
 }
 
 /**
- * @param isFormerReading whether to read it as 0.9.0 did, to recognize a text that an operator released then
  * @returns undefined if the file has no text of its own
  * @throws HubError if it isn't text, or exceeds a converter's limit
  */
-export function parseGuide(path: string, bytes: Uint8Array, isFormerReading = false): Guide | undefined {
+export function parseGuide(path: string, bytes: Uint8Array, reading = CURRENT_READING): Guide | undefined {
   const source = toLf(decodeSource(bytes));
   if (source.includes('\0')) throw new HubError('bad_data', "It isn't text. Save it as UTF-8.");
   if (findConflicts(source).length > 0) throw new HubError('bad_data', 'It has an unresolved merge conflict.');
-  const isMdx = /\.mdx$/i.test(path);
   // Editors don't count these as line ends.
   const text = removeFrontMatterComments(normalizeText(source.replaceAll(/[\u2028\u2029]/g, ' ')));
-  const markup = isTemplatedPage(path) ? removeErb(text) : text;
-  const converted = removeDocumentComments(isMdx ? markup : convertToMarkdown(path, markup).markdown, isMdx);
-  const markdown = isFormerReading ? converted : removeSiteComments(converted);
+  const markdown = reading.toMarkdown(path, text);
   if (markdown.trim() === '' || isOnlyPointer(source)) return undefined;
-  const parts = splitPage(omitImageData(markdown));
-  const { title, body } = splitTitle(path, parts);
+  const parts = reading.splitPage(omitImageData(markdown));
+  const { title, body } = splitTitle(path, parts, reading);
   // Docusaurus reads every Markdown file as MDX.
   const page = body.replace(/^(?:\s*import .*['"];?$)+/my, '');
   if (/^<Redirect [^<>]*>;?$/.test(page.trim())) return undefined;
   const trimmed = page.slice(page.lastIndexOf('\n', page.search(/\S/)) + 1).trimEnd();
-  const document = isFormerReading ? trimmed : addFields(title, trimmed, parts.fields);
+  const document = addFields(title, trimmed, parts.fields);
   const urls = listUrls(parts.fields);
-  return { path, title, document, lineMap: buildLineMap(document, source), ...(urls && { urls }) };
+  const facts = reading.readFacts(parts.fields);
+  return {
+    path,
+    title,
+    document,
+    lineMap: buildLineMap(document, source),
+    ...(urls && { urls }),
+    ...(facts && { facts }),
+  };
 }

@@ -46,18 +46,18 @@ export function removeSiteComments(markdown: string): string {
   return result === text ? markdown : result;
 }
 
-const LINK_HELPER = /^=\s*link_to[ (]\s*(["'])([^"'\n]*)\1,\s*(["'])([^"'\s]*)\3/;
-
-/** Removes Embedded Ruby, which also runs inside code blocks. A link keeps its text. */
-export function removeErb(text: string): string {
+/**
+ * Removes Embedded Ruby, which also runs inside code blocks.
+ * @param print returns what a tag's code prints. It also gets the text between the previous tag and this one.
+ */
+export function removeErb(text: string, print: (code: string, before: string) => string): string {
   const [first = '', ...tags] = text.split('<%');
-  const parts = tags.map((tag) => {
+  const parts = tags.map((tag, index) => {
     const end = tag.indexOf('%>');
     // `<%%` stands for the marker itself.
     if (tag.startsWith('%')) return `<${tag}`;
     if (end === -1) return `<%${tag}`;
-    const [, , label, , url] = LINK_HELPER.exec(tag.slice(0, end)) ?? [];
-    return (label === undefined ? '' : `[${label}](${url})`) + tag.slice(end + '%>'.length);
+    return print(tag.slice(0, end), tags[index - 1] ?? `\n${first}`) + tag.slice(end + '%>'.length);
   });
   // That heading repeated the title from the front matter.
   return (first + parts.join('')).replace(/^# *$/m, '');

@@ -6,7 +6,7 @@ import { findCodeSpans } from '../text/code-spans';
 import type { Span } from '../text/fields';
 import { findFirstIndexFrom, getHeadingText, isInside } from './outline';
 
-function findCodeRanges(text: string): readonly Span[] {
+export function findCodeRanges(text: string): readonly Span[] {
   return scanBlocks(text).flatMap((block): readonly Span[] => {
     if (block.kind === 'code') return [block];
     if (block.kind !== 'paragraph' && block.kind !== 'heading') return [];

@@ -1,6 +1,5 @@
 /**
- * Finds and writes the front matter of a Markdown file. `rules/rule-settings.ts` and `front-matter-fields.ts`
- * interpret the values in it.
+ * Finds and writes the front matter of a Markdown file. `read-front-matter.ts` reads the values in it.
  */
 
 const YAML_DELIMITER = '---';

@@ -31,10 +31,27 @@ export interface GuideReadRequest {
   readonly path: string;
 }
 
+/** What a guide's front matter states. The names are those of JSON output. Days are `YYYY-MM-DD`. */
+export interface GuideFacts {
+  /** Untrusted text. */
+  readonly status?: string | undefined;
+  /** Set if its front matter says that it no longer applies. */
+  readonly deprecated?: true | undefined;
+  /** Untrusted text. */
+  readonly owner?: string | undefined;
+  readonly last_reviewed?: string | undefined;
+  readonly review_due?: string | undefined;
+  /** For a field that doesn't say whether it means the last review or the next. */
+  readonly review_date?: string | undefined;
+  /** Set once `review_due` has passed. It depends on the day, so it is never stored. */
+  readonly review_overdue?: true | undefined;
+}
+
 export interface WireGuide extends GuideReadRequest {
   readonly title: string;
   readonly document: string;
   readonly line_map: readonly (readonly [number, number])[];
+  readonly facts?: GuideFacts | undefined;
   /** The day of its last commit. */
   readonly changed?: string | undefined;
   /** The ID of that commit. Only a read has this and the next. */
@@ -100,6 +117,19 @@ const isPair = (value: unknown): value is readonly [number, number] =>
 const isFilesUrl = (value: unknown): value is string =>
   isString(value) && /^https:\/\/[!-~]+\/$/.test(value) && URL.canParse(value);
 
+const isDay = (value: unknown): value is string => isString(value) && /^\d{4}-\d\d-\d\d$/.test(value);
+const isTrue = (value: unknown): value is true => value === true;
+
+const isFacts = objectOf<GuideFacts>({
+  status: optional(isString),
+  deprecated: optional(isTrue),
+  owner: optional(isString),
+  last_reviewed: optional(isDay),
+  review_due: optional(isDay),
+  review_date: optional(isDay),
+  review_overdue: optional(isTrue),
+});
+
 const isAbridgment = objectOf<Abridgment>({ length: isCount, repeated_headings: arrayOf(isString) });
 
 const GUIDE_FIELDS = {
@@ -108,7 +138,8 @@ const GUIDE_FIELDS = {
   title: isString,
   document: isString,
   line_map: arrayOf(isPair),
-  changed: optional((value): value is string => isString(value) && /^\d{4}-\d\d-\d\d$/.test(value)),
+  facts: optional(isFacts),
+  changed: optional(isDay),
   commit: optional((value): value is string => isString(value) && /^[\da-f]{40,64}$/.test(value)),
   files_url: optional(isFilesUrl),
 };
@@ -118,7 +149,7 @@ export const isGuideSearchResponse = objectOf<GuideSearchResponse>({
   terms: arrayOf(isString),
   guides: arrayOf(objectOf({ ...GUIDE_FIELDS, counts: arrayOf(isCount), abridged: optional(isAbridgment) })),
   frequencies: arrayOf(isCount),
-  partial: optional((value): value is true => value === true),
+  partial: optional(isTrue),
   total: isCount,
   length: isCount,
 });
@@ -126,7 +157,7 @@ export const isGuideSearchResponse = objectOf<GuideSearchResponse>({
 export const isGuideReadResponse = objectOf<GuideReadResponse>({
   unsearched: arrayOf(isProject),
   guide: (value): value is WireGuide | null => value === null || objectOf<WireGuide>(GUIDE_FIELDS)(value),
-  held: optional((value): value is true => value === true),
+  held: optional(isTrue),
 });
 
 export const isGuideListResponse = objectOf<GuideListResponse>({

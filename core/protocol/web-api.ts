@@ -6,6 +6,7 @@ import type { HeldState } from '../entry/held-files';
 import type { Correction } from '../entry/search-corrections';
 import type { LifecycleFields, RelatedEntry, Stage } from '../entry/stage';
 import type { Standing } from '../entry/standing';
+import type { GuideFacts } from './guide-search';
 import type { MirrorInfo } from './mirror';
 import type { Role } from './roles';
 
@@ -189,13 +190,15 @@ export interface GuideRow extends Omit<GuideLink, 'title'>, Pick<EntryRow, 'titl
   readonly line: number;
   /** The day of its last commit, as `YYYY-MM-DD`. */
   readonly changed?: string | undefined;
+  readonly facts?: GuideFacts | undefined;
 }
 
 /**
  * The response to `GET /v1/guide?project=…&path=…`. The status is 404 if the guide doesn't exist or the reader can't
  * see it, then with `held: true` if it awaits an operator, and 503 with a message if this node doesn't have the project's guides.
  */
-export interface GuideDetail extends GuideLink, TextTargets, Pick<GuideRow, 'changed'>, Pick<ProjectRow, 'mirror'> {
+export interface GuideDetail
+  extends GuideLink, TextTargets, Pick<GuideRow, 'changed' | 'facts'>, Pick<ProjectRow, 'mirror'> {
   /** Untrusted Markdown without the title. Invisible characters are escaped. */
   readonly document: string;
   /** Where the document's lines are in the file. See `core/guides/line-map.ts`. */

@@ -3,8 +3,8 @@
 import { type EntryType, type Flag, getTitle } from '../entry/entry';
 import { type EntryKind, getEntryKind } from '../entry/entry-kind';
 import { isLeftBehind, type ShareFields } from '../entry/share-notes';
-import { getStage, type LifecycleFields } from '../entry/stage';
-import type { Abridgment } from '../protocol/guide-search';
+import { getStage, type LifecycleFields, type Stage } from '../entry/stage';
+import type { Abridgment, GuideFacts } from '../protocol/guide-search';
 import { findQuestionsLine } from '../text/markers';
 import type { DeclaredStage } from '../text/status';
 import { containsPhrases } from './field-labels';
@@ -19,6 +19,7 @@ export interface Searchable extends ShareFields, LifecycleFields {
   /** The first line is the title. */
   readonly content: string;
   readonly abridged?: Abridgment | undefined;
+  readonly facts?: GuideFacts | undefined;
   /** The source project. Absent for local entries. */
   readonly origin?: string | undefined;
   /** A date or timestamp that starts with `YYYY-MM-DD`. */
@@ -137,10 +138,12 @@ export const OBSOLETE_DISCOUNT = STAGE_DISCOUNTS.obsolete;
 /** For an entry that is flagged or archived, or whose file is behind. */
 const DOUBT_DISCOUNT = 0.5;
 
+const getGuideStage = ({ facts }: Searchable): Stage => (facts?.deprecated ? 'obsolete' : 'current');
+
 const getDiscount = (entry: Searchable): number =>
   entry.flag !== undefined || entry.archived === true || isLeftBehind(entry)
     ? DOUBT_DISCOUNT
-    : STAGE_DISCOUNTS[isEntry(entry) ? getStage(entry) : 'current'];
+    : STAGE_DISCOUNTS[isEntry(entry) ? getStage(entry) : getGuideStage(entry)];
 
 const OWN_PROJECT_FACTOR = 1.5;
 /** An organization has many more guides than decisions, and most are about one project's details. */

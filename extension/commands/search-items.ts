@@ -7,6 +7,7 @@ import { describeCorrections } from '../../core/entry/search-corrections';
 import { getEditorLabel } from '../../core/entry/stage';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import type { GuideView } from '../../core/guides/guide';
+import { DEPRECATED_LABEL, describeFacts } from '../../core/guides/guide-facts';
 import { summarizeHit } from '../../core/search/entry-passage';
 import { isGuideHit, type MixedHit } from '../../core/search/guide-hits';
 import { findGuidePassage } from '../../core/search/guide-passage';
@@ -87,15 +88,15 @@ function describeEntry(project: Project, hit: Hit<EntryView>, position: number):
 }
 
 function describeGuide(project: Project, hit: Hit<GuideView>, position: number): Result {
-  const { project: projectName, path, title, file, changed } = hit.entry;
+  const { project: projectName, path, title, file, changed, facts } = hit.entry;
   const { brief, line } = findGuidePassage(hit, position);
   const uri = guideUri({ source: project.id, project: projectName, path, title, isLocal: file !== undefined });
   return {
     page: { uri, editor: GUIDE_PAGE_EDITOR, line },
-    icon: 'file-text',
+    icon: facts?.deprecated ? 'warning' : 'file-text',
     title: withoutIcons(toSingleLine(title)),
     // Many guides have the same title.
-    labels: ['Guide', escapeLine(path)],
+    labels: ['Guide', ...(facts?.deprecated ? [DEPRECATED_LABEL] : []), escapeLine(path), ...describeFacts(facts)],
     projectName,
     date: changed,
     excerpts: [brief],

@@ -11,7 +11,8 @@ import { getStage, getStateLabel, type RelatedEntry } from '../../core/entry/sta
 import { formatDraftName, getStageNotes, listCredits } from '../../core/entry/stage-notes';
 import { findFinishedState } from '../../core/entry/status';
 import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
-import { describeLaterVersion, type GuideView } from '../../core/guides/guide';
+import { describeLaterVersion, type GuideView, listGuideDetails } from '../../core/guides/guide';
+import { DEPRECATED_NOTICE } from '../../core/guides/guide-facts';
 import { toDocumentLine } from '../../core/guides/line-map';
 import { findSuccessorReference } from '../../core/lifecycle/references';
 import { describeVersionChange, type VersionChange, type VersionHistory } from '../../core/lifecycle/version-history';
@@ -287,19 +288,21 @@ interface GuideExtras {
 }
 
 export function layOutGuide(guide: GuideView, { line, sourceUrl, editHref, later }: GuideExtras): PageParts {
-  const { title, project, path, changed, document, lineMap } = guide;
-  const details = ['Guide', project, path, ...(changed === undefined ? [] : [`changed ${formatDay(changed)}`])];
+  const { title, project, path, facts, document, lineMap } = guide;
+  const details = ['Guide', project, path, ...listGuideDetails(guide, formatDay)];
   const actions = [
     editHref && toLink('Edit', editHref, 'Edit'),
     sourceUrl && toLink(escapeMarkdown(`Source on ${new URL(sourceUrl).host}`), sourceUrl, sourceUrl),
+  ];
+  const warnings = [
+    facts?.deprecated && DEPRECATED_NOTICE,
+    later && `${describeLaterVersion(later.guide)} ${toLink('Read that version', later.href, 'Read that version')}`,
   ];
   const passageLine = line && toDocumentLine(lineMap, line);
   return {
     title: escapeMarkdown(escapeLine(title)),
     byline: escapeMarkdown(escapeLine(details.join(' · '))),
-    banner: later
-      ? `${describeLaterVersion(later.guide)} ${toLink('Read that version', later.href, 'Read that version')}`
-      : '',
+    banner: warnings.filter(Boolean).join(' '),
     actions: actions.filter(Boolean).join(' '),
     body: { isRecord: true, fields: [], frontMatter: '', text: escapeInvisible(document), passageLine },
     sections: [],

@@ -15,7 +15,7 @@ import type { TermTable } from '../../core/search/term-table';
 const FORMAT = 1;
 const CHECKSUM_BYTES = 32;
 
-export interface GuideInfo extends GuideName, Pick<Guide, 'changed'> {
+export interface GuideInfo extends GuideName, Pick<Guide, 'changed' | 'facts'> {
   readonly hash: string;
   /** The length of the searchable text, in characters. */
   readonly length: number;
@@ -39,8 +39,8 @@ export interface TextRange {
 const computeChecksum = (parts: readonly Uint8Array[]): Buffer =>
   parts.reduce((hash, part) => hash.update(part), createHash('sha256').update(`guides ${FORMAT}\n`)).digest();
 
-export const encodeGuide = ({ path, title, document, lineMap, changed, commit, filesUrl }: Guide): Buffer =>
-  Buffer.from(JSON.stringify({ path, title, document, lineMap, changed, commit, filesUrl }));
+export const encodeGuide = ({ path, title, document, lineMap, facts, changed, commit, filesUrl }: Guide): Buffer =>
+  Buffer.from(JSON.stringify({ path, title, document, lineMap, facts, changed, commit, filesUrl }));
 
 export const decodeGuide = (json: Buffer): Guide => JSON.parse(json.toString()) as Guide;
 

@@ -6,6 +6,7 @@ import { setImmediate as yieldToQueries } from 'node:timers/promises';
 import { getErrorMessage, HubError } from '../../core/base/errors';
 import { getAt } from '../../core/base/get-at';
 import { type Guide, type GuideView, type ProjectPages, toGuideView } from '../../core/guides/guide';
+import { withOverdue } from '../../core/guides/guide-facts';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { compareStrings } from '../../core/markdown/fields';
 import { type GuideCoverage, type GuideSearchRequest, PATH_HASH_LENGTH } from '../../core/protocol/guide-search';
@@ -40,7 +41,7 @@ export interface FoundGuides extends GuideCandidates, GuideCoverage {
   readonly terms: readonly string[];
 }
 
-export type RecentGuide = Pick<GuideView, 'project' | 'path' | 'title' | 'changed'>;
+export type RecentGuide = Pick<GuideView, 'project' | 'path' | 'title' | 'changed' | 'facts'>;
 
 interface LoadedProject {
   /** Changes when the file does. */
@@ -80,8 +81,16 @@ export class GuideIndex {
         await yieldToQueries();
         const view = toGuideView(guide, project);
         builder.addRow(countEntryTerms(view));
-        const { title, urls, hash } = guide;
-        const info = { path: guide.path, title, urls, changed: guide.changed, hash, length: view.content.length };
+        const { title, urls, facts, hash } = guide;
+        const info = {
+          path: guide.path,
+          title,
+          urls,
+          facts,
+          changed: guide.changed,
+          hash,
+          length: view.content.length,
+        };
         guides.push({ info, json: encodeGuide(guide) });
       }
       fs.mkdirSync(this.folder, { recursive: true, mode: 0o700 });
@@ -113,11 +122,12 @@ export class GuideIndex {
   /** Lists the guides that were changed last. */
   listRecent(projects: readonly string[], limit: number): RecentGuide[] {
     const guides = projects.flatMap((project) =>
-      (this.load(project)?.guides ?? []).map(({ path: file, title, changed }) => ({
+      (this.load(project)?.guides ?? []).map(({ path: file, title, changed, facts }) => ({
         project,
         path: file,
         title,
         changed,
+        facts,
       })),
     );
     const compare = (a: RecentGuide, b: RecentGuide): number =>
@@ -173,7 +183,7 @@ export class GuideIndex {
   }
 
   private readView(project: string, range: TextRange): GuideView {
-    return toGuideView(readGuide(path.join(this.folder, project), range), project);
+    return toGuideView(withOverdue(readGuide(path.join(this.folder, project), range), new Date()), project);
   }
 
   private forget(project: string): void {

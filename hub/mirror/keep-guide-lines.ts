@@ -2,6 +2,7 @@
 
 import type { StoredMirror } from '../data-dir/mirror-list';
 import { findSharedLines, type Match, type SharedLines } from '../server/find-repeats';
+import { toCheckedText } from '../withholding/guide-text';
 import { addKeptLines } from '../withholding/kept-lines';
 import { changeMirror, type PassContext } from './pass-context';
 
@@ -13,7 +14,8 @@ export async function keepGuideLines(
 ): Promise<readonly Match[]> {
   const found: (SharedLines & { readonly path: string })[] = [];
   for (const path of (await context.guides.listPaths(project)) ?? []) {
-    const shared = findSharedLines((await context.guides.read(project, path))?.content ?? '', lines);
+    const guide = await context.guides.read(project, path);
+    const shared = findSharedLines(guide === undefined ? '' : toCheckedText(guide), lines);
     if (shared.lineCount > 0) found.push({ path, ...shared });
   }
   const keep = (mirror: StoredMirror): StoredMirror => ({

@@ -32,12 +32,13 @@ const SEARCH_REQUEST = z.object({
 const READ_REQUEST = z.object({ project: z.string(), path: z.string() });
 const LIST_REQUEST = z.object({ project: z.string().optional() });
 
-const toWireGuide = ({ project, path, title, document, lineMap, changed }: GuideView): WireGuide => ({
+const toWireGuide = ({ project, path, title, document, lineMap, facts, changed }: GuideView): WireGuide => ({
   project,
   path,
   title,
   document,
   line_map: lineMap,
+  facts,
   changed,
 });
 

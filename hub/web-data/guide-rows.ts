@@ -33,7 +33,7 @@ export const toGuideRows = (hits: readonly MixedHit<Searchable>[], start: number
     .slice(0, MAX_GUIDE_ROWS)
     .map((hit) => {
       const index = hits.indexOf(hit);
-      const { project, path, title, changed } = hit.entry;
+      const { project, path, title, changed, facts } = hit.entry;
       const terms = new Set(hit.match.weights.keys());
       const { brief, line } = findGuidePassage(hit, index);
       const corrections = listCorrections([hit]);
@@ -42,6 +42,7 @@ export const toGuideRows = (hits: readonly MixedHit<Searchable>[], start: number
         path,
         line,
         changed,
+        facts,
         position: index + 1,
         title: highlightTerms(toTitleLine(title), terms),
         passage: highlightTerms(brief, terms),

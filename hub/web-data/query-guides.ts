@@ -3,6 +3,7 @@
 import { HubError, onHubError } from '../../core/base/errors';
 import { escapeInvisible, toTitleLine } from '../../core/entry/untrusted-text';
 import { type GuideView, type ProjectPages, NO_PAGES } from '../../core/guides/guide';
+import { withOverdue } from '../../core/guides/guide-facts';
 import { compareStrings } from '../../core/markdown/fields';
 import { toCodeHostUrl } from '../../core/markdown/linked-paths';
 import { parseGuideId } from '../../core/page/sections';
@@ -53,7 +54,7 @@ type GuideFields = Pick<EntryList, 'guides' | 'guide_total' | 'guide_all' | 'gui
 async function listRecentGuides({ project, after }: WebQuery, readable: ReadableGuides): Promise<EntryList['guides']> {
   const guides = await readable.listRecent(project, after + OVERVIEW_ROWS);
   return guides.slice(after).map(({ title, ...guide }, index) => ({
-    ...guide,
+    ...withOverdue(guide, new Date()),
     position: after + index + 1,
     line: 0,
     title: [toTitleLine(title)],
@@ -117,7 +118,7 @@ export async function findGuideDetail(
   const notice = describeUnsearched(unsearched);
   if (notice !== undefined) throw new HubError('going_away', notice);
   if (guide === undefined) return isHeld ? 'held' : undefined;
-  const { title, lineMap, changed, filesUrl } = guide;
+  const { title, lineMap, changed, facts, filesUrl } = guide;
   const document = escapeInvisible(guide.document);
   const pages = await readable.list(project);
   const targets = await findTargets({ ...guide, document }, pages);
@@ -130,6 +131,7 @@ export async function findGuideDetail(
     document,
     line_map: lineMap,
     changed,
+    facts,
     source_url: filesUrl && toCodeHostUrl(filesUrl, { path }),
     ...targets,
     guides: hasList ? toGuideLinks(project, pages) : undefined,

@@ -3,6 +3,7 @@
 import type { JSX } from 'preact';
 import { describeMirrorState } from '../../core/entry/mirror-notes';
 import { escapeLine } from '../../core/entry/untrusted-text';
+import { DEPRECATED_LABEL, DEPRECATED_NOTICE, describeFacts } from '../../core/guides/guide-facts';
 import { toGuidePage } from '../../core/guides/guide-link';
 import { toDocumentLine } from '../../core/guides/line-map';
 import type { GuideDetail, GuideRow } from '../../core/protocol/web-api';
@@ -19,7 +20,11 @@ interface GuideProps {
 
 export const GuideResult = ({ row }: { readonly row: GuideRow }): JSX.Element => (
   <li>
-    <Link href={state.resultHref(row)} class="row hit" current={state.isSelected(row)}>
+    <Link
+      href={state.resultHref(row)}
+      class={row.facts?.deprecated ? 'row hit past' : 'row hit'}
+      current={state.isSelected(row)}
+    >
       <span class="type">
         <Icon name="guide" />
       </span>
@@ -28,7 +33,11 @@ export const GuideResult = ({ row }: { readonly row: GuideRow }): JSX.Element =>
       </span>
       {row.changed === undefined ? null : <time dateTime={row.changed}>{formatShortDate(row.changed)}</time>}
       <span class="passage">
-        <b>{row.project}</b> <i>guide</i> <bdi>{escapeLine(row.path) + (row.line > 0 ? `:${row.line}` : '')}</bdi>
+        <b>{row.project}</b> <i>{row.facts?.deprecated ? `${DEPRECATED_LABEL} guide` : 'guide'}</i>{' '}
+        <bdi>{escapeLine(row.path) + (row.line > 0 ? `:${row.line}` : '')}</bdi>
+        {describeFacts(row.facts).map((text) => (
+          <bdi key={text}> · {text}</bdi>
+        ))}
       </span>
       {row.line > 0 ? <Passage text={row.passage} /> : null}
     </Link>
@@ -47,6 +56,9 @@ function GuideText({ guide, text = guide.document }: GuideProps & { readonly tex
   return <MarkdownText text={text} source={source} isRecord />;
 }
 
+const DeprecationNotice = ({ guide }: GuideProps): JSX.Element | null =>
+  guide.facts?.deprecated ? <p class="notice warning">{DEPRECATED_NOTICE}</p> : null;
+
 function GuideArticle({ guide }: GuideProps): JSX.Element {
   const { project, path, title, changed, source_url: sourceUrl, mirror } = guide;
   return (
@@ -58,6 +70,11 @@ function GuideArticle({ guide }: GuideProps): JSX.Element {
           <bdi>{escapeLine(path)}</bdi>
         </span>
         {changed && <time dateTime={changed}>Changed {formatFullDay(changed)}</time>}
+        {describeFacts(guide.facts, formatFullDay).map((text) => (
+          <span key={text}>
+            <bdi>{text.charAt(0).toUpperCase() + text.slice(1)}</bdi>
+          </span>
+        ))}
         {sourceUrl && (
           <a href={sourceUrl} target="_blank" rel="noopener noreferrer">
             Source on {new URL(sourceUrl).host}
@@ -65,6 +82,7 @@ function GuideArticle({ guide }: GuideProps): JSX.Element {
         )}
         {mirror?.stale && <span class="stale">{describeMirrorState(mirror)}</span>}
       </p>
+      <DeprecationNotice guide={guide} />
       <div class="fields">
         <GuideText guide={guide} />
       </div>
@@ -121,6 +139,7 @@ export function FrontPage({ isShort }: { readonly isShort: boolean }): JSX.Eleme
           <bdi>{guide.title}</bdi> <small>{escapeLine(guide.path)}</small>
         </Link>
       </h2>
+      <DeprecationNotice guide={guide} />
       <GuideText guide={guide} text={text} />
       {text === guide.document ? null : (
         <Link href={href} class="accent">

@@ -12,6 +12,8 @@ import { checkContent, type EntryType, normalizeContent, getTitle } from '../../
 import { renderUntrustedEntry, toSingleLine } from '../../core/entry/untrusted-text';
 import { buildVersionChains } from '../../core/entry/version-chains';
 import { toGuideView } from '../../core/guides/guide';
+import { readPageMarks } from '../../core/guides/page-marks';
+import { parseGuide } from '../../core/guides/parse-guide';
 import { parseSource } from '../../core/import/convert-sources';
 import { parseImportFile } from '../../core/import/parse-file';
 import { describeGuideText, resolvePathTargets } from '../../core/machine/cache-db/path-targets';
@@ -87,6 +89,14 @@ function searchGuide(text: string): void {
 
 const FUNCTIONS: Readonly<Record<string, (text: string) => unknown>> = {
   'searching a guide, and reading its section': searchGuide,
+  'reading a guide': (text) => {
+    const part = text.slice(0, text.length / 4);
+    const bytes = Buffer.from(`---\ndraft: ${part}\n---\n% a %%b <%= warning_text ${part} %>\n:::{toctree}\n${part}`);
+    readPageMarks([['a.md', bytes]])
+      .get('a.md')
+      ?.isUnpublished();
+    parseGuide('a.md.erb', bytes);
+  },
   "resolving a guide's links": (document) =>
     resolvePathTargets(undefined, describeGuideText('shop', { path: 'docs/a.md', document }), {
       guides: [{ path: 'docs/a.md', title: 'A' }],

@@ -5,7 +5,8 @@ import { HubError } from '../../base/errors';
 import { getAt } from '../../base/get-at';
 import { pluralize } from '../../base/units';
 import { escapeLine } from '../../entry/untrusted-text';
-import { type GuideName, type GuideView, toGuideView } from '../../guides/guide';
+import { type GuideName, type GuideView, parseGuideReference, toGuideView } from '../../guides/guide';
+import { withOverdue } from '../../guides/guide-facts';
 import { describeManyOmissions } from '../../guides/page-summary';
 import { explainReason } from '../../guides/reasons';
 import { toRelativePath } from '../../machine/files/relative-path';
@@ -58,7 +59,9 @@ export class CheckoutGuides {
       if (problem) throw new HubError('bad_data', escapeLine(`The guide ${reading} was left out. ${problem.message}`));
       const guide =
         guides.find((file) => file.path === reading) ??
-        guides.find((file) => foldPath(file.path) === foldPath(reading));
+        guides.find((file) => foldPath(file.path) === foldPath(reading)) ??
+        // A reference loses a name's backslashes and leading spaces.
+        guides.find((file) => parseGuideReference(file.path).name === reading);
       if (guide !== undefined) return this.describe(guide);
     }
     const reasons = [...readReasons(this.index)];
@@ -81,7 +84,7 @@ export class CheckoutGuides {
 
   private describe(guide: IndexedGuide): GuideView {
     return toGuideView(
-      { ...toGuide(guide), changed: this.changeDays.get(guide.path) },
+      { ...withOverdue(toGuide(guide), new Date()), changed: this.changeDays.get(guide.path) },
       this.project,
       path.join(this.root, guide.path),
     );

@@ -19,6 +19,7 @@ import {
   MAX_GUIDE_RESULTS,
   PARTIAL_NOTICE,
   PATH_HASH_LENGTH,
+  type GuideFacts,
   type WireGuide,
 } from '../../protocol/guide-search';
 import type { GuideCandidates } from '../../search/guide-candidates';
@@ -34,9 +35,18 @@ export const SIDE_WAIT_MS = 1_000;
 /** A read has nothing else to show. */
 export const READ_WAIT_MS = 10_000;
 
+/** JSON output has these beside a guide's own fields, so a hub must not be able to add others. */
+function pickFacts(facts: GuideFacts): GuideFacts {
+  const { status, deprecated, owner, last_reviewed, review_due, review_date, review_overdue } = facts;
+  return { status, deprecated, owner, last_reviewed, review_due, review_date, review_overdue };
+}
+
 function toView(guide: WireGuide): GuideView {
-  const { project, path, title, document, line_map: lineMap, changed, commit, files_url: filesUrl } = guide;
-  return toGuideView({ path, title, document, lineMap, changed, commit, filesUrl }, project);
+  const { project, path, title, document, line_map: lineMap, facts, changed, commit, files_url: filesUrl } = guide;
+  return toGuideView(
+    { path, title, document, lineMap, facts: facts && pickFacts(facts), changed, commit, filesUrl },
+    project,
+  );
 }
 
 /** Terms are matched by name, because another version of ctx may split a query differently. */

@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { listDirectory, readSmallFile } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { splitFrontMatter } from '../../markdown/front-matter';
+import { splitPage } from '../../markdown/read-front-matter';
 import {
   AGENT_BLOCK_BEGIN,
   AGENT_BLOCK_END,
@@ -80,8 +80,8 @@ function findRulesyncSource(root: string, text: string | undefined): Instruction
   const folder = '.rulesync/rules';
   for (const name of listDirectory(path.join(root, folder)).filter((fileName) => fileName.endsWith('.md'))) {
     const file = `${folder}/${name}`;
-    const { frontMatter = '', body = '' } = splitFrontMatter(normalizeNewlines(tryReadText(root, file) ?? '')) ?? {};
-    if (!/^root: *true\b/m.test(frontMatter)) continue;
+    const { fields, body } = splitPage(normalizeNewlines(tryReadText(root, file) ?? ''));
+    if (fields.get('root') !== 'true') continue;
     const lines = new Set(toTextLines(splitBlock(body).rest));
     // Unrelated files often have a horizontal rule in common.
     lines.delete('---');

@@ -1,9 +1,11 @@
-/** Reads the front matter fields written for static site generators, MADR, Cursor and Copilot. No I/O. */
+/**
+ * Turns the front matter of a record or an imported file into fields. They become part of a stored text, so the repairs
+ * that this makes to invalid front matter must not change. No I/O.
+ */
 
-import { visit } from 'yaml';
 import { getErrorMessage, HubError } from '../../base/errors';
-import { parseYaml } from '../../base/parse-yaml';
 import { splitFrontMatter, LEADING_COMMENTS } from '../../markdown/front-matter';
+import { isTooDeep, parseYamlValues } from '../../markdown/front-matter-values';
 import { expandIndentTabs } from '../../rules/base/decode';
 import {
   isBlankOrComment,
@@ -35,43 +37,16 @@ function quoteValue(line: string): string {
   return `${name}: ${/^["'[{|>]/.test(value) ? value : JSON.stringify(value)}`;
 }
 
-/** The YAML parser is recursive, and running out of stack inside it can abort the process. */
-const MAX_DEPTH = 300;
-/** The parser searches the document for each alias. If there are more, they are read as text. */
-const MAX_ALIASES = 100;
-
-/** Returns an upper bound for the nesting depth. Each level takes a bracket, an indicator or more indentation. */
-function estimateDepth(frontMatterText: string): number {
-  const estimateLineDepth = (line: string): number => line.search(/\S/) + line.split(/[-?:]\s/).length;
-  return (
-    frontMatterText.split(/[[{]/).length +
-    frontMatterText.split('\n').reduce((maxDepth, line) => Math.max(maxDepth, estimateLineDepth(line)), 0)
-  );
-}
-
 /** @returns undefined if the text is invalid, and null if it is valid but isn't a list of settings */
 function tryParseYamlSettings(frontMatterText: string): readonly LabeledPart[] | null | undefined {
+  const values = parseYamlValues(frontMatterText);
+  if (!values) return values;
   try {
-    const document = parseYaml(frontMatterText, { logLevel: 'error' });
-    if (document.errors.length > 0) return undefined;
-    let aliasCount = 0;
-    visit(document, {
-      Alias() {
-        aliasCount++;
-      },
-      // As numbers, the version 1.10 and the ticket 0123 would each lose a zero.
-      Scalar(_key, node) {
-        if (node.value !== null && JSON.stringify(node.value) !== node.source) node.value = node.source;
-      },
-    });
-    if (aliasCount > MAX_ALIASES) return undefined;
-    const values: unknown = document.toJS();
-    if (typeof values !== 'object' || values === null || Array.isArray(values)) return null;
-    return Object.entries(values as Readonly<Record<string, unknown>>)
+    return Object.entries(values)
       .filter(([, value]) => value !== null && value !== '')
       .map(([name, value]) => ({ name, text: formatValue(value) }));
   } catch {
-    return undefined;
+    return undefined; // Its aliases form a cycle.
   }
 }
 
@@ -103,7 +78,7 @@ function protectLine(line: string): string {
 }
 
 function readSettings(frontMatterText: string, isToml: boolean): readonly LabeledPart[] | null {
-  if (estimateDepth(frontMatterText) > MAX_DEPTH)
+  if (isTooDeep(frontMatterText))
     throw new HubError('bad_data', 'The front matter is nested too deeply or has too many brackets. Simplify it.');
   const quotedText = frontMatterText.split('\n').map(quoteValue).join('\n');
   for (const text of isToml ? [quotedText] : [frontMatterText, quotedText]) {

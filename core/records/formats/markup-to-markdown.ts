@@ -2,11 +2,11 @@
 
 import { convertAsciiDoc } from './asciidoc';
 import type { ConvertedText } from './markdown-writer';
-import { convertRst } from './rst';
+import { convertRst, type RstOptions } from './rst';
 
 /** @throws HubError if the text is malformed or exceeds a limit */
-export function convertToMarkdown(fileName: string, text: string): ConvertedText {
-  const convert = /\.(?:adoc|asciidoc|asc)$/i.test(fileName)
+export function convertToMarkdown(fileName: string, text: string, options: RstOptions = {}): ConvertedText {
+  const convert: typeof convertRst | undefined = /\.(?:adoc|asciidoc|asc)$/i.test(fileName)
     ? convertAsciiDoc
     : /\.re?st$/i.test(fileName)
       ? convertRst
@@ -14,7 +14,7 @@ export function convertToMarkdown(fileName: string, text: string): ConvertedText
   if (convert !== undefined) {
     // Static site generators put front matter above any markup.
     const [frontMatter = ''] = /^---\n(?=[\w-]+:)[^]*?\n---\n/.exec(text) ?? [];
-    const { markdown, skippedTexts } = convert(text.slice(frontMatter.length));
+    const { markdown, skippedTexts } = convert(text.slice(frontMatter.length), options);
     return { markdown: frontMatter + markdown, skippedTexts };
   }
   // Turn MDX imports into comments, so that they are skipped and reported to the user.

@@ -23,6 +23,7 @@ import {
 } from './markdown-writer';
 import { isDefinition, RstInline, SECTION_RULE } from './rst-inline';
 import { readRstTable } from './rst-tables';
+import { writeToctree } from './toctree';
 
 type Lines = readonly string[];
 /** A block as Markdown, and the index of the line after it. */
@@ -98,6 +99,11 @@ function splitDirective(lines: Lines) {
   return { argumentLines: lines.slice(0, optionsStart), options, content: dedent(lines.slice(end)) };
 }
 
+export interface RstOptions {
+  /** Whether a `toctree` becomes a list of links. A record's text is stored, so records go without. */
+  readonly showsContents?: boolean;
+}
+
 class RstConverter {
   readonly comments: string[] = [];
   readonly settings: string[] = [];
@@ -107,7 +113,10 @@ class RstConverter {
   private titleCount = 0;
   private depth = 0;
 
-  constructor(lines: Lines) {
+  constructor(
+    lines: Lines,
+    private readonly options: RstOptions,
+  ) {
     this.inline = new RstInline(lines);
   }
 
@@ -279,6 +288,7 @@ class RstConverter {
       return writeCode(skipBlankLines([...argumentLines, ...content]), name.replace('parsed-literal', ''));
     if (ADMONITION.test(name)) return writeAdmonition(name.replace('seealso', 'see also'), convertAll());
     if (VERSION_NOTE.test(name)) return writeAdmonition(name.replace(/^version-?(.*)/, '$1 in version'), convertAll());
+    if (name === 'toctree' && this.options.showsContents === true && !options.has('hidden')) return writeToctree(lines);
     const isForHtml = /(?<!not )\bhtml|^not (?!html)/.test(argument) && !/\band (?!not |html)/.test(argument);
     const isForOtherOutput = (name === 'raw' || name === 'only') && !isForHtml;
     if (SETTING_DIRECTIVE.test(name) || isForOtherOutput) {
@@ -342,9 +352,9 @@ const expandTabs = (line: string): string =>
   line.split('\t').reduce((text, part) => text + ' '.repeat(TAB_WIDTH - (text.length % TAB_WIDTH)) + part);
 
 /** @throws HubError if the text exceeds a limit or has an invalid table */
-export function convertRst(text: string): ConvertedText {
+export function convertRst(text: string, options: RstOptions = {}): ConvertedText {
   const lines = text.split('\n').map((line) => expandTabs(line.trimEnd()));
-  const converter = new RstConverter(lines);
+  const converter = new RstConverter(lines, options);
   const markdown = converter.convert(lines);
   const skippedTexts = [
     ...toSkippedText('comments', converter.comments),

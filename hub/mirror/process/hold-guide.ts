@@ -1,7 +1,7 @@
 /** Applies the operator's holds and releases to what `findHolds` finds in a guide. */
 
 import { type Guide, toSearchableText } from '../../../core/guides/guide';
-import { parseGuide } from '../../../core/guides/parse-guide';
+import { parseGuide, type Reading } from '../../../core/guides/parse-guide';
 import { decodeSource } from '../../../core/records/formats/source-text';
 import type { GuideHold } from '../../state/guide-holds';
 import { describeFindings } from '../../withholding/describe-findings';
@@ -13,8 +13,10 @@ import {
   toPathReleaseKey,
   toReleaseKey,
 } from '../../withholding/guide-releases';
+import { toCheckedText } from '../../withholding/guide-text';
 import { addReleaseAdvice } from '../../withholding/release-command';
 import { type HeldGuide, WITHHELD } from '../messages';
+import { READING_0_9, READING_0_10 } from './former-readings';
 import type { PassFacts } from './guide-sources';
 import type { KeptLineTracker } from './kept-line-tracker';
 import { tryRead } from './tip-files';
@@ -28,15 +30,27 @@ export interface ChangedGuide {
 
 const getText = (guide: Guide): string => toSearchableText(guide).content;
 
+const tryParse = (path: string, bytes: Buffer, reading?: Reading): Guide | undefined =>
+  tryRead(
+    () => parseGuide(path, bytes, reading),
+    () => undefined,
+  );
+
 /** A page without a heading gets its title from its name, so a renamed one is also read under the redacted name. */
 function isUncleaned({ guide, bytes, redactions }: ChangedGuide, { withheld }: PassFacts): boolean {
-  const readAs = (path: string): Guide | undefined =>
-    tryRead(
-      () => (path === guide.path ? guide : parseGuide(path, bytes)),
-      () => undefined,
-    );
   const paths = redactions.length === 0 ? [] : [...new Set([guide.path, ...redactions.map(({ path }) => path)])];
-  return paths.flatMap((path) => readAs(path) ?? []).some((page) => withheld.erased.has(`page ${getText(page)}`));
+  const pages = paths.flatMap((path) => [tryParse(path, bytes), tryParse(path, bytes, READING_0_10)]);
+  return pages.some((page) => page !== undefined && withheld.erased.has(`page ${getText(page)}`));
+}
+
+/** A hub may have hashed a line as 0.10.0 read it, so a withheld line counts in either reading. */
+function listFindings({ guide, bytes }: ChangedGuide, { withheld }: PassFacts): readonly Finding[] {
+  const find = (text: string) => findHolds({ kind: 'guide', text, readFile: () => decodeSource(bytes) }, withheld);
+  const findings = find(toCheckedText(guide));
+  const former = withheld.isEmpty ? undefined : tryParse(guide.path, bytes, READING_0_10);
+  if (former === undefined || getText(former) === getText(guide)) return findings;
+  const found = new Set(findings.map(({ text }) => text));
+  return [...findings, ...find(getText(former)).filter(({ cause, text }) => cause !== 'secret' && !found.has(text))];
 }
 
 /** Version 0.9.0 had one key for all of a guide's erased lines, and one for its whole text if that had a secret. */
@@ -46,7 +60,7 @@ function createFormerReleaseTest(
   allowed: ReadonlySet<string>,
 ): (finding: Finding) => boolean {
   if (allowed.size === 0 || findings.length === 0 || redactions.length > 0) return () => false;
-  const former = parseGuide(path, bytes, true);
+  const former = parseGuide(path, bytes, READING_0_9);
   const formerText = former === undefined ? '' : getText(former);
   const lines = findings.filter(({ cause }) => cause !== 'secret').map(({ text }) => text);
   const hasLineRelease = allowed.has(toReleaseKey(path, lines.join('\n')));
@@ -61,13 +75,13 @@ function createFormerReleaseTest(
  * @returns undefined in that case
  */
 export function findGuideHold(changed: ChangedGuide, facts: PassFacts, kept: KeptLineTracker): HeldGuide | undefined {
-  const { guide, bytes, redactions } = changed;
-  const { request, withheld } = facts;
+  const { guide, redactions } = changed;
+  const { request } = facts;
   const file = guide.path;
-  const text = getText(guide);
+  const text = toCheckedText(guide);
   if (isUncleaned(changed, facts))
     return { file, reason: WITHHELD, message: 'It was redacted. Once it is cleaned, an operator can release it.' };
-  const findings = findHolds({ kind: 'guide', text, readFile: () => decodeSource(bytes) }, withheld);
+  const findings = listFindings(changed, facts);
   const allowed = new Set(request.allowed);
   const toKey = (finding: Finding): string => toFindingKey(file, redactions, finding);
   const closed = redactions.filter((hold) => !isReleasedHold(hold, request.allowed));

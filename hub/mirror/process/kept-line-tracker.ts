@@ -1,12 +1,13 @@
 /** Follows the kept lines through a pass. See `kept-lines.ts`. */
 
 import { hasCommittedPath } from '../../../core/git/committed-files';
-import { type Guide, toSearchableText } from '../../../core/guides/guide';
+import type { Guide } from '../../../core/guides/guide';
 import { sha256Hex } from '../../../core/machine/files/sha256';
 import { decodeGuide, readGuideFile } from '../../guides/guide-file';
 import type { GuideHold } from '../../state/guide-holds';
 import { listComparableLines } from '../../withholding/comparable-lines';
 import { toFindingKey } from '../../withholding/guide-releases';
+import { toCheckedText } from '../../withholding/guide-text';
 import { formatKeptHashes, hashKeptLine, type KeptLines, readKeptHashes } from '../../withholding/kept-lines';
 import type { GuideRequest, ProjectLog } from '../messages';
 import type { PassFacts } from './guide-sources';
@@ -110,7 +111,7 @@ export class KeptLineTracker {
     const { path } = guide;
     const isReleased = (text: string): boolean =>
       this.allowed.has(toFindingKey(path, this.holds.get(path) ?? [], { cause: 'erased', text }));
-    return listComparableLines(toSearchableText(guide).content)
+    return listComparableLines(toCheckedText(guide))
       .filter((line) => withheld.find(line, false) !== undefined && !isReleased(line))
       .map((line) => hashKeptLine(path, line));
   }

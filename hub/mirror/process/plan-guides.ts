@@ -29,7 +29,7 @@ import { findGuideFilesUrl } from './source-links';
 import { tryRead } from './tip-files';
 
 /** Increase this when the parser or the secret scanner changes, so that mirrors read their guides again. */
-const READER_VERSION = 4;
+const READER_VERSION = 5;
 
 interface GuidePlan {
   readonly guides: GuideReport;

@@ -60,6 +60,22 @@ export const mirrorPassMutants = [
     edits: [['findPinnedPaths', 'broken.length === 0', 'true']],
   },
   {
+    name: 'mirrored guides: an upgrade publishes a line that 0.10.0 read differently',
+    tests: ['test/compat/guides-with-0.10.0.test.ts'],
+    edits: [['listFindings', 'getText(former) === getText(guide)', 'true']],
+  },
+  {
+    name: "mirrored guides: a guide's owner and status aren't checked",
+    tests: ['test/compat/guides-with-0.10.0.test.ts'],
+    edits: [['toCheckedText', 'guide.facts ?? {}', '{}']],
+  },
+  {
+    name: 'mirrored guides: a draft is published because another field is invalid',
+    tests: ['test/unit/core/guides/find-guides.test.ts'],
+    grep: 'however that is written',
+    edits: [['hasUnpublishedLine', 'isMark(name, value)', 'false']],
+  },
+  {
     name: 'mirrored guides: an upgrade publishes new kinds of page',
     tests: ['test/compat/guides-with-0.9.0.test.ts'],
     edits: [['chooseGuides', '!hasFormerGuides(request.settings)', 'true']],

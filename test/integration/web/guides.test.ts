@@ -57,6 +57,7 @@ describe('guides in the web UI', () => {
     const { dir } = createRepository({
       'README.md': '# Shop\n\nSee [the workers](docs/workers#retries).',
       'docs/workers.md': `# Workers\n\n${'Wait.\n\n'.repeat(40)}## Retries\n\n${ANSWER}\n`,
+      'docs/tape.md': '---\nstatus: deprecated\nowner: <b>Ops\nstale_after: 2020-01-05\n---\n# Tapes\n\nRestore.',
       'docs/adr/0001-queue.md': formatAdr('1. Use a queue', 'Accepted', 'Each job waits.'),
       [HOSTILE_PATH]: formatHostile(`http://127.0.0.1:${port}`),
     });
@@ -92,11 +93,18 @@ describe('guides in the web UI', () => {
 
   it('opens a project with its README, and follows a link to another guide', async () => {
     const page = await open('/projects/shop');
-    await page.getByText('1 entry and 3 guides').waitFor();
+    await page.getByText('1 entry and 4 guides').waitFor();
     await page.getByRole('link', { name: 'the workers' }).click();
     await waitForTitle(page, 'Workers');
     await page.goto(new URL('/g/shop/docs/missing.md', page.url()).href);
     await page.getByText('This guide doesn’t exist').waitFor();
+  });
+
+  it('says that a guide is deprecated, who owns it and when its review was due', async () => {
+    const page = await open('/?q=tapes');
+    await page.locator('.row.past', { hasText: /deprecated guide.*owner: <b>Ops.*overdue since 2020-01-05/ }).waitFor();
+    await page.locator('article .notice', { hasText: 'This guide is deprecated' }).waitFor();
+    assert.match(await page.locator('article .facts').innerText(), /Owner: <b>Ops[^]*Review overdue since .*2020/);
   });
 
   it('runs and loads nothing for a hostile guide', async () => {

@@ -170,6 +170,44 @@ describe("a checkout's guides", () => {
     assert.equal((await search(shop, 'step')).guides.length, 9);
   });
 
+  it("shows a guide's status, owner and review date to people, programs and agents", async () => {
+    const fields = 'status: retired\nowner: Payments\nlast_reviewed_on: 2020-01-05\nreview_in: 1 year';
+    const shop = createRepository({ 'docs/tape.md': `---\n${fields}\n---\n# Tapes\n\nRestore from tape.\n` });
+    const facts = {
+      status: 'retired',
+      deprecated: true,
+      owner: 'Payments',
+      last_reviewed: '2020-01-05',
+      review_due: '2021-01-05',
+      review_overdue: true,
+    };
+    const { guide } = await shop.json<{ guide: object }>('show', 'docs/tape.md');
+    for (const json of [guide, (await search(shop, 'tape')).guides[0]]) assert.deepEqual(json, { ...json, ...facts });
+    const agent = await startAgent({ dir: shop.cwd, env: shop.env });
+    const commands = [
+      ['search', 'tape'],
+      ['show', 'docs/tape.md'],
+    ];
+    const options = { cwd: shop.cwd, env: { ...shop.env, NO_COLOR: '1', PAGER: 'cat', COLUMNS: '200' } };
+    const texts = await Promise.all([
+      ...commands.map((args) => shop.print(...args)),
+      ...(hasTerminal ? commands : []).map(async (args) => succeeded(await onTerminal(args, options)).stdout),
+      agent.call('search_team_knowledge', { query: 'tape' }),
+      agent.call('get_team_entries', { ids: ['docs/tape.md'] }),
+    ]).finally(() => agent.close());
+    for (const text of texts)
+      assert.match(text, /deprecated[^]*retired[^]*Payments[^]*2020-01-05[^]*overdue since 2021-01-05/);
+  });
+
+  it('opens every path that a search prints', async () => {
+    const paths = ['docs/c#/style.md', 'docs/C#-tests.md', 'docs/issue#12.md', 'docs/a b%20&.md', 'docs/zero\u200B.md'];
+    const shop = createRepository(Object.fromEntries(paths.map((file) => [file, '# Style\n\n## Use\n\nRecords.\n'])));
+    const places = (await shop.print('search', 'records', '--limit=9')).match(/docs\/.*:\d+$/gm) ?? [];
+    const show = async (place: string) => (await shop.json<{ guide: { path: string } }>('show', place)).guide.path;
+    assert.deepEqual((await Promise.all(places.map(show))).sort(), paths.toSorted());
+    for (const suffix of ['', '#use', '#L5']) assert.equal(await show(`docs/c#/style.md${suffix}`), paths[0]);
+  });
+
   it("doesn't put a guide first for a short title alone", async () => {
     const shop = createRepository({ ...ADR, 'docs/a.md': `# Queue\n\n${'Unrelated words. '.repeat(200)}` });
     assert.equal((await search(shop, 'queue')).guides[0]?.position, 2);

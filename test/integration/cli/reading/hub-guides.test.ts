@@ -78,6 +78,16 @@ story("other projects' guides, on a hub on another machine", () => {
     assert.match(stderr, /^ctx: No guide has this path(?!.*ctx list).*\n$/);
   });
 
+  it('says that a guide is deprecated, and who owns it', async () => {
+    writeFiles(shop.maintainer, {
+      'docs/c#/tape.md': '---\nstatus: deprecated\nowner: Ops\n---\nRestore from tape.\n',
+    });
+    shop.push();
+    succeeded(await hubCommand(hub.dataDir, 'mirror', '--now'));
+    assert.match(await web.print('search', 'tape'), /shop\/docs\/c#\/tape\.md:5\n {4}\(deprecated · owner: Ops\)/);
+    assert.match(await web.print('show', 'shop/docs/c#/tape.md:5'), /is deprecated[^]*owner: Ops/);
+  });
+
   it("needs a separate yes for an agent's queries", async () => {
     assert.doesNotMatch(await ask(), /quarantine/);
     assert.match(await agent.refusal('get_team_entries', { ids: [NAME] }), /Only the user may allow/);

@@ -5,7 +5,9 @@ import fc from 'fast-check';
 import { formatFullGuide } from '../../../../core/agent/guide-results';
 import { HubError } from '../../../../core/base/errors';
 import { toGuideView } from '../../../../core/guides/guide';
+import { describeFacts, withOverdue } from '../../../../core/guides/guide-facts';
 import { parseGuide } from '../../../../core/guides/parse-guide';
+import type { GuideFacts } from '../../../../core/protocol/guide-search';
 import { findGuidePassage } from '../../../../core/search/guide-passage';
 import { parseQuery, searchInMemory } from '../../../../core/search/search';
 import { scaled } from '../../../support/scale';
@@ -87,6 +89,17 @@ describe('reading a guide', () => {
       ['---\ntitle: ~\n---\n# Shop', 'Shop'],
       ['---\ntitle: ""\n---\n# Shop', 'Shop'],
       ['---\ntitle: >-\n  Shop\n  api\n---\nText.', 'Shop api'],
+      ['---\ntitle:\n  Shop\n  api\n---\nText.', 'Shop api'],
+      ['---\nname: &name "Caf\\u00e9"\ntitle: *name\n---\nText.', 'Café'],
+      ['+++\ntitle  = ' + '"'.repeat(3) + '\nShop' + '"'.repeat(3) + '\n+++\nText.', 'Shop'],
+      ['---\ntitle: Fix #31 first\n---\nText.', 'Fix #31 first'],
+      ['---\ntitle: 1.10\n---\nText.', '1.10'],
+      ['---\ntitle: Shop: api\n---\nText.', 'Shop: api'],
+      ['# Return `{:error, reason}` or {:ok} {: .wide #top}', 'Return {:error, reason} or {:ok}'],
+      ['# Use `{{ page.name }}`, `<%= a %>` and `m[i][j]` { #use }', 'Use {{ page.name }}, <%= a %> and m[i][j]'],
+      ['# Blocks such as {#if} and {{ .Values }}', 'Blocks such as {#if} and {{ .Values }}'],
+      ['# Shop {{< badge >}}', 'Shop'],
+      ['# {{ title }}\n\nText.', 'Load tests'],
     ];
     for (const [text = '', title] of rows) assert.equal(parse('load_tests/README.md', text).title, title, text);
   });
@@ -97,6 +110,8 @@ describe('reading a guide', () => {
       '---\nDescription: >-\n  If it is\n  stolen\nweight: 2\ntags:\n- laptop\n- it\n---',
       "---\ndescription: 'If it\n  is stolen'\ntags: laptop, it\n---",
       '+++\ndescription = "If it is stolen"\ntags = [\n  "laptop",\n  "it",\n]\n+++',
+      '---\ndescription:\n  If it is\n  stolen\ntags:\n  [laptop,\n   it]\n---',
+      '---\n{ description: If it is stolen, tags: [laptop, it] }\n---',
       '{ "description": "If it is stolen", "tags": ["laptop", "it"] }',
     ]) {
       const { document } = parse('a.md', `${frontMatter}\n# Equipment\n\nCall us.`);
@@ -119,6 +134,11 @@ describe('reading a guide', () => {
       '{::comment}\nInitech\n{:/comment}',
       '%%\nInitech\n%%',
       '% Initech',
+      '% Initech\n% of Initech',
+      '%%Initech%%',
+      '%%time to leave Initech%%',
+      '%%TODO: Initech\n\nInitech %%',
+      '%% Initech runs %%time\n\nInitech %%',
     ]) {
       assert.match(parse('a.md', `Before.\n\n${comment}\n\nAfter.`).document, /^Before\.\s+After\.$/, comment);
       const code = `\`\`\`\n${comment}\n\`\`\``;
@@ -126,6 +146,130 @@ describe('reading a guide', () => {
     }
     for (const text of ['## Setup {#setup}\n\n## Run {#run}', 'Use {{</* note */>}}.', 'From 5%% to 9%%.'])
       assert.equal(parse('a.md', text).document, text);
+  });
+
+  it('keeps the prose that only looks like a comment', () => {
+    for (const text of [
+      'Start with %%time here. Never in production.\n\n## Output\n\nUse %%capture there.',
+      'Use %%custom (or %%other).',
+      'Run for %%i in (*.log) do echo %%i now.',
+      'Start with %%time here.\n\nThe markers are `%%`, and print 100%% of it.',
+      'The disk is at 90\n% and still growing.',
+      '- The disk is at 90\n% and still growing.',
+      '<pre>\n% make\n\n% make install\n</pre>',
+      '% used | Action\n--- | ---\n90 | Page us',
+    ])
+      assert.equal(parse('a.md', text).document, text);
+    for (const [text = '', kept] of [
+      ['Use %%time here.\n\nKeep. %% Initech %%', 'Use %%time here.\n\nKeep.'],
+      ['Use %%mine here. %% Initech %% And %%Initech%%this.', 'Use %%mine here.  And this.'],
+      ['Text.\n\n## Run\n% Initech\n(run)=\n% Initech', 'Text.\n\n## Run\n\n(run)='],
+    ])
+      assert.equal(parse('a.md', text).document, kept);
+  });
+
+  it("keeps the sentence that a helper prints, but none of Ruby's code", () => {
+    const warning = "> [!WARNING]\n> Don't erase it.";
+    for (const [code, printed] of [
+      [`warning_text('Don\\'t erase it.')`, warning],
+      [`warning_text "Don't " +\n  'erase it.' # Initech`, warning],
+      [`warning_text(%q(Don't erase it.).html_safe)`, warning],
+      [`warning_text(<<~TEXT)\n  Don't\n  erase it.\nTEXT\n`, warning],
+      [`govuk_warning_text(text: "Don't erase it.", classes: 'Initech')`, warning],
+      [`partial 'partials/warning', locals: { text: "Don't erase it." }`, warning],
+      [`inset_text("Ask #{initech.name} first.")`, '> [!NOTE]\n> Ask … first.'],
+      [`link_to("Ada's page", '/ada.html', class: 'Initech')`, "[Ada's page](/ada.html)"],
+      [`link_to 'The rota', initech_url`, 'The rota'],
+      [`image_tag '/flow.svg', { :alt => 'The flow' }`, '![The flow](/flow.svg)'],
+      [`content_tag :p, 'Ask first.'`, 'Ask first.'],
+      [`"Ask first."`, 'Ask first.'],
+      [`warning_text(initech.warning)`, ''],
+      [`warning_text("Don't erase it.") if initech?`, warning],
+      [`warning_text('Initech') if false`, ''],
+      [`fetch_report('Initech is for sale.')`, ''],
+      [`partial 'partials/initech', locals: { text: 'Initech' }`, ''],
+    ]) {
+      const { document } = parse('a.html.md.erb', `Before.\n\n<%= ${code} -%>\nAfter.`);
+      assert.equal(
+        document.replaceAll(/\n\n+/g, '\n'),
+        ['Before.', printed, 'After.'].filter(Boolean).join('\n'),
+        code,
+      );
+    }
+    for (const [text = '', document] of [
+      [`1. Stop.\n\n   <%= warning_text('Wait.') %>`, '1. Stop.\n\n   > [!WARNING]\n   > Wait.'],
+      [`| Stop | <%= warning_text('Wait.') %> |`, '| Stop | **Warning**: Wait. |'],
+      [`A.<%# warning_text('Initech') %>\n<!--\n<%= warning_text('Initech') %>\n-->`, 'A.'],
+      ['---\ntitle: Ledger\n---\nThis is <%= current_page.data.title %>.', 'This is Ledger.'],
+    ])
+      assert.equal(parse('a.html.md.erb', text).document, document);
+  });
+
+  it("lists a toctree's pages as links", () => {
+    const lines = [':maxdepth: 1', ':caption: Shifts', '', 'failover', 'Our backups <ops/backups.md>', 'self', 'old/*'];
+    const list = '**Shifts**\n\n- [failover](failover)\n- [Our backups](ops/backups.md)\n- `old/*`';
+    assert.equal(parse('a.rst', `Read:\n\n.. toctree::\n   ${lines.join('\n   ')}`).document, `Read:\n\n${list}`);
+    for (const fence of ['```', ':::'])
+      assert.equal(parse('a.md', `${fence}{toctree}\n${lines.join('\n')}\n${fence}`).document, list);
+    const example = '````md\n```{toctree}\nfailover\n```\n````';
+    assert.equal(parse('a.md', example).document, example);
+    assert.equal(parse('a.rst', 'Read.\n\n.. toctree::\n   :hidden:\n\n   failover').document, 'Read.');
+  });
+
+  it('finds the status, the owner and the review dates', () => {
+    const rows: readonly (readonly [string, GuideFacts | undefined])[] = [
+      ['status: Deprecated', { status: 'Deprecated', deprecated: true }],
+      ['status: superseded by new.md # Initech', { status: 'superseded by new.md', deprecated: true }],
+      ['status: stable\ndeprecated: false\nsuperseded_by: N/A', { status: 'stable' }],
+      ['status: Closed', { status: 'Closed' }],
+      ['deprecated:\n  since: 2.1', { deprecated: true }],
+      ['deprecated: true\nowners: [Ada, Bob]', { deprecated: true, owner: 'Ada, Bob' }],
+      ['owner:\n  team: Payments\nstale_after: 2026-03-01T00:00:00Z', { owner: 'Payments', review_due: '2026-03-01' }],
+      [
+        'owner_slack: "#pay"\nlast_reviewed_on: 2025-08-31\nreview_in: 6 months',
+        { owner: '#pay', last_reviewed: '2025-08-31', review_due: '2026-02-28' },
+      ],
+      [
+        'lastReviewed: March 3, 2025\nreview_date: 2026-01-05',
+        { last_reviewed: '2025-03-03', review_date: '2026-01-05' },
+      ],
+      [`last_reviewed: 05/02/2025\nreview_by: yyyy-mm-dd\nowner: ${'a'.repeat(201)}`, undefined],
+    ];
+    for (const [fields, facts] of rows)
+      assert.deepEqual(parse('a.md', `---\n${fields}\n---\nText.`).facts, facts, fields);
+    const { facts } = parse('a.md', '+++\n[params]\nowner = "Ada"\nreview_by = 2026-01-05\n+++\nText.');
+    assert.deepEqual(facts, { owner: 'Ada', review_due: '2026-01-05' });
+    const describeOn = (day: string) => describeFacts(withOverdue({ facts }, new Date(day)).facts).at(-1);
+    assert.equal(describeOn('2026-01-05'), 'review due 2026-01-05');
+    assert.equal(describeOn('2026-01-06'), 'review overdue since 2026-01-05');
+  });
+
+  it('ranks a deprecated guide below a current one that fits a little less', () => {
+    const listFound = (status: string): string[] => {
+      const guides = [parse('a.md', `---\nstatus: ${status}\n---\n${ANSWER}`), parse('b.md', `${ANSWER} Ask us.`)];
+      return searchInMemory(parseQuery('failed job'), guides).map(({ entry }) => entry.path);
+    };
+    assert.deepEqual(listFound('stable'), ['a.md', 'b.md']);
+    assert.deepEqual(listFound('deprecated'), ['b.md', 'a.md']);
+  });
+
+  it('reads the title despite hostile front matter', () => {
+    const levels = Array.from(
+      { length: 9 },
+      (_, level) => `a${level + 1}: &a${level + 1} [${`*a${level},`.repeat(9)}]`,
+    );
+    for (const fields of [
+      `a0: &a0 x\n${levels.join('\n')}\ntags: *a9`,
+      'tags: &a [*a]\nowner: &b { name: *b, <<: *b }',
+      `a: ${'['.repeat(20_000)}`,
+      `a:\n${'- '.repeat(10_000)}x`,
+      `a: &a x\n${'b: *a\n'.repeat(50_000)}`,
+      '__proto__: { title: No }',
+    ]) {
+      const guide = parse('a.md', `---\ntitle: Shop\n${fields}\n---\nText.`);
+      assert.deepEqual([guide.title, guide.document.length < 100], ['Shop', true]);
+    }
+    assert.equal(parse('a.md', `+++\ntitle = "Shop"\na = ${'['.repeat(20_000)}\n+++\nText.`).title, 'Shop');
   });
 
   it('reads a Middleman page without its code', () => {
@@ -184,6 +328,15 @@ describe('reading a guide', () => {
       '{# ',
       '#}',
       '%%',
+      '% ',
+      '+++',
+      'owner: ',
+      '&a ',
+      '*a',
+      '<%= warning_text(',
+      '`',
+      '{toctree}',
+      'toctree',
       '{',
       '"',
       '| ',
@@ -210,6 +363,7 @@ describe('reading a guide', () => {
           throw error;
         }
         assert.match(parse(path, text).title, /^.+$/);
+        assert.ok(!parse(path, text).content.includes('\0'));
         const { line } = findPassage(path, text, 'job');
         assert.ok(line >= 1 && line <= text.split('\n').length, `line ${line}`);
       },

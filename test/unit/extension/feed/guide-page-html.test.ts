@@ -25,6 +25,14 @@ describe("a guide's page", () => {
   for (const [name, document, line, expected] of cases)
     it(`marks ${name}`, async () => assert.match(await render(document, line), expected));
 
+  it('says that a guide is deprecated, and names its owner as text', async () => {
+    const facts = { deprecated: true, owner: '[Ops](command:x)', last_reviewed: '2020-01-05' } as const;
+    const guide = toGuideView({ path: 'a.md', title: 'Jobs', document: 'Text.', lineMap: [], facts }, 'shop');
+    const html = await renderPageHtml(layOutGuide(guide, {}), NO_LINKS, () => Promise.resolve(undefined));
+    assert.match(html, /owner: \[Ops\]\(command:x\) · reviewed .*2020/);
+    assert.match(html, /This guide is deprecated/);
+  });
+
   it('keeps a hostile title, project, path and text inert', async () => {
     const hostile = '<script>1</script> <img src=x onerror=1> [a](command:x) ![b](x.png)';
     const html = await render(hostile, 1, hostile);

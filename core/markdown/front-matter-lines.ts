@@ -1,7 +1,10 @@
-/** Reads the few front matter fields that matter for a guide. The rest is for site generators, and is often invalid. No I/O. */
+/**
+ * Reads front matter line by line, for text that the parsers reject. Version 0.10.0 read every page like this, and hubs
+ * store hashes of what it read, so the result must not change. No I/O.
+ */
 
 import { tryParseJson } from '../base/try-parse-json';
-import { LEADING_COMMENTS, splitFrontMatter } from '../markdown/front-matter';
+import { LEADING_COMMENTS, splitFrontMatter } from './front-matter';
 
 export interface PageParts {
   /** The top-level fields, by their names in lowercase. A list's items are separated by commas. */
@@ -11,7 +14,7 @@ export interface PageParts {
 
 const FIELD = /^["']?([\w-]+)["']? ?[:=：](.*)$/;
 const QUOTED = /^(?:"(.*?)(?<!\\)"|'(.*?)'(?= |$))/;
-const MAX_VALUE_LENGTH = 2_000;
+export const MAX_VALUE_LENGTH = 2_000;
 
 function readScalar(text: string): string {
   const [, double, single] = QUOTED.exec(text) ?? [];
@@ -62,7 +65,7 @@ function splitJsonFields(text: string): PageParts | undefined {
 }
 
 /** @param text with LF line ends */
-export function splitPage(text: string): PageParts {
+export function splitPageByLines(text: string): PageParts {
   const [comments = ''] = LEADING_COMMENTS.exec(text) ?? [];
   const rest = text.slice(comments.length).trimStart();
   const parts = /^(?:---|\+\+\+)/.test(rest) ? splitFrontMatter(rest) : undefined;

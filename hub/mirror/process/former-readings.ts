@@ -1,0 +1,48 @@
+/** How released versions read a guide. Hubs store hashes of those texts, so these readings must not change. No I/O. */
+
+import { isTemplatedPage } from '../../../core/guides/page-names';
+import { MAX_TITLE_LENGTH } from '../../../core/guides/page-title';
+import type { Reading } from '../../../core/guides/parse-guide';
+import { removeErb, removeSiteComments } from '../../../core/guides/site-code';
+import { removeDocumentComments } from '../../../core/markdown/comments';
+import { splitPageByLines } from '../../../core/markdown/front-matter-lines';
+import { convertToMarkdown } from '../../../core/records/formats/markup-to-markdown';
+import { toPlainText } from '../../../core/records/plain-text';
+
+const LINK_HELPER = /^=\s*link_to[ (]\s*(["'])([^"'\n]*)\1,\s*(["'])([^"'\s]*)\3/;
+
+function printLink(code: string): string {
+  const [, , label, , url] = LINK_HELPER.exec(code) ?? [];
+  return label === undefined ? '' : `[${label}](${url})`;
+}
+
+function toMarkdownWithSiteComments(path: string, text: string): string {
+  const isMdx = /\.mdx$/i.test(path);
+  const markup = isTemplatedPage(path) ? removeErb(text, printLink) : text;
+  return removeDocumentComments(isMdx ? markup : convertToMarkdown(path, markup).markdown, isMdx);
+}
+
+const toTitle = (markdown: string): string =>
+  toPlainText(markdown.slice(0, 10 * MAX_TITLE_LENGTH).replaceAll(/!\[[^[\]]*\](?:\([^()]*\)|\[[^[\]]*\])/g, ''))
+    .replaceAll(/\[\](?:\([^()]*\)|\[[^[\]]*\])|\{ ?[#:][^{}]*\}|<%[^%]*%>|\{\{[^{}]*\}\}|`/g, '')
+    .trim()
+    .replace(/ [·|–—-]$/, '')
+    .slice(0, MAX_TITLE_LENGTH)
+    .toWellFormed();
+
+export const READING_0_10: Reading = {
+  toMarkdown: (path, text) => removeSiteComments(toMarkdownWithSiteComments(path, text)),
+  splitPage: splitPageByLines,
+  toTitle,
+  readFacts: () => undefined,
+};
+
+/** Of the front matter, 0.9.0 read only the title. */
+export const READING_0_9: Reading = {
+  ...READING_0_10,
+  toMarkdown: toMarkdownWithSiteComments,
+  splitPage(markdown) {
+    const { fields, body } = splitPageByLines(markdown);
+    return { fields: new Map([...fields].filter(([name]) => name === 'title')), body };
+  },
+};

@@ -1,0 +1,10 @@
+/** The text of a guide that the check for secrets and withheld lines sees. No I/O. */
+
+import { type Guide, toSearchableText } from '../../core/guides/guide';
+
+/** Includes the status and the owners, which readers get beside the document. An erased line may have had a label. */
+export function toCheckedText(guide: Guide): string {
+  const { status, owner } = guide.facts ?? {};
+  const owners = owner === undefined ? [] : [owner, ...owner.split(', '), `Owner: ${owner}`];
+  return [toSearchableText(guide).content, ...new Set([status ?? [], owners].flat())].join('\n\n');
+}
