@@ -96,7 +96,8 @@ export interface SectionReference {
   readonly heading: string;
 }
 
-const FILE_AND_HEADING = /^(.+?\.(?:mdx?|markdown|adoc|asciidoc|rst|html|erb)(?::\d{1,9})?)#{1,6} ?([^ #].*)$/i;
+const FILE_AND_HEADING =
+  /^(.+?\.(?:md[xc]?|markdown|mdown|mkd|adoc|asciidoc|asc|re?st|html|erb)(?::\d{1,9})?)#{1,6} ?([^ #].*)$/i;
 /** In `shop#12`, the number is an entry's. */
 const NAME_AND_HEADING = /^(.*[\w)])#(?! ?\d+\)?$)(.+)$/;
 
@@ -108,6 +109,7 @@ export function parseSectionReference(text: string): SectionReference | undefine
 
 /** Splits an ID such as `docs/jobs.md:41` or `docs/jobs.md#retries`. */
 export function parseGuideId(id: string): PagePlace & { readonly name: string } {
-  const { page = id, heading } = (/#L\d+(?:-L?\d+)?$/.test(id) ? undefined : parseSectionReference(id)) ?? {};
+  // A heading follows a file's extension, so any earlier `#` is part of the path, as in `docs/c#/style.md`.
+  const [, page = id, heading] = (/#L\d+(?:-L?\d+)?$/.test(id) ? undefined : FILE_AND_HEADING.exec(id.trim())) ?? [];
   return { ...parseGuideReference(page), heading };
 }
