@@ -21,8 +21,16 @@ export interface ElementToken {
 }
 
 const EMPTY_ELEMENT = /^(?:br|hr|img|source|col|wbr)$/;
-/** These need no end tag. */
-const OPEN_ELEMENT = /^(?:li|p|t[dhr]|d[dt])$/;
+/** These need no end tag, because the start of each ends the elements that its pattern matches. */
+const ENDED_ELEMENTS = new Map([
+  ['p', /^p$/],
+  ['li', /^(?:li|p)$/],
+  ['dd', /^d[dt]$/],
+  ['dt', /^d[dt]$/],
+  ['td', /^t[dh]$/],
+  ['th', /^t[dh]$/],
+  ['tr', /^t[dhr]$/],
+]);
 const ELEMENTS = new Set(
   `a abbr article aside b big blockquote br button caption center cite code col colgroup dd del details dfn div dl dt em figcaption figure
   font h1 h2 h3 h4 h5 h6 hr i iframe img ins kbd li mark ol p picture pre q s samp section small source span strike strong sub
@@ -104,7 +112,7 @@ class ElementNester {
   private isPlaceholder(name: string, attributeText: string, isInSentence: boolean): boolean {
     if (this.closedNames.has(name) || /=|\/$/.test(attributeText)) return false;
     if (!ELEMENTS.has(name)) return true;
-    return isInSentence && !OPEN_ELEMENT.test(name) && !/^(?:w?br|hr)$/.test(name);
+    return isInSentence && !ENDED_ELEMENTS.has(name) && !/^(?:w?br|hr)$/.test(name);
   }
 
   private addText(text: string): void {
@@ -113,7 +121,7 @@ class ElementNester {
 
   private addStartTag(raw: string, name: string, attributeText: string): void {
     const { openElements } = this;
-    if (OPEN_ELEMENT.test(name) && openElements.at(-1)?.name === name) openElements.pop();
+    while (ENDED_ELEMENTS.get(name)?.test(openElements.at(-1)?.name ?? '') === true) openElements.pop();
     const attributes = parseAttributes(name, attributeText);
     if (attributes === undefined || openElements.length >= MAX_MARKDOWN_DEPTH) {
       this.shownNames.add(name);

@@ -4,7 +4,14 @@ import type { GuideView } from '../guides/guide';
 import { toFileLine } from '../guides/line-map';
 import { measureCoverage } from './heading-fit';
 import { readBestPart } from './page-parts';
-import { buildPassage, findBestMatch, getMatchLength, getSourceLength, type Passage, type SectionFactors } from './passage';
+import {
+  buildPassage,
+  findBestMatch,
+  getMatchLength,
+  getSourceLength,
+  type Passage,
+  type SectionFactors,
+} from './passage';
 import type { Hit } from './rank';
 
 export interface GuidePassage extends Passage {

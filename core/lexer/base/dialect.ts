@@ -19,7 +19,7 @@ export interface Dialect {
 }
 
 /** Finding a block's end may read the rest of the page in vain. After this many characters, blocks stay as written. */
-const MAX_LOOKAHEAD = 10_000_000;
+const MAX_LOOKAHEAD = 4_000_000;
 /** `marked` asks for the next `$` or `{` before each piece of text. */
 const INLINE_LOOKAHEAD = 2_000;
 /** Most text has none of these, and then needs none of the slow patterns of `marked`. */
@@ -43,7 +43,9 @@ export class DialectLexer extends BoundedLexer {
     const blocks = dialects.flatMap((dialect) => dialect.blocks ?? []);
     const inlines = dialects.flatMap((dialect) => dialect.inlines ?? []);
     const readBlock: TokenizerExtensionFunction = (source, siblings) =>
-      this.readsDialects ? (applyRules(blocks, source, this, siblings) ?? this.readHtmlAbove(blocks, source)) : undefined;
+      this.readsDialects
+        ? (applyRules(blocks, source, this, siblings) ?? this.readHtmlAbove(blocks, source))
+        : undefined;
     const findInline = (source: string): number => source.slice(0, INLINE_LOOKAHEAD).search(/[${]/);
     this.options.extensions = {
       renderers: {},

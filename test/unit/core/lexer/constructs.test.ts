@@ -206,6 +206,10 @@ describe('a construct', () => {
       }
     });
 
+  it("ends a table's cell and row at the start of the next", () => {
+    assert.match(toHtml('<table><tr><th>A<td>B<tr><td>C</table>'), /<tr><th>A<\/th><td>B<\/td><\/tr><tr><td>C/);
+  });
+
   it('keeps a sentence in any of its arguments on the page', () => {
     for (const markdown of [
       '{% hint style="run this script now" %}\nA\n{% endhint %}',
