@@ -21,11 +21,11 @@ export const findFencedCode = (text: string): readonly OpaqueBlock[] =>
     ? scanBlocks(text).filter((block): block is OpaqueBlock => block.kind === 'code' && block.isFenced)
     : [];
 
-function replaceFencedCode(text: string, replace: (code: string, block: OpaqueBlock) => string): string {
+function replaceFencedCode(text: string, replace: (code: string) => string): string {
   let result = '';
   let offset = 0;
   for (const block of findFencedCode(text)) {
-    result += text.slice(offset, block.start) + replace(text.slice(block.start, block.end), block);
+    result += text.slice(offset, block.start) + replace(text.slice(block.start, block.end));
     offset = block.end;
   }
   return result + text.slice(offset);
@@ -43,9 +43,3 @@ export function blankLooseFence(text: string): string {
 }
 
 export const getTextBeforeFence = (text: string): string => text.slice(0, findFencedCode(text)[0]?.start);
-
-/** Empties the lines that open and close code blocks, and keeps the code. */
-export const removeFenceLines = (text: string): string =>
-  replaceFencedCode(text, (code, { isClosed }) =>
-    code.slice(code.search(/[\r\n]|$/), isClosed ? code.lastIndexOf('\n') + 1 : undefined),
-  );

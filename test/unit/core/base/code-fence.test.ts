@@ -1,7 +1,7 @@
 /** Everything that skips code must agree on where the code is. */
 
 import assert from 'node:assert/strict';
-import { getTextBeforeFence, removeFenceLines } from '../../../../core/base/code-fence';
+import { getTextBeforeFence } from '../../../../core/base/code-fence';
 import { lexEntry } from '../../../../core/entry/entry-tokens';
 import { findRecordPath } from '../../../../core/entry/record-source';
 import { getDeclaredStage } from '../../../../core/entry/status';
@@ -44,7 +44,7 @@ describe('fenced code', () => {
   it('does not start at a code span of three backticks', () => {
     const text = 'A title\n\n```a``` is a span\n\n**Status**: Superseded';
     assert.equal(getDeclaredStage({ content: text }), 'obsolete');
-    assert.deepEqual([getTextBeforeFence(text), removeFenceLines(text)], [text, text]);
+    assert.equal(getTextBeforeFence(text), text);
   });
 
   it("is displayed as code if it starts on a field's line", () => {

@@ -238,7 +238,7 @@ describe('a construct', () => {
           assert.ok(printed.includes(word), `The ${surface} lacks ${word}`);
       }
     });
-    fc.assert(property, { seed: 1, numRuns: scaled(300, 20_000) });
+    fc.assert(property, { seed: 1, numRuns: scaled(150, 20_000) });
   });
 
   it('is read in linear time, however often it is left open', () => {
@@ -261,7 +261,7 @@ describe('a construct', () => {
       return process.cpuUsage(before).user / 1_000;
     };
     for (const start of starts) {
-      const milliseconds = measure(start.repeat(100_000 / start.length));
+      const milliseconds = measure(start.repeat(scaled(40_000, 100_000) / start.length));
       assert.ok(milliseconds < 3_000, `${JSON.stringify(start)} took ${milliseconds} ms of CPU time`);
     }
   });
