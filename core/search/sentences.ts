@@ -104,6 +104,8 @@ class SentenceReader {
   private title = '';
   /** The number of list items around the current block. */
   private depth = 0;
+  /** A link among a list's other items is a step, and not a line in a table of contents. */
+  private isInSteps = false;
 
   constructor(private readonly isGuide: boolean) {}
 
@@ -136,6 +138,9 @@ class SentenceReader {
   private readList({ ordered, start, items }: Tokens.List, nesting: number): void {
     this.finish();
     this.depth++;
+    const wasInSteps = this.isInSteps;
+    const links = items.filter(({ tokens: [first] }) => isNavigation((first as AnyToken | undefined)?.text ?? ''));
+    this.isInSteps = links.length <= items.length / 2;
     for (const [index, { tokens, task, checked }] of items.entries()) {
       const checkbox = checked === true ? '[x] ' : '[ ] ';
       this.marker = (ordered ? `${(start === '' ? 1 : start) + index}. ` : '- ') + (task ? checkbox : '');
@@ -143,6 +148,7 @@ class SentenceReader {
     }
     this.marker = '';
     this.depth--;
+    this.isInSteps = wasInSteps;
   }
 
   private readCode(code: Tokens.Code): void {
@@ -162,7 +168,7 @@ class SentenceReader {
 
   private readParagraph(paragraph: AnyToken, nesting: number): void {
     const { text = '', tokens = [] } = paragraph;
-    if (this.isGuide && isNavigation(text)) return;
+    if (this.isGuide && !this.isInSteps && isNavigation(text)) return;
     if (/^\|.*\|/.test(text)) {
       // The excerpt of a long page may start below a table's header.
       const rows = text.split('\n').map((row) => joinCells(splitTableRow(row, true).map(lexLine)));
