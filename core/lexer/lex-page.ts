@@ -9,6 +9,7 @@ import { type Dialect, DialectLexer } from './base/dialect';
 import { toText, type VerbatimToken } from './base/tokens';
 import { attributeLists } from './dialects/attribute-lists';
 import { components } from './dialects/components';
+import { definitionLists } from './dialects/definition-lists';
 import { footnotes } from './dialects/footnotes';
 import { fenceHighlightTags, highlight } from './dialects/highlight';
 import { math } from './dialects/math';
@@ -28,6 +29,7 @@ const DIALECTS: readonly Dialect[] = [
   math,
   footnotes,
   wikiLinks,
+  definitionLists,
 ];
 
 const toVerbatim = (text: string, problem: 'long' | 'complex'): VerbatimToken => ({

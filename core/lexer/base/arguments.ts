@@ -13,14 +13,15 @@ export function parseArguments(text: string): Argument[] | undefined {
 }
 
 const LAYOUT_KEY =
-  /^(?:v?align|(?:col|row)?span|cell(?:padding|spacing)|(?:max|fig|full)?width|widths|height|scale|(?:frame)?border|id|name|open|start|scope|target|markdown|loading|decoding|(?:bg)?color|size|face|lang|dir|role|type|icon|variant|slot|(?:group|sync)(?:id|key)?|default(?:value)?|querystring|cols|columns|gutter|stagger|overflow|collapse|collapsible|expanded|appearance|line-?(?:nos|numbers)|header-rows|hidden|controls|autoplay|loop|muted|allowfullscreen|referrerpolicy|aria-hidden|data-[a-z-]{1,20})$/i;
+  /^(?:v?align|(?:col|row)?span|cell(?:padding|spacing)|(?:max|fig|full)?width|widths|height|scale|(?:frame)?border|id|name|open|start|scope|target|markdown|loading|decoding|(?:bg)?color|size|face|lang|dir|role|type|icon|variant|slot|(?:group|sync)(?:id|key)?|default(?:value)?|querystring|cols|columns|gutter|stagger|overflow|collapse|collapsible|expanded|appearance|line-?(?:nos|numbers)|header-rows|hidden|controls|autoplay|loop|muted|scrolling|allowfullscreen|referrerpolicy|aria-hidden|data-[a-z-]{1,20})$/i;
 const WORD = /^[\w#%.:-]{0,60}$/;
 const FOREIGN_ANCHOR = /^[\p{L}\d_.-]{1,30}$/u;
 const CLASS_NAMES = /^(?:[\w-]{0,60}|[\w-]{1,30} [\w-]{1,30})$/;
 const STYLE_RULE =
   /^(?:(?:text|vertical)-align|(?:max-|min-)?(?:width|height)|(?:background-)?color|background|font-(?:size|weight|style)|white-space|display|float|(?:border|margin|padding)(?:-[a-z]{3,8})?) ?: ?[\w#%.$ -]{1,20}$/;
 const PERMISSION =
-  /^(?:|accelerometer|autoplay|clipboard-write|encrypted-media|fullscreen|gyroscope|picture-in-picture|web-share)$/;
+  /^(?:|accelerometer|ambient-light-sensor|autoplay|camera|clipboard-(?:read|write)|encrypted-media|fullscreen|geolocation|gyroscope|microphone|midi|payment|picture-in-picture|usb|vr|web-share)$/;
+const SANDBOX_RULE = /^allow-(?:downloads|forms|modals|popups|presentation|same-origin|scripts)$/;
 const MAX_STYLE_RULES = 5;
 
 /** Agents read the raw text, so an argument is hidden only if it is too plain to say anything. */
@@ -28,6 +29,7 @@ export function isLayout([key, value]: Argument): boolean {
   if (key === 'rel') return /^(?:no(?:opener|referrer|follow) ?){1,3}$/.test(value);
   if (key === 'media') return /^\(prefers-color-scheme: ?(?:dark|light)\)$/.test(value);
   if (key === 'allow') return value.split(/; ?/).every((name) => PERMISSION.test(name));
+  if (key === 'sandbox') return value.split(' ').every((rule) => SANDBOX_RULE.test(rule));
   if (key === 'srcset') return /^[\w./:%-]{1,100}$/.test(value);
   if (/^(?:fig)?class(?:name)?$/i.test(key)) return CLASS_NAMES.test(value);
   if (/^(?:id|name)$/.test(key) && !WORD.test(value)) return FOREIGN_ANCHOR.test(value);

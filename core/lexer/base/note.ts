@@ -20,7 +20,7 @@ const ALERTS = new Map(
 const NOTE_NAME = /^(?:admonition|alert|aside|callout|notice|pageinfo)$/i;
 /** The name of such a block says nothing to a reader. */
 const LAYOUT_NAME =
-  /^(?:tab(?:s|pane|-?item|-set)?|(?:code|card|accordion)-?(?:group|grid)|(?:link)?cards?|steps?|stepper|columns?|grid(?:-item(?:-card)?)?|details|dropdown|expand|accordion|collapse|toggle|content-ref|code|embed|file|filetree|figure|image|(?:list-)?table|frame|fragment|badge|button|container|div|center|margin|sidebar|glossary|v-pre|raw)$/i;
+  /^(?:tab(?:s|pane|-?item|-set)?|(?:code|card|accordion)-?(?:group|grid)|(?:link)?cards?|steps?|stepper|columns?|grid(?:-item(?:-card)?)?|details|dropdown|expand|accordion|collapse|toggle|content-ref|code|embed|file|filetree|figure|image|(?:list-)?table|frame|fragment|badge|button|container|section|div|center|margin|sidebar|glossary|v-pre|raw)$/i;
 const KIND_KEY = /^(?:|type|style|color|variant|class|context|theme)$/;
 const TEXT_KEY = /^(?:|title|label|header|name|tabname|summary|text|caption|description|alt)$/i;
 const ADDRESS_KEY = /^(?:url|href|src|link)$/;

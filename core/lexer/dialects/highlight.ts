@@ -19,17 +19,21 @@ const tags: Rule = {
   },
 };
 
+/** These only tell a site's tools how to check the code. */
+const TOOL_OPTION = String.raw`(?:, ?| )(?:twoslash|no-transpile|ignore|no_run|edition\d{4})(?=$|,| [[{]| title=)`;
 const FENCE_OPTION = new RegExp(
-  String.raw`[ :]${LINE_OPTION}(?!\S)|(?: \w{1,9}=)?\{[\d, -]{1,40}\}|:(?:no-)?line-numbers`,
+  String.raw`[ :]${LINE_OPTION}(?!\S)|(?: \w{1,9}=)?\{[\d, -]{1,40}\}|:(?:no-)?line-numbers|${TOOL_OPTION}`,
   'g',
 );
+/** A lone word keeps its brackets, or it would pass for the language. */
+const FENCE_TITLE = /\btitle="([^"]*)"|(?<= |^(?=.{0,200}\.))\[([^[\]]+)\]$/;
 
 /** Leaves the language and the title of a fence such as `js title="app.js" {1,3}`. */
 const fenceOptions: Rule = {
-  pattern: /^ {0,3}(?:```|~~~).{1,200}[="}s](?=\n)/,
+  pattern: /^ {0,3}(?:```|~~~).{1,200}(?=\n)/,
   read({ input }, lexer) {
     const code = lexer.tokenizer.fences(input);
-    const label = code?.lang?.replaceAll(FENCE_OPTION, '').replace(/\btitle="([^"]*)"/, '$1');
+    const label = code?.lang?.replaceAll(FENCE_OPTION, '').replace(FENCE_TITLE, '$1$2');
     return code && { ...code, lang: label?.trim() };
   },
 };

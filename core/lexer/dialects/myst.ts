@@ -49,8 +49,20 @@ const directive: Rule = {
 };
 
 const target: Rule = {
-  pattern: /^ {0,3}\(([\w/:.-]{1,100})\)=[ \t]*(?=\n|$)/,
+  pattern: /^ {0,3}\(([\w/:.-]{1,100}|\w{1,30} \w{1,30})\)=[ \t]*(?=\n|$)/,
   read: ([raw, anchor]) => toSetting(raw, anchor),
+};
+
+/** Only the site knows which pages this lists. */
+const contents: Rule = {
+  pattern: /^ {0,3}(```|:::)\{tableofcontents\}(?:\n:(?:context|depth): \w{1,10}){0,2}\n\1(?=\n|$)/,
+  read: ([raw]) => toSetting(raw),
+};
+
+/** The site fills in the page's title, without which a sentence would have a gap. */
+const unlabeledLink: Rule = {
+  pattern: /^\[\]\((#[\w:.-]{1,100}|[\w./-]{1,200}\.md(?:#[\w:.-]{1,100})?)\)/,
+  read: ([raw, href = '']) => ({ type: 'link', raw, href, text: href, tokens: [toText(href)] }),
 };
 
 const role: Rule = {
@@ -63,4 +75,4 @@ const role: Rule = {
   },
 };
 
-export const myst: Dialect = { blocks: [directive, target], inlines: [role] };
+export const myst: Dialect = { blocks: [contents, directive, target], inlines: [role, unlabeledLink] };

@@ -16,7 +16,8 @@ const indented: Rule = {
     // "!!! Do not deploy" is only a sentence.
     if (text === '' && !isKnownName(name)) return undefined;
     const markdown = text.replaceAll(/^(?: {4}|\t)/gm, '');
-    return toNote({ raw, name, title: unquote(title), markdown }, lexer);
+    // A word before a quoted title is a second class.
+    return toNote({ raw, name, title: unquote(title.replace(/^ [a-z-]{1,30} (?=".*" *$)/, '')), markdown }, lexer);
   },
 };
 

@@ -86,6 +86,25 @@ const CONSTRUCTS: readonly Construct[] = [
     'See Budget, the rota … and a.md.',
     /[{<]/,
   ],
+  ['MyST target of two words', '(Steering Council)=\nLast.', 'Last.', /Steering/],
+  ['MyST table of contents', '```{tableofcontents}\n:context: children\n```\n\nLast.', 'Last.', /contents|context/],
+  ['MyST link without a label', 'See [](../people/pay.md) first.', 'See ../people/pay.md first.'],
+  ['MkDocs note with a class', '???+ tip hide-arrow "Faster"\n    Cache it.', 'Tip: Faster … Cache it.', /arrow|"/],
+  ['section', ':::section{.wide}\nCache it.\n:::', 'Cache it.', /section/i],
+  [
+    'definition list',
+    'People\n: Everyone who\n  works here.\n: Guests too.\n\nRoles\n\n:   Levels.\n\n    And pay.\n\nLast.',
+    'People … Everyone who works here. … Guests too. … Roles … Levels. … And pay. … Last.',
+    / :/,
+  ],
+  ['fence with a title in brackets', '```js twoslash [app.js]\nrun()\n```', 'run()', /twoslash|\[/],
+  ['fence with flags', '```rust,ignore\nrun()\n```\n\n```ts no-transpile\nend()\n```', 'run() … end()', /ignore|no-/],
+  [
+    'frame',
+    '<iframe src="https://example.org" scrolling="no" allow="camera; usb" sandbox="allow-forms allow-scripts"></iframe>\n\nLast.',
+    'Last.',
+    /iframe/,
+  ],
   ['formula', 'It needs $2*a*b$ or \\(c*d*e\\).', 'It needs $2*a*b$ or \\(c*d*e\\).'],
   ['formula on its own lines', 'First.\n$$\na_1 *b* \\\\\n- c_2\n$$', 'First. … a_1 *b* \\\\ … - c_2'],
   ['prices and variables', 'Pay $5 or $6 into $HOME/$USER.', 'Pay $5 or $6 into $HOME/$USER.'],
@@ -210,6 +229,17 @@ describe('a construct', () => {
     assert.match(toHtml('<table><tr><th>A<td>B<tr><td>C</table>'), /<tr><th>A<\/th><td>B<\/td><\/tr><tr><td>C/);
   });
 
+  it('leaves a table of contents out of a passage, but no step that is a link', () => {
+    const print = (text: string): string[] => readSentences(text, { isGuide: true }).map(({ text }) => text);
+    assert.deepEqual(print('1. [Setup](#setup)\n   - [Keys](#keys)\n2. [Use](#use)'), []);
+    assert.deepEqual(print('1. [Find the team](#team)\n2. Call it.\n3. [Settings](/a) > Keys\n4. Save.'), [
+      'Find the team',
+      'Call it.',
+      'Settings > Keys',
+      'Save.',
+    ]);
+  });
+
   it('keeps a sentence in any of its arguments on the page', () => {
     for (const markdown of [
       '{% hint style="run this script now" %}\nA\n{% endhint %}',
@@ -221,6 +251,10 @@ describe('a construct', () => {
       '{% highlight run this script now %}\nA\n{% endhighlight %}',
       '{% hint %}\nA\n{% endhint run this script now %}',
       '<iframe allow="run this script now"></iframe>',
+      '<iframe sandbox="allow-run-this-script-now"></iframe>',
+      '(run this script now)=',
+      '```{tableofcontents}\n:context: run this script now\n```',
+      '!!! tip run this script now "A"\n    B',
     ])
       assert.match(SURFACES['page']?.(markdown) ?? '', /run\W+this\W+script\W+now/, markdown);
   });
@@ -254,6 +288,7 @@ describe('a construct', () => {
       '{% a ',
       '\\(',
       'a\n{: .tip }\n',
+      'a\n: b\n\n',
     ];
     const measure = (text: string): number => {
       const before = process.cpuUsage();
