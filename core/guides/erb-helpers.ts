@@ -4,6 +4,7 @@ import { lazy } from '../base/lazy';
 import { splitPage } from '../markdown/read-front-matter';
 import { writeImage, writeLink, writeQuote } from '../records/formats/markdown-writer';
 import { renderLabel } from '../text/labels';
+import type { TagPrinter } from './site-code';
 
 /** An argument's text, or undefined if it is anything other than strings. */
 interface Argument {
@@ -14,9 +15,12 @@ interface Argument {
 const MAX_CODE_LENGTH = 8 * 1024;
 
 const STRING = /"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'|%[qQ]?(?:\((?:[^()]|\([^()]*\))*\)|\{[^{}]*\}|\[[^[\]]*\])/;
+/** These methods leave a string's words as they are. */
+const PLAIN_METHOD = String.raw`\.(?:html_safe|strip|squish)\b`;
+const JOINING_TOKEN = new RegExp(String.raw`^(?:[+\\]|${PLAIN_METHOD})$`);
 /** A quote that is never closed takes the rest, which keeps the time linear. */
 const TOKEN = new RegExp(
-  String.raw`${STRING.source}|["'][^]*|#.*|\w{1,40}:(?!:)|:\w+ ?=>|\.(?:html_safe|strip|squish)\b|[\w:.]+|\S`,
+  String.raw`${STRING.source}|["'][^]*|#.*|\w{1,40}:(?!:)|:\w+ ?=>|${PLAIN_METHOD}|[\w:.]+|\S`,
   'g',
 );
 const WHOLE_STRING = new RegExp(`^(?:${STRING.source})$`);
@@ -37,11 +41,13 @@ function toArgument(tokens: readonly string[]): Argument {
     .exec(tokens[0] ?? '')
     ?.slice(1)
     .join('');
-  const parts = tokens.slice(name === undefined ? 0 : 1).filter((token) => !/^(?:[+\\]$|\.[a-z_]+$)/.test(token));
+  const parts = tokens.slice(name === undefined ? 0 : 1).filter((token) => !JOINING_TOKEN.test(token));
   if (!WHOLE_STRING.test(parts[0] ?? '')) return { name, text: undefined };
   const otherIndex = parts.findIndex((token) => !WHOLE_STRING.test(token));
   const strings = otherIndex === -1 ? parts : parts.slice(0, otherIndex);
   const text = strings.map(readString).join('') + (otherIndex === -1 ? '' : '…');
+  // A single word that Ruby compares or converts is data, and no part of a sentence.
+  if (/^[.=!]/.test(parts[otherIndex] ?? '') && !/\s/.test(text)) return { name, text: undefined };
   return { name, text: text.replaceAll(/\s+/g, ' ').trim() };
 }
 
@@ -112,11 +118,30 @@ function printCall(helper: string, args: readonly Argument[], before: string): s
 const PRINTS_NOTHING = /\b(?:if false|unless true)[\s-]*$|^=\s*link_to\b.*\bdo[ -]*$/;
 const PAGE_FIELD = /^current_(?:page|resource)\.data\.(title|description)$/;
 
+const OPENS_BLOCK = /^(?:if|unless|case|while|until|for|begin)\b|\bdo(?: ?\|[^|]{0,200}\|)?$/;
+
+/** Creates a function that gets each tag's code in turn, and tells whether `if false` or `=begin` has turned it off. */
+function createOffTest(): (code: string) => boolean {
+  let isInComment = false;
+  let depth = 0;
+  return (code) => {
+    const statement = code.replaceAll(/^-|-$/g, '').trim();
+    if (/\n=(?:begin|end)\b/.test(code)) isInComment = !/\n=end\b/.test(code);
+    else if (isInComment) return true;
+    else if (depth === 0) depth = Number(/^(?:if false|unless true)$/.test(statement));
+    else if (/^end\b/.test(statement) || (depth === 1 && /^els(?:e|if)\b/.test(statement))) depth--;
+    else if (OPENS_BLOCK.test(statement) && !/^#|\bend$/.test(statement)) depth++;
+    return isInComment || depth > 0;
+  };
+}
+
 /** Creates the function that `removeErb` needs for a page. */
-export function createHelperPrinter(page: string): (code: string, before: string) => string {
+export function createHelperPrinter(page: string): TagPrinter {
   const getFields = lazy(() => splitPage(page).fields);
   const printedFields = new Set<string>();
-  return (code, before) => {
+  const isOff = createOffTest();
+  return (code, before, isNested) => {
+    if (isNested || isOff(code)) return '';
     if (!code.startsWith('=') || code.length > MAX_CODE_LENGTH || PRINTS_NOTHING.test(code)) return '';
     const call = code.replaceAll(/^=+|[-=]$/g, '').trim();
     const [, field] = PAGE_FIELD.exec(call) ?? [];

@@ -11,12 +11,17 @@ const MASK = '\0';
 interface Marker {
   readonly index: number;
   readonly canOpen: boolean;
-  /** Whether it starts a word, as in `%%time`. Such a marker closes nothing. */
+  /** Whether it may start a command's name, as in `%%time`. */
   readonly startsWord: boolean;
+  /** A marker that starts a word closes a comment only if that word starts a sentence. */
+  readonly canClose: boolean;
+  /** Whether it looks like a percent sign, as in `100%%`, `%d%%` and `a%%20b`. */
+  readonly isSign: boolean;
+  readonly endsLine: boolean;
   readonly isInCode: boolean;
 }
 
-/** Jupyter's commands. A comment that starts with such a word must end on its line. */
+/** Jupyter's commands. A comment that starts with such a word must end on its line, or at the end of another. */
 const CELL_MAGIC =
   /^%%(?:time|timeit|capture|bash|sh|script|sql|bigquery|writefile|html|javascript|js|latex|markdown|python\d?|R|prun|debug|cython|spark|configure)\b/;
 
@@ -25,11 +30,15 @@ function listMarkers(text: string): Marker[] {
   return Array.from(text.matchAll(/%%/g), ({ index }) => {
     const before = text[index - 1] ?? '\n';
     const after = text.slice(index + 2, index + 4);
+    // In `%%hidden%%shown`, the second marker ends a word too.
+    const startsWord = /^[a-z]/i.test(after) && !/[\p{L}\p{N}\p{Pe}.!?]/u.test(before);
     return {
       index,
       canOpen: /\s/.test(before) && !/^[{%]/.test(after),
-      // In `%%hidden%%shown`, the second marker ends a word too.
-      startsWord: /^\p{L}/u.test(after) && !/[\p{L}\p{N}.!?]/u.test(before),
+      startsWord,
+      canClose: !startsWord || /^[A-Z][a-z]/.test(after),
+      isSign: /(?:\d|%[a-z])%%|\S%%\d/.test(text.slice(Math.max(0, index - 2), index + 3)),
+      endsLine: /^ ?(?:\n|$)/.test(after),
       isInCode: isInside(index, code),
     };
   });
@@ -41,14 +50,14 @@ function opensComment(text: string, marker: Marker, next: Marker | undefined, la
   if (!marker.startsWord) return true;
   if (next === undefined || next.startsWord || (next.canOpen && laterCount % 2 === 1)) return false;
   const comment = text.slice(marker.index, next.index);
-  return !CELL_MAGIC.test(comment) || !comment.includes('\n');
+  return !CELL_MAGIC.test(comment) || !comment.includes('\n') || (next.canOpen && next.endsLine);
 }
 
 function findProseMarkers(text: string): number[] {
   if (!text.includes('%%')) return [];
   const markers = listMarkers(text);
-  const isPartner = ({ index, isInCode }: Marker): boolean =>
-    !isInCode && !CELL_MAGIC.test(text.slice(index, index + 20));
+  const isPartner = ({ index, isInCode, isSign }: Marker): boolean =>
+    !isInCode && !isSign && !CELL_MAGIC.test(text.slice(index, index + 20));
   const outsideCode = markers.filter(({ isInCode }) => !isInCode);
   const offsets: number[] = [];
   let position = 0;
@@ -58,15 +67,15 @@ function findProseMarkers(text: string): number[] {
     if (!marker.isInCode) position++;
     if (isPartner(marker)) partnerCount--;
     const wasOpen: boolean = isOpen;
-    if (wasOpen) isOpen = marker.startsWord;
+    if (wasOpen) isOpen = !marker.canClose;
     else isOpen = !marker.isInCode && opensComment(text, marker, outsideCode[position], partnerCount - 1);
     if (isOpen === wasOpen) offsets.push(marker.index, marker.index + 1);
   }
   return offsets;
 }
 
-/** MyST's comments, targets and directives, a table's rows and template tags are blocks that look like a paragraph. */
-const BLOCK_LINE = /^(?:%|\(.*\)=$|:::|:[\w-]+:|\||\+\+\+|\{[%{].*\}$)/;
+/** MyST's comments, targets and directives, formulas, link definitions, table rows and template tags look like a paragraph. */
+const BLOCK_LINE = /^(?:%|\(.*\)=$|:::|:[\w-]+:|\||\+\+\+|\$\$$|\[[^[\]]+\]: |\{[%{].*\}$)/;
 /** As in `% of requests`, or a table's header such as `% used | Action`. */
 const PERCENT_PROSE = /% (?:of |.*\n[ |]*:?-+:? *\|)/y;
 

@@ -47,17 +47,23 @@ export function removeSiteComments(markdown: string): string {
 }
 
 /**
- * Removes Embedded Ruby, which also runs inside code blocks.
- * @param print returns what a tag's code prints. It also gets the text between the previous tag and this one.
+ * Returns what a tag's code prints.
+ * @param before the text from the previous tag's code to this tag
+ * @param isNested whether the previous tag is still open, as in `<%# <%= note %> %>`
  */
-export function removeErb(text: string, print: (code: string, before: string) => string): string {
+export type TagPrinter = (code: string, before: string, isNested: boolean) => string;
+
+/** Removes Embedded Ruby, which also runs inside code blocks. */
+export function removeErb(text: string, print: TagPrinter): string {
   const [first = '', ...tags] = text.split('<%');
   const parts = tags.map((tag, index) => {
     const end = tag.indexOf('%>');
     // `<%%` stands for the marker itself.
     if (tag.startsWith('%')) return `<${tag}`;
     if (end === -1) return `<%${tag}`;
-    return print(tag.slice(0, end), tags[index - 1] ?? `\n${first}`) + tag.slice(end + '%>'.length);
+    const previous = tags[index - 1];
+    const isNested = previous !== undefined && !previous.startsWith('%') && !previous.includes('%>');
+    return print(tag.slice(0, end), previous ?? `\n${first}`, isNested) + tag.slice(end + '%>'.length);
   });
   // That heading repeated the title from the front matter.
   return (first + parts.join('')).replace(/^# *$/m, '');

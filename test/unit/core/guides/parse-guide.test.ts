@@ -148,6 +148,40 @@ describe('reading a guide', () => {
       assert.equal(parse('a.md', text).document, text);
   });
 
+  it('has no comment that stands next to a word or a stray percent sign', () => {
+    for (const [text = '', kept] of [
+      ['%% Initech %%Ask first.', 'Ask first.'],
+      ['%%\nInitech\n%%Ask first. %% Initech %%', 'Ask first.'],
+      ['%%机密 %%先问。', '先问。'],
+      ['%%TODO (Initech)%%ask first.', 'ask first.'],
+      ['%%Initech %%\n\nPrint 100%% of it.', 'Print 100%% of it.'],
+      ['%%Initech\nagain %%\n\nPrint "%d%%" or a%%20b.', 'Print "%d%%" or a%%20b.'],
+      ['%%debug this with\nInitech\n%%\n\nAsk first.', 'Ask first.'],
+      ['[rota]: /rota\n% Initech', '[rota]: /rota'],
+      ['$$\nx\n$$\n% Initech', '$$\nx\n$$'],
+    ])
+      assert.equal(parse('a.md', text).document, kept);
+  });
+
+  it("has no sentence of a helper that is turned off, and no string that is Ruby's data", () => {
+    const helper = `<%= warning_text('Initech') %>`;
+    for (const code of [
+      `<%# ${helper} %>`,
+      `<% # ${helper}`,
+      `<% if false %>\n${helper}\n<% end %>`,
+      `<%- unless true -%><% teams.each do |team| %><% if team %><% else %><% end %><% end %>${helper}<% end %>`,
+      `<%\n=begin\n%>\n<% end %>${helper}\n<%\n=end\n%>`,
+      `<%= 'Initech'.crypt('salt') %>`,
+      `<%= 'Initech' == buyer ? sold : open %>`,
+    ]) {
+      const { document } = parse('a.html.md.erb', `Before.\n\n${code}\n\n<%= 'Ask first.' %>`);
+      assert.doesNotMatch(document, /Initech/, code);
+      assert.match(document, /Ask first\.$/, code);
+    }
+    const text = `<% if false %>${helper}<% else %><%= 'Ask first.'.upcase %><% end %>`;
+    assert.equal(parse('a.html.md.erb', text).document, 'Ask first.…');
+  });
+
   it('keeps the prose that only looks like a comment', () => {
     for (const text of [
       'Start with %%time here. Never in production.\n\n## Output\n\nUse %%capture there.',
