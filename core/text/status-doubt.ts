@@ -81,8 +81,9 @@ export function findRetiringSentence({ document }: RecordContent): string | unde
   );
   if (inHead !== undefined || !word.test(getRecordStart(document))) return inHead;
   const paragraphs = listOpeningParagraphs(document);
-  const [first = ''] = listSentences(paragraphs[0] ?? '');
-  if (introduction.test(first) && isOwnClaim(first)) return first;
+  const [first] = listSentences(paragraphs[0] ?? '');
+  // Even for an empty text, the pattern would take 20 ms to compile.
+  if (first !== undefined && introduction.test(first) && isOwnClaim(first)) return first;
   return paragraphs.flatMap(listSentences).find((sentence) => notice.test(sentence) && isOwnClaim(sentence));
 }
 
