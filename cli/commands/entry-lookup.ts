@@ -9,7 +9,7 @@ import { type ParsedGuideLink, parseGuideLink } from '../../core/guides/guide-li
 import { isPage } from '../../core/guides/page-names';
 import { userHome } from '../../core/machine/files/platform';
 import type { FoundEntry } from '../../core/machine/lookup/find-entry';
-import { parseGuideId, parseSectionReference } from '../../core/page/sections';
+import { parseGuideId, parseSectionReference } from '../../core/page/section-reference';
 import { describeRenumberedLink, type LinkedHub, parseEntryLink } from '../../core/protocol/entry-link';
 import { type EntryView, getNewestSequence } from '../../core/view/entry-view';
 import { createOncePrinter, createProgressPrinter, openCatalog } from '../common/open-catalog';

@@ -7,7 +7,7 @@ import { createWebUiLink, buildSignInLink } from '../../core/client/setup/web-ui
 import { parseGuideLink, toGuidePage, toPlaceQuery } from '../../core/guides/guide-link';
 import { isPage } from '../../core/guides/page-names';
 import { openInBrowser } from '../../core/machine/terminal/browser';
-import { parseGuideId } from '../../core/page/sections';
+import { parseGuideId } from '../../core/page/section-reference';
 import { toLatestVersionPath } from '../../core/protocol/entry-link';
 import { addCommand } from '../common/output';
 import type { CommandContext } from './command-context';

@@ -3,13 +3,14 @@
 import { shellCommand } from '../../core/base/shell-quote';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import type { PagePlace } from '../../core/guides/guide';
-import { findSection, listSections, meansHeading, parseSectionReference, type Section } from '../../core/page/sections';
+import { parseSectionReference } from '../../core/page/section-reference';
+import { findSection, listSections, meansHeading, type Section } from '../../core/page/sections';
 import { getRecordBody, replaceDocument } from '../../core/text/record-content';
 import type { EntryView } from '../../core/view/entry-view';
 
 const MAX_SUGGESTED_SECTIONS = 12;
 
-interface PagePart {
+export interface PagePart {
   readonly text: string;
   /** Absent for the whole page. */
   readonly section?: Section;
@@ -31,7 +32,6 @@ function describeMissing(heading: string, sections: readonly Section[]): string 
  * @param place its line is one of the document
  */
 export function selectPagePart(id: string, title: string, document: string, { heading, line }: PagePlace): PagePart {
-  if ((heading ?? line) === undefined) return { text: document };
   const sections = listSections(document);
   const section =
     heading === undefined

@@ -1,6 +1,6 @@
 /** `ctx show` for a guide. */
 
-import { formatFullGuide, type RequestedGuide } from '../../core/agent/guide-results';
+import type { RequestedGuide } from '../../core/agent/guide-results';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import {
@@ -17,15 +17,23 @@ import { toDocumentLine, toFileLine } from '../../core/guides/line-map';
 import type { GuideFacts } from '../../core/protocol/guide-search';
 import { createNoticePrinter, formatFieldLines, type JsonFlag, printResult, sanitizeBlock } from '../common/output';
 import { requestQueryAccess } from '../common/query-consent';
-import { selectPagePart } from './page-part';
+import type { PagePart } from './page-part';
 
 export interface ResolvedGuide {
   readonly guide: RequestedGuide;
   readonly catalog: Catalog;
 }
 
-const selectGuidePart = ({ id, title, document, lineMap, line, heading }: RequestedGuide) =>
-  selectPagePart(id, title, document, { heading, line: line && toDocumentLine(lineMap, line) });
+async function selectGuidePart({ id, title, document, lineMap, line, heading }: RequestedGuide): Promise<PagePart> {
+  if ((heading ?? line) === undefined) return { text: document };
+  const { selectPagePart } = await import('./page-part');
+  return selectPagePart(id, title, document, { heading, line: line && toDocumentLine(lineMap, line) });
+}
+
+async function formatHubGuide(guide: RequestedGuide): Promise<string> {
+  const { formatFullGuide } = await import('../../core/agent/guide-results');
+  return formatFullGuide({ ...guide, line: undefined, heading: undefined });
+}
 
 const toFactFields = (facts: GuideFacts = {}) => ({
   warning: facts.deprecated && DEPRECATED_NOTICE,
@@ -44,7 +52,7 @@ export async function showGuide({ guide, catalog }: ResolvedGuide, options: Json
   const later = await findLaterVersion(guide, checkout, access);
   const note = later && describeLaterVersion(later);
   const sourceUrl = findSourceUrl(guide, checkout);
-  const part = selectGuidePart(guide);
+  const part = await selectGuidePart(guide);
   const shown = { ...guide, document: part.text, ...toSearchableText({ ...guide, document: part.text }) };
   if (io.stdoutIsTty && options.json !== true) {
     const pages = origin === undefined ? checkout : await loadHubPages(access, origin);
@@ -56,7 +64,7 @@ export async function showGuide({ guide, catalog }: ResolvedGuide, options: Json
     const text =
       origin === undefined
         ? `${formatFieldLines({ type: 'guide', file: path, ...toFactFields(facts) })}${fields}\n${sanitizeBlock(shown.content)}\n`
-        : formatFullGuide({ ...shown, line: undefined, heading: undefined }) + fields;
+        : (await formatHubGuide(shown)) + fields;
     const section = part.section && {
       title: part.section.title,
       anchor: part.section.anchor,
@@ -72,7 +80,7 @@ export async function showGuide({ guide, catalog }: ResolvedGuide, options: Json
 export async function showGuideLink({ guide, catalog }: ResolvedGuide, options: JsonFlag, io: ProgramIo) {
   const { project, path, origin } = guide;
   const warn = createNoticePrinter(io);
-  const part = selectGuidePart(guide);
+  const part = await selectGuidePart(guide);
   if (guide.heading !== undefined && part.section === undefined && part.problem !== undefined) warn(part.problem);
   const heading = guide.heading && part.section?.anchor;
   const access = await requestQueryAccess(catalog.reader, 'guide-search', options, io);

@@ -16,7 +16,7 @@ import { AGENT_POLICY } from '../../core/client/operations/change';
 import { isRuleReference } from '../../core/entry/rule-id';
 import { parseAgentSearch } from '../../core/machine/lookup/agent-search';
 import { getRequestedVersion } from '../../core/machine/lookup/find-entry';
-import { parseGuideId, parseSectionReference } from '../../core/page/sections';
+import { parseGuideId, parseSectionReference } from '../../core/page/section-reference';
 import { SHORT_ANSWER_RESULTS } from '../../core/search/answer';
 import { describeExpiredDrafts } from '../../core/search/expired-drafts';
 import { listEntryHits, type MixedHit } from '../../core/search/guide-hits';

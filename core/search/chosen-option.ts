@@ -1,9 +1,9 @@
 /** Says what an option is, if a decision's sentence has only its number or letter. No I/O. */
 
 import { scanBlocks } from '../base/blocks';
+import { decodeEntities } from '../entry/text-symbols';
 import { toSingleLine } from '../entry/untrusted-text';
-import { lexLine } from '../lexer/lex-page';
-import { toReadableLine } from '../lexer/shown-text';
+import { toTitle } from '../guides/page-title';
 import { MAX_CONVERTED_CHARS, splitSentences } from '../text/plain';
 
 const WORD = '(?:[Oo]ption|[Aa]lternative|[Aa]pproach|[Ss]olution|[Pp]roposal|[Vv]ariant|OPTION)';
@@ -31,7 +31,8 @@ function listOptions(document: string): ReadonlyMap<string, string> {
     if (block.kind === 'code' || block.kind === 'html' || block.depth > 0) continue;
     const start = block.kind === 'heading' ? block.textStart : block.kind === 'item' ? block.contentStart : block.start;
     const [line = ''] = document.slice(start, block.kind === 'heading' ? block.textEnd : block.end).split('\n', 1);
-    const text = toReadableLine(lexLine(line));
+    // Every list of entries may get here, and the lexer is slow to load.
+    const text = decodeEntities(toTitle(line));
     if (block.kind === 'heading' && block.level <= (optionsLevel ?? 0)) optionsLevel = undefined;
     const isNumberedItem = block.kind === 'item' && block.isOrdered;
     // Markdown numbers a list itself, so every item may be written as `1.`.

@@ -36,7 +36,7 @@ import type { EntrySource } from '../../core/machine/lookup/entry-source';
 import { getRequestedVersion, lookUpEntries } from '../../core/machine/lookup/find-entry';
 import { findIdentifiedEntry } from '../../core/machine/lookup/identified-entry';
 import type { PageDocument } from '../../core/markdown/linked-paths';
-import { parseSectionReference } from '../../core/page/sections';
+import { parseSectionReference } from '../../core/page/section-reference';
 import { describeUnsearched, type GuideCoverage, HELD_GUIDE_NOTICE } from '../../core/protocol/guide-search';
 import type { Cursor } from '../../core/protocol/log-line';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';

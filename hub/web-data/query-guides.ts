@@ -6,7 +6,7 @@ import { type GuideView, type ProjectPages, NO_PAGES } from '../../core/guides/g
 import { withOverdue } from '../../core/guides/guide-facts';
 import { compareStrings } from '../../core/markdown/fields';
 import { toCodeHostUrl } from '../../core/markdown/linked-paths';
-import { parseGuideId } from '../../core/page/sections';
+import { parseGuideId } from '../../core/page/section-reference';
 import { describeUnsearched, type GuideReadRequest } from '../../core/protocol/guide-search';
 import {
   type EntryList,

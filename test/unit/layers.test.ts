@@ -235,6 +235,23 @@ describe('layers', () => {
     assert.equal(findCircle(betweenFolders(files))?.join(' → '), undefined);
   });
 
+  it('only the commands that print a passage or a page load the lexer, which takes as long as some commands', () => {
+    const getEagerImports = (file: string): string[] =>
+      Array.from(
+        read(file).matchAll(/^(?:import|export) (?!type )[^;]*? from '(\.[^']+|marked)';/gm),
+        ([, name = '']) => (name === 'marked' ? name : `${path.posix.join(path.posix.dirname(file), name)}.ts`),
+      );
+    const graph = listSourceFiles().map((file) => [file, getEagerImports(file)] as const);
+    const loaders = new Set(['marked']);
+    for (const loaded of loaders) for (const [file, targets] of graph) if (targets.includes(loaded)) loaders.add(file);
+    assert.deepEqual(
+      [...loaders].filter((file) => inside(file, 'cli/commands')).sort(),
+      ['page-part', 'search-json', 'search-text', 'search', 'show-in-terminal'].map(
+        (name) => `cli/commands/${name}.ts`,
+      ),
+    );
+  });
+
   it('the products import only the listed files of core/client, and all of those', () => {
     const imported = [...importsBetween(listSourceFiles())].flatMap(([file, targets]) =>
       inside(file, 'core') ? [] : targets.filter((target) => inside(target, 'core/client')),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { formatFullGuide, formatGuideSummary } from '../../../../core/agent/guide-results';
-import { parseGuideId, parseSectionReference } from '../../../../core/page/sections';
+import { parseGuideId, parseSectionReference } from '../../../../core/page/section-reference';
 import { isGuideHit } from '../../../../core/search/guide-hits';
 import { askTexts, toGuide } from '../../../support/search-answers';
 
