@@ -6,6 +6,7 @@ import { getGroupKey, storeGroup, tryToRemember } from '../engine/remember-lines
 import type { GuideHold, GuideMark, HoldDetails } from '../state/guide-holds';
 import { listErasedLines } from '../withholding/comparable-lines';
 import { encloseHashes, hashAll, toGuideErasureId } from '../withholding/erased-hashes';
+import { toCheckedText } from '../withholding/guide-text';
 
 export interface RememberedGuide {
   readonly details: HoldDetails;
@@ -31,7 +32,7 @@ export async function rememberGuide(
   const groupKey = getGroupKey(engine.clients.table, project, 'operator');
   const key = mark === 'hidden' ? (sharedKey ?? groupKey) : groupKey;
   const texts = new Set(lines.map((line) => `line ${line}` as const));
-  const hashed = guide && { key, hashes: hashAll(key, [...texts, `page ${guide.content}`]) };
+  const hashed = guide && { key, hashes: hashAll(key, [...texts, `page ${toCheckedText(guide)}`]) };
   if (mark === 'hidden') return { details: hashed ? { lines: hashed } : {}, lines };
 
   const at = new Date().toISOString();

@@ -40,7 +40,7 @@ const tryParse = (path: string, bytes: Buffer, reading?: Reading): Guide | undef
 function isUncleaned({ guide, bytes, redactions }: ChangedGuide, { withheld }: PassFacts): boolean {
   const paths = redactions.length === 0 ? [] : [...new Set([guide.path, ...redactions.map(({ path }) => path)])];
   const pages = paths.flatMap((path) => [tryParse(path, bytes), tryParse(path, bytes, READING_0_10)]);
-  return pages.some((page) => page !== undefined && withheld.erased.has(`page ${getText(page)}`));
+  return pages.some((page) => page !== undefined && withheld.erased.has(`page ${toCheckedText(page)}`));
 }
 
 /** A hub may have hashed a line as 0.10.0 read it, so a withheld line counts in either reading. */

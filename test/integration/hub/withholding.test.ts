@@ -202,6 +202,16 @@ describe('withheld text', function () {
     await assertRefused({ [PAGE]: `${LINE}\n` }, PAGE);
   });
 
+  it('offers the release of a guide that was redacted for its owner, once only that is cleaned', async () => {
+    const page = formatGuide('Accounts');
+    const shop = await createShop({ [PAGE]: `---\nowner: Vandelay, at home\n---\n${page}` });
+    await run('redact', `${shop.project}/${PAGE}`);
+    assert.match(await run('mirror', '--now'), /Once it is cleaned/);
+    await shop.merge({ [PAGE]: page });
+    await run('mirror', '--allow', PAGE);
+    assert.equal(await shop.listGuides(), PAGE);
+  });
+
   it('names an erased record as its team does, and sums up many lines', async () => {
     const text = Array.from({ length: 60 }, (_, index) => `This is step number ${index}.`).join('\n\n');
     const shop = await createShop({ 'docs/adr/0021-steps.md': formatAdr('Steps', text) });
