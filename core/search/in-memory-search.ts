@@ -26,7 +26,7 @@ import {
   type Searchable,
   HEADLINE_BOOST,
 } from './rank';
-import { type Alternative, correctWords, findCompletions, listVocabulary } from './spelling';
+import { type Alternative, correctWords, findCompletions, listVocabulary, listVocabularyFor } from './spelling';
 import { toWordTerm } from './terms';
 
 /**
@@ -173,7 +173,7 @@ class Search<E extends Searchable> {
 
   private addCompletions(word: QueryWord, entryIndexes: readonly number[]): void {
     if (this.hits.length >= (this.filter.limit ?? Infinity)) return;
-    const completions = findCompletions(word, this.getVocabulary());
+    const completions = findCompletions(word, this.vocabulary ?? listVocabularyFor(word, this.listVisibleTexts()));
     if (completions === undefined) return;
     const completed = this.scoreAlternatives([completions]);
     const candidates = entryIndexes.map((entryIndex) => ({ entryIndex, score: completed.scores[entryIndex] ?? 0 }));
@@ -194,13 +194,15 @@ class Search<E extends Searchable> {
     return termPostings.some((value, offset) => offset % 2 === 0 && this.loadVisibleEntry(value) !== undefined);
   }
 
-  /** Spellings are shown to the reader, so they come only from entries that could be results. */
   private getVocabulary(): readonly string[] {
-    return (this.vocabulary ??= listVocabulary(
-      this.entries
-        .filter((entry) => matchesFilter(entry, [], this.filter))
-        .map((entry) => `${removeLabels(entry.content)}\n${getSearchLabels(entry)}`),
-    ));
+    return (this.vocabulary ??= listVocabulary(this.listVisibleTexts()));
+  }
+
+  /** Spellings are shown to the reader, so they come only from entries that could be results. */
+  private listVisibleTexts(): readonly string[] {
+    return this.entries
+      .filter((entry) => matchesFilter(entry, [], this.filter))
+      .map((entry) => `${removeLabels(entry.content)}\n${getSearchLabels(entry)}`);
   }
 
   private scoreAlternatives(alternatives: readonly Alternative[]): AlternativeScores {

@@ -949,7 +949,7 @@ export const mutants = [
   {
     name: "takes a spelling from an entry that the reader can't see",
     tests: ['test/unit/core/search/corrections.test.ts'],
-    edits: [['Search.getVocabulary', 'matchesFilter(entry, [], this.filter)', 'true']],
+    edits: [['Search.listVisibleTexts', 'matchesFilter(entry, [], this.filter)', 'true']],
   },
   {
     name: 'sends a query to a hub on another machine without consent',
