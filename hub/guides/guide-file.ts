@@ -21,14 +21,23 @@ export interface GuideInfo extends GuideName, Pick<Guide, 'changed' | 'facts'> {
   readonly length: number;
 }
 
+/** A guide that goes when its record does. */
+export interface Chapter {
+  readonly path: string;
+  readonly recordIds: readonly string[];
+}
+
 export interface GuideFile {
   /** In the order of the table's rows. */
   readonly guides: readonly { readonly info: GuideInfo; readonly json: Buffer }[];
   readonly terms: TermTable;
+  readonly chapters: readonly Chapter[];
 }
 
 interface Header extends Omit<TermTable, 'cells'> {
   readonly guides: readonly (readonly [info: GuideInfo, byteLength: number])[];
+  /** Version 0.10.0 stores none, and drops them. */
+  readonly chapters?: readonly Chapter[];
 }
 
 export interface TextRange {
@@ -45,8 +54,8 @@ export const encodeGuide = ({ path, title, document, lineMap, facts, changed, co
 export const decodeGuide = (json: Buffer): Guide => JSON.parse(json.toString()) as Guide;
 
 /** Doesn't wait for the disk, because the checksum reveals a torn file. */
-export function writeGuideFile(file: string, { guides, terms: { cells, ...table } }: GuideFile): void {
-  const header: Header = { ...table, guides: guides.map(({ info, json }) => [info, json.length]) };
+export function writeGuideFile(file: string, { guides, chapters, terms: { cells, ...table } }: GuideFile): void {
+  const header: Header = { ...table, chapters, guides: guides.map(({ info, json }) => [info, json.length]) };
   const texts = guides.map(({ json }) => json);
   const parts = [Buffer.from(`${JSON.stringify(header)}\n`), new Uint8Array(cells.buffer), ...texts];
   fs.writeFileSync(file, Buffer.concat([computeChecksum(parts), ...parts]), { mode: 0o600 });
@@ -59,7 +68,7 @@ export function readGuideFile(file: string): GuideFile & { readonly ranges: read
     throw new Error(`${file} is corrupt.`);
   const cellsStart = bytes.indexOf('\n', CHECKSUM_BYTES) + 1;
   const header = JSON.parse(bytes.toString('utf8', CHECKSUM_BYTES, cellsStart)) as Header;
-  const { vocabulary, rowEnds } = header;
+  const { vocabulary, rowEnds, chapters = [] } = header;
   const cells = new Uint32Array(rowEnds.at(-1) ?? 0);
   let end = cellsStart + bytes.copy(new Uint8Array(cells.buffer), 0, cellsStart);
   const ranges: TextRange[] = [];
@@ -68,7 +77,7 @@ export function readGuideFile(file: string): GuideFile & { readonly ranges: read
     end += byteLength;
     return { info, json: bytes.subarray(end - byteLength, end) };
   });
-  return { guides, ranges, terms: { vocabulary, cells, rowEnds } };
+  return { guides, chapters, ranges, terms: { vocabulary, cells, rowEnds } };
 }
 
 export function readGuide(file: string, { start, byteLength }: TextRange): Guide {

@@ -15,6 +15,7 @@ import { type GuideCandidates, type GuideCorpus, selectGuideCandidates } from '.
 import { parseAllWordsQuery, parseQuery, QUOTED_PHRASE } from '../../core/search/query';
 import { countEntryTerms, readTermCounts, TermTableBuilder } from '../../core/search/term-table';
 import {
+  type Chapter,
   encodeGuide,
   type GuideFile,
   type GuideInfo,
@@ -30,11 +31,14 @@ export interface GuideChanges {
   /** The added and changed guides, each with any hash that identifies its source. */
   readonly changed: readonly (Guide & { readonly hash: string })[];
   readonly removed: readonly string[];
+  /** All of the project's chapters. If this is missing, they stay as they are. */
+  readonly chapters?: readonly Chapter[] | undefined;
 }
 
 export interface IndexedProject {
   /** The source hashes, by path. */
   readonly hashes: ReadonlyMap<string, string>;
+  readonly chapters: readonly Chapter[];
 }
 
 export interface FoundGuides extends GuideCandidates, GuideCoverage {
@@ -47,6 +51,7 @@ interface LoadedProject {
   /** Changes when the file does. */
   readonly version: string;
   readonly guides: readonly GuideInfo[];
+  readonly chapters: readonly Chapter[];
   readonly ranges: readonly TextRange[];
 }
 
@@ -61,11 +66,12 @@ export class GuideIndex {
 
   describe(project: string): IndexedProject | undefined {
     const loaded = this.load(project);
-    return loaded && { hashes: new Map(loaded.guides.map((guide) => [guide.path, guide.hash])) };
+    if (loaded === undefined) return undefined;
+    return { hashes: new Map(loaded.guides.map((guide) => [guide.path, guide.hash])), chapters: loaded.chapters };
   }
 
   /** The caller must not change the same project again until this has finished. */
-  async apply(project: string, { changed, removed }: GuideChanges): Promise<void> {
+  async apply(project: string, { changed, removed, chapters }: GuideChanges): Promise<void> {
     const file = path.join(this.folder, project);
     const replacedPaths = new Set([...removed, ...changed.map((guide) => guide.path)]);
     const builder = new TermTableBuilder();
@@ -94,7 +100,7 @@ export class GuideIndex {
         guides.push({ info, json: encodeGuide(guide) });
       }
       fs.mkdirSync(this.folder, { recursive: true, mode: 0o700 });
-      writeGuideFile(file, { guides, terms: builder.build() });
+      writeGuideFile(file, { guides, chapters: chapters ?? previous?.chapters ?? [], terms: builder.build() });
     } catch (error) {
       // The old file may have a guide that had to go.
       this.remove(project);
@@ -201,9 +207,9 @@ export class GuideIndex {
       const { size, ctimeMs } = fs.statSync(file);
       const version = `${size} ${ctimeMs}`;
       if (this.files.get(project)?.version !== version) {
-        const { guides, ranges, terms } = readGuideFile(file);
+        const { guides, chapters, ranges, terms } = readGuideFile(file);
         this.terms.set(project, terms);
-        this.files.set(project, { version, ranges, guides: guides.map(({ info }) => info) });
+        this.files.set(project, { version, chapters, ranges, guides: guides.map(({ info }) => info) });
       }
     } catch {
       this.forget(project);

@@ -106,20 +106,21 @@ export class GuideStore {
   }
 
   /**
-   * Deletes a guide without a pass. A later {@link apply} can add it again, so filter the changes
+   * Deletes guides without a pass. A later {@link apply} can add them again, so filter the changes
    * of a pass that is under way just before applying them.
-   * @returns whether the guide was stored
+   * @param recordIds the records whose chapters must go too
    */
-  takeDown(project: string, guidePath: string): Promise<boolean> {
+  takeDown(project: string, paths: readonly string[], recordIds: readonly string[]): Promise<void> {
     const removal = this.enqueue(project, async () => {
-      if (!this.publishers.has(project)) return false;
-      this.waitingPaths.get(project)?.delete(guidePath);
+      if (!this.publishers.has(project)) return;
+      for (const guidePath of paths) this.waitingPaths.get(project)?.delete(guidePath);
       const indexed = await this.worker.call('describe', project);
       // A corrupt file may still have the text.
-      if (indexed === undefined) await this.remove(project);
-      if (indexed?.hashes.has(guidePath) !== true) return false;
-      await this.worker.call('apply', project, { changed: [], removed: [guidePath] });
-      return true;
+      if (indexed === undefined) return this.remove(project);
+      const withheldIds = new Set(recordIds);
+      const chapters = indexed.chapters.filter((chapter) => chapter.recordIds.some((id) => withheldIds.has(id)));
+      const removed = [...paths, ...chapters.map((chapter) => chapter.path)].filter((file) => indexed.hashes.has(file));
+      if (removed.length > 0) await this.worker.call('apply', project, { changed: [], removed });
     });
     this.removals.add(removal);
     return removal.finally(() => this.removals.delete(removal));

@@ -5,6 +5,7 @@ import type { PublishedEntry } from '../../core/entry/entry';
 import type { FolderCount, OmissionCount } from '../../core/guides/page-summary';
 import type { ReaderNote } from '../../core/protocol/mirror';
 import type { Baseline, MirrorSettings } from '../data-dir/mirror-list';
+import type { Chapter } from '../guides/guide-file';
 import type { GuideChanges } from '../guides/guide-index';
 import type { HashGroup } from '../state/erased-lines';
 import type { GuideHold } from '../state/guide-holds';
@@ -96,16 +97,13 @@ export interface GuideReport {
 export interface GuideRequest {
   /** What the index has, by path. */
   readonly hashes: ReadonlyMap<string, string>;
+  /** Those that the index has. */
+  readonly chapters: readonly Chapter[];
   readonly indexFile: string;
   readonly keptLines: KeptLines | undefined;
   readonly holds: readonly GuideHold[];
   /** Why none may be published. */
   readonly refusal: string | undefined;
-}
-
-export interface Chapter {
-  readonly path: string;
-  readonly recordIds: readonly string[];
 }
 
 export interface GuideUpdate extends GuideChanges {
@@ -115,8 +113,6 @@ export interface GuideUpdate extends GuideChanges {
   readonly keptLines?: KeptLines | undefined;
   /** The held guides that readers may know of. */
   readonly waiting: readonly string[];
-  /** The guides that go when their record does. */
-  readonly chapters: readonly Chapter[];
   /** Whether the index may not exist yet. */
   readonly isFirst: boolean;
 }

@@ -22,7 +22,7 @@ import { type LogLine, parseMark } from '../store/log-reader';
 import { isReleasedHold } from '../withholding/guide-releases';
 import type { KeptLines } from '../withholding/kept-lines';
 import { rememberGuide } from './guide-lines';
-import type { Chapter, GuideRequest, GuideUpdate } from './messages';
+import type { GuideRequest, GuideUpdate } from './messages';
 import { createHoldKind } from './sharing/list-kinds';
 import type { SharedState } from './sharing/shared-state';
 import { loadOnce, StoredList } from './sharing/stored-list';
@@ -37,8 +37,6 @@ export class PublishedGuides {
   /** The projects whose guides the store may have. */
   private projects: ReadonlySet<string> = new Set();
   private readonly revisions = new Map<string, number>();
-  /** As of each project's last pass. */
-  private readonly chapters = new Map<string, readonly Chapter[]>();
   /**
    * The commit that each project's guides were last read from, or none if they were removed since. It is missing until
    * a pass on this node has dealt with them.
@@ -137,11 +135,13 @@ export class PublishedGuides {
     await this.settled();
     const holds = this.listHolds(project);
     const isHidden = holds.some(({ path }) => path === ALL_GUIDES);
+    const indexed = await this.store.describe(project);
     return {
       holds,
       keptLines,
       indexFile: this.store.getFile(project),
-      hashes: (await this.store.describe(project))?.hashes ?? new Map(),
+      hashes: indexed?.hashes ?? new Map(),
+      chapters: indexed?.chapters ?? [],
       refusal: isHidden ? `The project is hidden. To undo that: ctx hub unhide --project ${project}` : loadError,
     };
   }
@@ -152,9 +152,9 @@ export class PublishedGuides {
     await this.note(sources);
     signal.throwIfAborted();
     if (revision !== this.getRevision(project)) return false;
-    this.chapters.set(project, chapters);
     this.store.setWaiting(project, waiting);
-    if (isFirst || changed.length + removed.length > 0) await this.store.apply(project, { changed, removed });
+    if (isFirst || chapters !== undefined || changed.length + removed.length > 0)
+      await this.store.apply(project, { changed, removed, chapters });
     return true;
   }
 
@@ -239,11 +239,8 @@ export class PublishedGuides {
 
   /** @param withheldIds the versions that readers have just lost. The next pass restores a chapter whose record still counts. */
   private async enforce(project: string, withheldIds: readonly string[] = []): Promise<void> {
-    const chapters = (this.chapters.get(project) ?? []).filter(({ recordIds }) =>
-      recordIds.some((id) => withheldIds.includes(id)),
-    );
-    const paths = new Set([...this.listActiveHolds(project), ...chapters].map(({ path }) => path));
-    await Promise.all([...paths].map((path) => this.store.takeDown(project, path)));
+    const paths = this.listActiveHolds(project).map(({ path }) => path);
+    if (paths.length + withheldIds.length > 0) await this.store.takeDown(project, paths, withheldIds);
   }
 
   private async note(added: readonly GuideHold[]): Promise<void> {

@@ -197,7 +197,7 @@ export async function planClone(
     await saveGuideDecisions(context, mirror, { ...plan.guideCheck, keptLines: update.keptLines }).catch(
       async (error: unknown) => {
         // Taking a guide away must not wait for a full disk.
-        await apply({ ...update, changed: [], isFirst: false });
+        await apply({ ...update, changed: [], chapters: undefined, isFirst: false });
         throw error;
       },
     );

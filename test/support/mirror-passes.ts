@@ -95,7 +95,7 @@ export class Mirror {
       reread,
       guides:
         settings.guides === true
-          ? { hashes: this.guides, indexFile: '', keptLines: undefined, holds: [], refusal: undefined }
+          ? { hashes: this.guides, chapters: [], indexFile: '', keptLines: undefined, holds: [], refusal: undefined }
           : undefined,
       log: { lines, withheldIds: this.withheldIds, erasedLines: [] },
       allowed: this.allowed,

@@ -1,5 +1,6 @@
 /** Decides which guides a pass publishes, removes and holds back. It parses only those that the index lacks. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { onHubError } from '../../../core/base/errors';
 import { shellCommand } from '../../../core/base/shell-quote';
 import { readLastChanges } from '../../../core/git/change-days';
@@ -57,7 +58,6 @@ const publishNone = ({ hashes }: GuideRequest, errors: readonly string[]): Guide
     changed: [],
     removed: [...hashes.keys()],
     sources: [],
-    chapters: [],
     waiting: [],
     isFirst: hashes.size === 0,
   },
@@ -140,6 +140,7 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
   const { guides, held, skipped } = await readChanged(facts, openPaths.filter(needsReading), active, kept);
   const published = new Set([...openPaths.filter((file) => !needsReading(file)), ...guides.map(({ path }) => path)]);
   const changed = guides.filter(({ path }) => !isIndexed(path));
+  const chapters = listChapters(facts, [...published].sort(), guard);
   return {
     guides: {
       ...report,
@@ -159,7 +160,7 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
         held.map(({ file }) => file),
       ),
       waiting: held.filter(({ isWaiting }) => isWaiting).map(({ file }) => file),
-      chapters: listChapters(facts, [...published], guard),
+      chapters: isDeepStrictEqual(chapters, known.chapters) ? undefined : chapters,
       isFirst: known.hashes.size === 0,
     },
     guideCheck: { guideCommit: await requireHead(request.clone), pinnedPaths: chosen.pinnedPaths },

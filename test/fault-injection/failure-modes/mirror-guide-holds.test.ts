@@ -22,6 +22,11 @@ const createShop = (): Upstream =>
     'docs/b.md': formatGuide('Bananas'),
   });
 
+async function withoutRepository({ dir }: Upstream, work: () => Promise<void>): Promise<void> {
+  fs.renameSync(path.join(dir, '.git'), path.join(dir, 'away'));
+  await work().finally(() => fs.renameSync(path.join(dir, 'away'), path.join(dir, '.git')));
+}
+
 describe("a mirror's folder", () => {
   after(removeTempDirs);
 
@@ -66,8 +71,13 @@ describe('a mirror of a handbook', () => {
       shop.merge({ 'rfcs/001-cron/README.md': formatAdr('Use cron'), 'rfcs/001-cron/c.md': formatGuide('Cherries') });
       succeeded(await hubCommand(dataDir, 'mirror', '--now'));
       assert.equal(await listServedGuides(hub), 'shop/pay/b.md shop/rfcs/001-cron/c.md');
-      succeeded(await hubCommand(dataDir, 'hide', '1'));
-      await until('the chapter is gone', async () => (await listServedGuides(hub)) === 'shop/pay/b.md');
+      // No pass can tell the new process whose chapter that is.
+      await hub.stop();
+      await withoutRepository(shop, async () => {
+        hub = await startHub({ dataDir });
+        succeeded(await hubCommand(dataDir, 'hide', '1'));
+        assert.equal(await listServedGuides(hub), 'shop/pay/b.md');
+      });
 
       shop.merge({ 'ops/a.md': undefined, 'operations/a.md': formatGuide('Apples') });
       succeeded(await hubCommand(dataDir, 'mirror', '--now'));
@@ -91,10 +101,6 @@ story('a mirror with guides', () => {
   const add = (...args: readonly string[]): Promise<string> => run('mirror', shop.dir, '--yes', ...args);
   const expectServed = async (names: string): Promise<void> =>
     assert.equal((await listServedGuides(hub)).replaceAll(/shop\/docs\/|\.md/g, ''), names);
-  async function withoutRepository(work: () => Promise<void>): Promise<void> {
-    fs.renameSync(path.join(shop.dir, '.git'), path.join(shop.dir, 'away'));
-    await work().finally(() => fs.renameSync(path.join(shop.dir, 'away'), path.join(shop.dir, '.git')));
-  }
 
   before(async () => {
     hub = await startHub();
@@ -147,7 +153,7 @@ story('a mirror with guides', () => {
       ['mirror', '--remove', 'shop'],
       ['hide', '--project', 'shop'],
     ]) {
-      await withoutRepository(async () => {
+      await withoutRepository(shop, async () => {
         await run(...command);
         await expectServed('');
         assert.deepEqual(filesWith(hub.dataDir, 'Apples'), [], command.join(' '));
@@ -180,7 +186,7 @@ story('a mirror with guides', () => {
   it('hides a guide by its path, also after a rename, until it is unhidden', async () => {
     for (const name of ['shop/docs/typo.md', 'docs/a.md', 'shop/docs/adr/0001-cron.md'])
       assert.match((await hubCommand(hub.dataDir, 'hide', name)).stderr, /has no guide/);
-    await withoutRepository(() => run('hide', 'shop/docs/a.md:3').then(() => expectServed('b')));
+    await withoutRepository(shop, () => run('hide', 'shop/docs/a.md:3').then(() => expectServed('b')));
     shop.merge({ 'docs/a.md': undefined, 'docs/d.md': formatGuide('Apples') });
     assert.match(await run('mirror', '--now'), /docs\/d.md: It is hidden.*unhide shop\/docs\/a.md/);
     await run('unhide', 'shop/docs/a.md');
@@ -211,7 +217,7 @@ story('a mirror with guides', () => {
   it('serves the same guides after a crash, and none while the list of holds is corrupt', async () => {
     const { dataDir } = hub;
     await hub.kill9();
-    await withoutRepository(async () => {
+    await withoutRepository(shop, async () => {
       hub = await startHub({ dataDir });
       await expectServed('e');
       await hub.stop();

@@ -46,6 +46,7 @@ describe("the hub's guide index", () => {
     assert.deepEqual(filesWith(folder, 'quarantin'), []);
     assert.deepEqual(index.describe('shop'), {
       hashes: new Map([['jobs.md', sha256Hex('Cron starts them.')]]),
+      chapters: [],
     });
   });
 
