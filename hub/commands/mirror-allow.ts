@@ -43,6 +43,15 @@ function createNotHeldError(mirrors: readonly MirrorStatus[], name: string): Hub
   return new HubError('usage', problem, { advice });
 }
 
+/** @throws HubError if this names a guide that is held back in a way that no release ends */
+function rejectUnreleasable(mirrors: readonly MirrorStatus[], name: string): void {
+  for (const { project, lastPass } of mirrors) {
+    const held = lastPass?.guides?.held.find(({ file }) => [file, `${project}/${file}`].includes(name));
+    if (held !== undefined)
+      throw new HubError('usage', escapeLine(`Nothing was released. ${project}/${held.file}: ${held.message}`));
+  }
+}
+
 function findHeld(mirrors: readonly MirrorStatus[], name: string): Releasable {
   const heldEntries = mirrors.flatMap(({ project, lastPass }) =>
     listReleasable(lastPass).map((held) => ({ ...held, project })),
@@ -50,6 +59,7 @@ function findHeld(mirrors: readonly MirrorStatus[], name: string): Releasable {
   const exactMatches = heldEntries.filter(({ project, id, file }) =>
     [id, `${project}/${id}`, file, `${project}/${file}`].includes(name),
   );
+  if (exactMatches.length === 0) rejectUnreleasable(mirrors, name);
   const matches = exactMatches.length > 0 ? exactMatches : heldEntries.filter(({ id }) => name && id.startsWith(name));
   const [held] = matches;
   if (held === undefined) throw createNotHeldError(mirrors, name);

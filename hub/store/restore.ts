@@ -62,7 +62,7 @@ function createMirrorRedoItem(project: string, mirror: StoredMirror | undefined)
   const message =
     mirror === undefined
       ? `${project} is still mirrored, but the backup lacks its mirror. Repeat any later redactions, and add it again: ctx hub mirror <url> --project ${project}`
-      : `The mirror of ${name} is paused, because it would publish again what was redacted after the backup. Repeat those redactions, start the hub, and run: ctx hub mirror --resume`;
+      : `The mirror of ${name} is paused, because it would publish again what was redacted after the backup. Start the hub, repeat those redactions, and run: ctx hub mirror --resume`;
   return { code: 'mirror', subject: project, message };
 }
 

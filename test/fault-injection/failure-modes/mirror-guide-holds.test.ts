@@ -189,6 +189,8 @@ story('a mirror with guides', () => {
     await withoutRepository(shop, () => run('hide', 'shop/docs/a.md:3').then(() => expectServed('b')));
     shop.merge({ 'docs/a.md': undefined, 'docs/d.md': formatGuide('Apples') });
     assert.match(await run('mirror', '--now'), /docs\/d.md: It is hidden.*unhide shop\/docs\/a.md/);
+    const refusal = await hubCommand(hub.dataDir, 'mirror', '--allow', 'shop/docs/d.md');
+    assert.match(refusal.stderr, /Nothing was released.*It is hidden.*unhide shop\/docs\/a.md/);
     await run('unhide', 'shop/docs/a.md');
     await expectServed('b d');
   });
@@ -205,9 +207,11 @@ story('a mirror with guides', () => {
     await run('redact', 'shop/docs/f.md', '--in', backup);
     await hub.stop();
     const dataDir = path.join(tempDir('ctx-hub'), 'data');
-    succeeded(
+    const { stdout, stderr } = succeeded(
       await hubCommand(dataDir, 'restore', backup, '--yes', '--audit-file', path.join(hub.dataDir, 'audit.jsonl')),
     );
+    // Only a running hub takes a redaction.
+    assert.match(stdout + stderr, /Start the hub, repeat those redactions, and run/);
     hub = await startHub({ dataDir });
     await run('mirror', '--resume', '--yes');
     await expectServed('e');
