@@ -63,7 +63,6 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
     source !== 'local' && options.allWords !== true && !isGuidesOnly
       ? await syncAndFindSimilar(paths, { text, query, flags: options }, io, sync)
       : [await sync(), {}];
-  if (notice !== undefined) io.stderr(`ctx: warning: ${notice}\n`);
   const catalog = await openCatalog(paths, io, {
     reader,
     needsLineNumbers: options.json === true,
@@ -84,6 +83,10 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
       isOffline: isBackingOff(io.env, access.connection),
     });
   const answer = await catalog.answer(words, query, { rules, hubGuides, meaning: similar && { text, similar } });
+  // The search for guides asks the model again, and may get the answer that came too late before.
+  const isMadeUpFor = similar === undefined && hubGuides?.meaning !== undefined;
+  const meaningNotice = (isMadeUpFor ? undefined : notice) ?? hubGuides?.meaningNotice;
+  if (meaningNotice !== undefined) io.stderr(`ctx: warning: ${meaningNotice}\n`);
   if (hubGuides?.notice !== undefined) onWarning(hubGuides.notice);
   if (noProjectError !== undefined && (await catalog.countGuides()) === 0) throw noProjectError;
   const { results, notices } = answer;
@@ -96,7 +99,8 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
       : undefined;
   if (projectWarning !== undefined) onWarning(projectWarning);
   if (options.json === true) {
-    const searchKeywords = () => catalog.answer({ ...words, words: [] }, query, { rules, hubGuides });
+    const searchKeywords = () =>
+      catalog.answer({ ...words, words: [] }, query, { rules, hubGuides, isKeywordsOnly: true });
     io.stdout(formatJsonOutput('entries', await toSearchJson(answer, searchKeywords)));
     return;
   }
@@ -126,7 +130,7 @@ nothing is completed or respelled.
 An exact title, an ID or a number such as ADR-12 comes first. Results show what
 was decided and the best passage. Text in "double quotes" must match exactly.
 
-If the hub offers semantic search, results include related entries that use
+If the hub offers semantic search, results include entries and guides that use
 other words. See "ctx connection semantic-search --help". For other projects'
 guides, see "ctx connection guide-search --help".
 

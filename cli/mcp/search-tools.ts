@@ -52,18 +52,24 @@ export async function runSearchTool(
     !fileHits.some((hit) => hit.entry.id === entry.id && hit.entry.origin === entry.origin);
   const room = Math.max(0, (limit ?? SHORT_ANSWER_RESULTS) - fileHits.length);
   const results = fileHits.length === 0 ? answer.results : answer.results.filter(isNew).slice(0, room);
-  const notes = [describeExpiredDrafts(answer.notices.expiredDrafts), pathResult.note + syncNote, hubGuides?.notice];
+  const notes = [
+    describeExpiredDrafts(answer.notices.expiredDrafts),
+    pathResult.note + syncNote,
+    hubGuides?.meaningNotice,
+  ];
   const note = notes.filter(Boolean).join(' ');
+  // An agent may stop reading at the first result, and must know that the best one may be missing.
+  const gapNotice = hubGuides?.notice === undefined ? '' : `${hubGuides.notice}\n\n`;
   if (fileHits.length + results.length === 0) {
     const projectWarning =
       project === undefined || hubGuides?.mayHaveGuides === true ? undefined : await checkProjectName(catalog, project);
-    return `${formatNothingFound(projectWarning)} ${note}`;
+    return `${gapNotice}${formatNothingFound(projectWarning)} ${note}`;
   }
   const shortIds = await catalog.findShortIds(
     [...fileHits, ...listEntryHits<EntryView>(results)].map(({ entry }) => entry),
   );
   const hasMore = answer.hasMore || pathResult.hits.length > fileHits.length;
-  return `${formatSearchAnswer({ ...answer, results, hasMore }, { shortIds, fileHits })}\n\n${note}`;
+  return `${gapNotice}${formatSearchAnswer({ ...answer, results, hasMore }, { shortIds, fileHits })}\n\n${note}`;
 }
 
 /** @returns for each ID, its entry, with the heading that the ID asks for */

@@ -1,6 +1,6 @@
 /** A guide is a page that ctx finds and shows. It is never a decision, never news, and never in the hub's log. */
 
-import type { Abridgment, GuideFacts } from '../protocol/guide-search';
+import type { Abridgment, GuideFacts, PageSimilarity } from '../protocol/guide-search';
 import { DEPRECATED_LABEL, describeFacts } from './guide-facts';
 import type { LineMap } from './line-map';
 import { removeExtension } from './page-names';
@@ -42,6 +42,8 @@ export const NO_PAGES: ProjectPages = { guides: [] };
 /** A guide as a search ranks it and a reader gets it. */
 export interface GuideView extends Guide {
   readonly abridged?: Abridgment | undefined;
+  /** Set if the hub's model has compared it with the query. */
+  readonly similar?: PageSimilarity | undefined;
   readonly type: 'guide';
   readonly project: string;
   /** The absolute path, if the guide is in this checkout. */
@@ -97,6 +99,9 @@ export function isTableOfContents({ path, document }: Pick<Guide, 'path' | 'docu
     lines.length
   );
 }
+
+/** Whether a page has nothing but its title, and perhaps headings. */
+export const isPlaceholderPage = ({ document }: Pick<Guide, 'document'>): boolean => !/^[ \t]*[^\s#]/m.test(document);
 
 /** Where on a page a reader wants to start. */
 export interface PagePlace {

@@ -1,7 +1,8 @@
 /** The requests for mirrored guides (docs/reference/protocol/wire.md#guides). Every search loads this, so it has no schemas. */
 
-import { arrayOf, isString, objectOf, optional } from '../base/shape';
+import { arrayOf, isNumber, isString, objectOf, optional } from '../base/shape';
 import { isProjectName } from '../entry/entry';
+import { isSimilarEntries, type SimilarEntries, type SimilarFilter } from './semantic-search';
 
 export const GUIDE_SEARCH_PATH = '/v1/guides/search';
 export const GUIDE_READ_PATH = '/v1/guides/read';
@@ -24,6 +25,16 @@ export interface GuideSearchRequest {
   readonly projects?: readonly string[] | undefined;
   /** The asking project, and the guides that its checkout has itself, which the hub leaves out. */
   readonly checkout?: { readonly project: string; readonly path_hashes: readonly string[] } | undefined;
+  /** Asks the hub's model too, if it has one. With `entries`, it also finds the similar entries that pass this filter. */
+  readonly meaning?: { readonly entries?: SimilarFilter | undefined } | undefined;
+}
+
+/** What the hub's model says about a guide's most similar section. */
+export interface PageSimilarity {
+  /** The cosine similarity to the query, at most 1. */
+  readonly similarity: number;
+  /** The line of the file on which the section starts. */
+  readonly line: number;
 }
 
 export interface GuideReadRequest {
@@ -58,6 +69,8 @@ export interface WireGuide extends GuideReadRequest {
   readonly commit?: string | undefined;
   /** The project's folder on its code host. */
   readonly files_url?: string | undefined;
+  /** Only in a search with `meaning`, if the guide has its vectors. */
+  readonly similar?: PageSimilarity | undefined;
 }
 
 /** What is known about the whole of a large guide, of which a search has kept only the parts that may match. */
@@ -81,6 +94,13 @@ export interface GuideSearchResponse extends GuideCoverage {
     readonly counts: readonly number[];
     readonly abridged?: Abridgment | undefined;
   })[];
+  /** The most similar guides that keywords didn't find. This and the next three are only for a request with `meaning`. */
+  readonly related?: readonly WireGuide[] | undefined;
+  /** For each of the checkout's `path_hashes`, the similarity of the hub's guide at that path, or null. */
+  readonly checkout_similar?: readonly (PageSimilarity | null)[] | undefined;
+  readonly similar_entries?: SimilarEntries | undefined;
+  /** Says that the model is still indexing, or why it didn't answer. */
+  readonly meaning_notice?: string | undefined;
   /** How many guides have each term. */
   readonly frequencies: readonly number[];
   /** Set if the hub reached a limit before it had as many results as were requested. */
@@ -132,6 +152,11 @@ const isFacts = objectOf<GuideFacts>({
 
 const isAbridgment = objectOf<Abridgment>({ length: isCount, repeated_headings: arrayOf(isString) });
 
+const isPageSimilarity = objectOf<PageSimilarity>({
+  similarity: (value): value is number => isNumber(value) && Math.abs(value) <= 1,
+  line: isCount,
+});
+
 const GUIDE_FIELDS = {
   project: isProject,
   path: isString,
@@ -142,12 +167,19 @@ const GUIDE_FIELDS = {
   changed: optional(isDay),
   commit: optional((value): value is string => isString(value) && /^[\da-f]{40,64}$/.test(value)),
   files_url: optional(isFilesUrl),
+  similar: optional(isPageSimilarity),
 };
 
 export const isGuideSearchResponse = objectOf<GuideSearchResponse>({
   unsearched: arrayOf(isProject),
   terms: arrayOf(isString),
   guides: arrayOf(objectOf({ ...GUIDE_FIELDS, counts: arrayOf(isCount), abridged: optional(isAbridgment) })),
+  related: optional(arrayOf(objectOf<WireGuide>(GUIDE_FIELDS))),
+  checkout_similar: optional(
+    arrayOf((value): value is PageSimilarity | null => value === null || isPageSimilarity(value)),
+  ),
+  similar_entries: optional(isSimilarEntries),
+  meaning_notice: optional(isString),
   frequencies: arrayOf(isCount),
   partial: optional(isTrue),
   total: isCount,

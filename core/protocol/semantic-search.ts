@@ -1,26 +1,25 @@
 /** The request for entries whose meaning is similar to a query (docs/reference/protocol/wire.md#semantic-search). */
 
-import * as z from 'zod';
-import { ENTRY_TYPES } from '../entry/entry';
-import { ENTRY_KINDS } from '../entry/entry-kind';
-import type { DeepReadonly } from './responses';
+import type { EntryType } from '../entry/entry';
+import type { EntryKind } from '../entry/entry-kind';
 
 export const SIMILAR_PATH = '/v1/similar';
 /** The model reads only the start of a longer query. */
 export const MAX_SEMANTIC_QUERY_LENGTH = 400;
 
-/** The filters apply before the most similar entries are chosen. Dates are inclusive. */
-export const similarRequestSchema = () =>
-  z.object({
-    query: z.string().min(1).max(MAX_SEMANTIC_QUERY_LENGTH),
-    types: z.array(z.enum(ENTRY_TYPES)).optional(),
-    kind: z.enum(ENTRY_KINDS).optional(),
-    origins: z.array(z.string()).optional(),
-    since: z.iso.date().optional(),
-    until: z.iso.date().optional(),
-  });
-export type SimilarRequest = DeepReadonly<z.infer<ReturnType<typeof similarRequestSchema>>>;
-export type SimilarFilter = Omit<SimilarRequest, 'query'>;
+/** The filters apply before the most similar entries are chosen. */
+export interface SimilarFilter {
+  readonly types?: readonly EntryType[] | undefined;
+  readonly kind?: EntryKind | undefined;
+  readonly origins?: readonly string[] | undefined;
+  /** The first and the last day, as `YYYY-MM-DD`. */
+  readonly since?: string | undefined;
+  readonly until?: string | undefined;
+}
+
+export interface SimilarRequest extends SimilarFilter {
+  readonly query: string;
+}
 
 export interface SimilarEntry {
   readonly sequence: number;
@@ -55,5 +54,5 @@ export function isSimilarEntries(value: unknown): value is SimilarEntries {
 
 /** The notices that come with keyword results, if the user expected more. */
 export const STILL_INDEXING_NOTICE =
-  'The hub is still indexing for semantic search, so related entries may be missing.';
+  'The hub is still indexing for semantic search, so related results may be missing.';
 export const formatKeywordsOnly = (reason: string): string => `Showing keyword matches only. ${reason}`;

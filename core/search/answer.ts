@@ -11,9 +11,9 @@ import { allowsGuides, createEntryTest, type Filterable, type MixedQuery } from 
 import { abridgeCandidates } from './abridge';
 import { countExpiredDrafts } from './expired-drafts';
 import { addGuideStats, type GuideCandidates, SPARE_CANDIDATES } from './guide-candidates';
-import { isGuideHit, listEntryHits, type MixedHit, type SearchResult } from './guide-hits';
+import { isGuideHit, listEntryHits, type MixedHit, type SearchResult, toResults } from './guide-hits';
 import { FITTED_RESULTS, rankByHeadings } from './heading-fit';
-import { type Meaning, searchWithMeaning } from './meaning';
+import { type Meaning, rankByMeaning } from './meaning';
 import { searchWithNewerVersions } from './newer-versions';
 import { addPreferred, orderByPrecedence, type RankedEntry } from './precedence';
 import type { Query } from './query';
@@ -94,7 +94,7 @@ const isCopy = ({ origin, path, content }: GuideView, guides: readonly GuideView
   guides.some((own) => own.origin === undefined && own.path === path && own.content === content);
 
 /** Ranks entries and guides as one corpus, by keywords and meaning. */
-function rankMatches<E extends Answerable>(request: SearchRequest, candidates: SearchCandidates<E>): MixedHit<E>[] {
+function rankMatches<E extends Answerable>(request: SearchRequest, candidates: SearchCandidates<E>): SearchResult<E>[] {
   const { query, filters, project, favorsProject } = request;
   const wholeSelections = allowsGuides(filters) ? (candidates.guides ?? []) : [];
   const selections = wholeSelections.map((selection) => abridgeCandidates(selection, query));
@@ -111,11 +111,19 @@ function rankMatches<E extends Answerable>(request: SearchRequest, candidates: S
     favorsOwnProject: favorsProject,
   };
   const texts = [...entries, ...guides];
-  const searchKeywords = (keywordFilter: SearchFilter) => searchWithNewerVersions(query, texts, keywordFilter, stats);
-  const hits = searchWithMeaning(searchKeywords, texts, filter, candidates.meaning);
+  const searchKeywords = (keywordFilter: SearchFilter) =>
+    searchWithNewerVersions(query, texts, keywordFilter, stats) as MixedHit<E>[];
   const searchSuccessors = (successors: readonly (E | GuideView)[]) =>
     searchWithNewerVersions({ ...query, words: [] }, successors, filter, stats);
-  return putReplacementsFirst(addSuccessors(hits, texts, searchSuccessors, project), project) as MixedHit<E>[];
+  const addReplacements = (hits: readonly Hit<E | GuideView>[]) =>
+    putReplacementsFirst(addSuccessors(hits, texts, searchSuccessors, project), project) as MixedHit<E>[];
+  const { meaning } = candidates;
+  if (meaning === undefined) return rankByHeadings(addReplacements(searchKeywords(filter)));
+
+  const keywordResults = rankByHeadings(searchKeywords({ ...filter, limit: Infinity }));
+  const relatedGuides = selections.flatMap(({ related = [] }) => related);
+  const hits = rankByMeaning<E | GuideView>(keywordResults, [...texts, ...relatedGuides], filter, meaning);
+  return toResults(addReplacements(hits).map((hit) => ({ hit, score: hit.score })));
 }
 
 function putIdentifiedFirst<E extends Answerable>(
@@ -156,14 +164,14 @@ export function answerSearch<E extends Answerable>(
 ): SearchAnswer<E> {
   const { query, filters, project } = request;
   const { limit = SHORT_ANSWER_RESULTS } = filters;
-  const ranked = putIdentifiedFirst(rankByHeadings(rankMatches(request, candidates)), candidates.identified, request);
+  const ranked = putIdentifiedFirst(rankMatches(request, candidates), candidates.identified, request);
   const results = selectResults(ranked, request);
   return {
     results,
     entries: listEntryHits<E>(ranked).slice(0, limit),
     hasMore: ranked.length > results.length,
     notices: {
-      missingWords: findMissingWords(ranked.slice(0, limit)),
+      missingWords: findMissingWords(ranked.slice(0, limit), results),
       corrections: listCorrections(results),
       expiredDrafts: countExpiredDrafts(query, candidates.entries, filters, project),
     },

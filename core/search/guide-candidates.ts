@@ -1,6 +1,7 @@
 /** Narrows a set of guides to the best candidates for a search, from their stored terms. No I/O. */
 
 import { type GuideView, isTableOfContents } from '../guides/guide';
+import type { PageSimilarity } from '../protocol/guide-search';
 import { containsPhrases } from './field-labels';
 import { type Query, toTitleKey } from './query';
 import {
@@ -45,6 +46,20 @@ export interface GuideCandidates extends Pick<CorpusStats, 'entries' | 'length' 
   readonly termCounts: ReadonlyMap<GuideView, readonly number[]>;
   /** Set if guides that weren't read may have the query's phrases too. */
   readonly partial?: true | undefined;
+  /** The other guides that the hub's model finds most similar to the query. */
+  readonly related?: readonly GuideView[] | undefined;
+}
+
+/** @param findSimilarity returns undefined for a guide that has no vectors */
+export function addSimilarities<C extends GuideCandidates>(
+  candidates: C,
+  findSimilarity: (guide: GuideView, index: number) => PageSimilarity | undefined,
+  related: readonly GuideView[],
+): C {
+  const termCounts = [...candidates.termCounts].map(
+    ([guide, counts], index) => [{ ...guide, similar: findSimilarity(guide, index) }, counts] as const,
+  );
+  return { ...candidates, termCounts: new Map(termCounts), related };
 }
 
 /** The final ranking also counts the entries' terms, which changes the order a little. */

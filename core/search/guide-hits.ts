@@ -10,6 +10,17 @@ export type SearchResult<E> = MixedHit<E> & {
   readonly relevance: number;
 };
 
+/** @param places the hits in their final order, each with the score of its place */
+export function toResults<E>(
+  places: readonly { readonly hit: MixedHit<E>; readonly score: number }[],
+): SearchResult<E>[] {
+  let relevance = Infinity;
+  return places.map(({ hit, score }) => {
+    relevance = Math.min(relevance, score);
+    return { ...hit, relevance };
+  });
+}
+
 export const isGuideHit = (hit: { readonly entry: Pick<Searchable, 'type'> }): hit is Hit<GuideView> =>
   isGuideView(hit.entry);
 

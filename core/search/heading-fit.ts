@@ -5,10 +5,10 @@
 
 import { getTitle } from '../entry/entry';
 import { toProse } from '../text/record-content';
-import { isGuideHit, type MixedHit, type SearchResult } from './guide-hits';
+import { isGuideHit, type MixedHit, type SearchResult, toResults } from './guide-hits';
 import { listHeadingLines, skimText } from './landmarks';
 import { extractQueryTerms } from './query';
-import type { Match, Searchable } from './rank';
+import { comesLast, type Match, type Searchable } from './rank';
 
 export const FITTED_RESULTS = 30;
 /** A perfect fit raises a score by half. */
@@ -56,15 +56,11 @@ export function rankByHeadings<E extends Searchable>(hits: readonly MixedHit<E>[
   const best = hits.slice(0, FITTED_RESULTS).some(isGuideHit) ? hits.slice(0, FITTED_RESULTS) : [];
   const places = best
     .map((hit) => {
-      const isFixed = hit.isNamed === true || (!isGuideHit(hit) && hit.entry.archived === true);
+      const isFixed = hit.isNamed === true || comesLast(hit.entry);
       return { hit, score: isFixed ? hit.score : hit.score * (1 + FIT_WEIGHT * findBestFit(hit.match)) };
     })
     .sort((a, b) => Number(b.hit.isNamed ?? 0) - Number(a.hit.isNamed ?? 0) || b.score - a.score);
   const entryHits = best.filter((hit) => !isGuideHit(hit));
   const moved = places.map(({ hit, score }) => ({ hit: isGuideHit(hit) ? hit : (entryHits.shift() ?? hit), score }));
-  let relevance = Infinity;
-  return [...moved, ...hits.slice(best.length).map((hit) => ({ hit, score: hit.score }))].map(({ hit, score }) => {
-    relevance = Math.min(relevance, score);
-    return { ...hit, relevance };
-  });
+  return toResults([...moved, ...hits.slice(best.length).map((hit) => ({ hit, score: hit.score }))]);
 }

@@ -3,13 +3,14 @@
 import { getAt } from '../base/get-at';
 import { lazy } from '../base/lazy';
 import { getTitle } from '../entry/entry';
-import { isGuideView } from '../guides/guide';
+import { isGuideView, isPlaceholderPage } from '../guides/guide';
 import { getRecordNumber, hasRecordNumber } from '../records/number';
 import { removeLabels } from './field-labels';
 import { namesGuide } from './guide-candidates';
 import { type Query, type QueryWord, createTermFinder, toTitleKey } from './query';
 import {
   type Candidate,
+  comesLast,
   type SearchFilter,
   type Hit,
   getLength,
@@ -154,7 +155,7 @@ class Search<E extends Searchable> {
   }
 
   private scoreName(entry: E): number {
-    if (isGuideView(entry)) return namesGuide(this.query, entry) ? NAME_SCORES.title : 0;
+    if (isGuideView(entry)) return namesGuide(this.query, entry) && !isPlaceholderPage(entry) ? NAME_SCORES.title : 0;
     const { type, content, origin = this.filter.ownProject } = entry;
     const { titleKey = '', numbers = [] } = this.query;
     const title = getTitle(content);
@@ -231,7 +232,8 @@ class Search<E extends Searchable> {
     const limit = (this.filter.limit ?? Infinity) - hits.length;
     const placedCandidates = candidates.map((candidate) => {
       const entry = this.entries[candidate.entryIndex];
-      return entry?.archived === true && this.scoreName(entry) === 0 ? { ...candidate, isLast: true } : candidate;
+      const isLast = entry !== undefined && comesLast(entry) && this.scoreName(entry) === 0;
+      return isLast ? { ...candidate, isLast } : candidate;
     });
     const ranked = rankCandidates(placedCandidates, (entryIndex) => this.loadVisibleEntry(entryIndex), limit);
     const scale = Math.min(1, (hits.at(-1)?.score ?? Infinity) / (ranked[0]?.score ?? 1));

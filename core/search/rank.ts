@@ -4,6 +4,7 @@ import { type EntryType, type Flag, getTitle } from '../entry/entry';
 import { type EntryKind, getEntryKind } from '../entry/entry-kind';
 import { isLeftBehind, type ShareFields } from '../entry/share-notes';
 import { getStage, type LifecycleFields, type Stage } from '../entry/stage';
+import { isGuideView, isPlaceholderPage } from '../guides/guide';
 import type { Abridgment, GuideFacts } from '../protocol/guide-search';
 import { findQuestionsLine } from '../text/markers';
 import type { DeclaredStage } from '../text/status';
@@ -125,6 +126,10 @@ export interface Candidate {
   readonly isLast?: boolean | undefined;
 }
 
+/** Whether a result comes after all others, whatever its score. A placeholder's title is a perfect match, but no answer. */
+export const comesLast = (result: Searchable): boolean =>
+  isGuideView(result) ? isPlaceholderPage(result) : result.archived === true;
+
 /** The number of hits per round. */
 const HITS_PER_ROUND = 10;
 /** The maximum number of hits per project in each round, so that a busy project doesn't crowd out the rest. */
@@ -149,10 +154,15 @@ const OWN_PROJECT_FACTOR = 1.5;
 /** An organization has many more guides than decisions, and most are about one project's details. */
 const OTHER_GUIDE_FACTOR = 0.8;
 
+/** Whether a result is from the reader's project, and the search favors that. */
+export const isFavored = (
+  { origin }: Pick<Searchable, 'origin'>,
+  { ownProject, favorsOwnProject }: SearchFilter,
+): boolean => favorsOwnProject === true && (origin ?? ownProject) === ownProject;
+
 /** Returns what a result's keyword score is multiplied by, for the project that it comes from. */
 export function getProjectFactor({ origin, type }: Pick<Searchable, 'origin' | 'type'>, filter: SearchFilter): number {
-  const { ownProject, favorsOwnProject = false } = filter;
-  if (favorsOwnProject && (origin ?? ownProject) === ownProject) return OWN_PROJECT_FACTOR;
+  if (isFavored({ origin }, filter)) return OWN_PROJECT_FACTOR;
   return type === 'guide' ? OTHER_GUIDE_FACTOR : 1;
 }
 

@@ -1,5 +1,6 @@
 /** Converts a query to the filters that an index can apply. They only narrow the rows, and the query's test decides. */
 
+import { ENTRY_TYPES } from '../entry/entry';
 import { MAX_CREATION_DELAY_MS } from '../entry/entry-time';
 import type { SimilarFilter } from '../protocol/semantic-search';
 import type { EntryQuery } from '../view/entry-query';
@@ -30,3 +31,16 @@ export const toSimilarFilter = ({ types, kind, project, since, until }: EntryQue
   until: toDay(until),
   origins: project === undefined ? undefined : [project],
 });
+
+/** Includes a client's subscription, because its cache has no other entries to show. */
+export function toSubscribedFilter(
+  query: EntryQuery,
+  { types = ENTRY_TYPES, origins, project }: Pick<SimilarFilter, 'types' | 'origins'> & { readonly project: string },
+): SimilarFilter {
+  const filter = toSimilarFilter(query);
+  return {
+    ...filter,
+    types: types.filter((type) => filter.types?.includes(type) !== false),
+    origins: filter.origins ?? (origins && [...origins, project]),
+  };
+}

@@ -42,10 +42,17 @@ function isStrong(hit: Hit<Searchable>): boolean {
   );
 }
 
-/** @returns the query's words that the first result lacks, or undefined unless all results match weakly */
-export function findMissingWords(hits: readonly Hit<Searchable>[]): readonly string[] | undefined {
+const hasAllWords = (hit: Hit<Searchable>): boolean => findKeywords(hit).length === hit.match.keywords.length;
+
+/**
+ * @param hits the best matches, by relevance
+ * @param shownHits the results that the reader gets, which may be others
+ * @returns the query's words that the first result lacks, or undefined unless all results match weakly
+ */
+export function findMissingWords(hits: readonly Hit<Searchable>[], shownHits = hits): readonly string[] | undefined {
   const [best] = hits;
-  if (best === undefined || hits.slice(0, JUDGED_RESULTS).some(isStrong)) return undefined;
+  if (best === undefined || hits.slice(0, JUDGED_RESULTS).some(isStrong) || shownHits.some(hasAllWords))
+    return undefined;
   const found = findKeywords(best);
   return best.match.keywords.flatMap((keyword) => (found.includes(keyword) ? [] : keyword.typed));
 }

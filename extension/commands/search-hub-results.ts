@@ -37,7 +37,10 @@ async function askHubs(
       ? []
       : windowSearch.search(query, (project) => ({ hubGuides: guideSearches.get(project) })),
   ]);
-  const notices = [...guideSearches.values(), ...responses.values()].flatMap(({ notice }) => notice ?? []);
+  const notices = [
+    ...[...guideSearches.values(), ...responses.values()].flatMap(({ notice }) => notice ?? []),
+    ...[...guideSearches.values()].flatMap(({ meaningNotice }) => meaningNotice ?? []),
+  ];
   if (signal.aborted || ![...responses.values()].some(({ similar }) => similar)) return { hits: keywordHits, notices };
   const hits = await windowSearch.search(query, (project) => {
     const similar = responses.get(project)?.similar;
@@ -55,8 +58,11 @@ const offerGuides = (project: Project): HitItem =>
   );
 
 const offerSemanticSearch = (app: App, project: Project): HitItem =>
-  toActionItem('Turn On Semantic Search…', 'Also find entries that say the same in other words', 'sparkle', () =>
-    toggleSemanticSearch(app, project),
+  toActionItem(
+    'Turn On Semantic Search…',
+    'Also find entries and guides that say the same in other words',
+    'sparkle',
+    () => toggleSemanticSearch(app, project),
   );
 
 /**

@@ -7,9 +7,9 @@ import { getErrorMessage, HubError } from '../../core/base/errors';
 import { getAt } from '../../core/base/get-at';
 import { type Guide, type GuideView, type ProjectPages, toGuideView } from '../../core/guides/guide';
 import { withOverdue } from '../../core/guides/guide-facts';
-import { sha256Hex } from '../../core/machine/files/sha256';
+import { hashGuidePath } from '../../core/guides/path-hash';
 import { compareStrings } from '../../core/markdown/fields';
-import { type GuideCoverage, type GuideSearchRequest, PATH_HASH_LENGTH } from '../../core/protocol/guide-search';
+import type { GuideCoverage, GuideSearchRequest, PageSimilarity } from '../../core/protocol/guide-search';
 import { abridgeCandidates } from '../../core/search/abridge';
 import { type GuideCandidates, type GuideCorpus, selectGuideCandidates } from '../../core/search/guide-candidates';
 import { parseAllWordsQuery, parseQuery, QUOTED_PHRASE } from '../../core/search/query';
@@ -43,6 +43,10 @@ export interface IndexedProject {
 
 export interface FoundGuides extends GuideCandidates, GuideCoverage {
   readonly terms: readonly string[];
+  /** For each of the request's `path_hashes`, if the model has answered. */
+  readonly checkoutSimilarities?: readonly (PageSimilarity | undefined)[];
+  /** Says that the model is still indexing, or why it didn't answer. */
+  readonly meaningNotice?: string | undefined;
 }
 
 export type RecentGuide = Pick<GuideView, 'project' | 'path' | 'title' | 'changed' | 'facts'>;
@@ -165,8 +169,7 @@ export class GuideIndex {
     for (const project of projects) {
       const loaded = this.load(project);
       const positions = loaded?.guides.map((guide, row) => {
-        if (project === checkout?.project && ownHashes.has(sha256Hex(guide.path).slice(0, PATH_HASH_LENGTH)))
-          return undefined;
+        if (project === checkout?.project && ownHashes.has(hashGuidePath(guide.path))) return undefined;
         places.push({ project, info: guide, range: getAt(loaded.ranges, row) });
         return lengths.push(guide.length) - 1;
       });

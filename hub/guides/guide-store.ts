@@ -20,6 +20,8 @@ export class GuideStore {
   readonly worker: IndexWorker<GuideIndex>;
   /** Called when a mirror starts or stops publishing guides. */
   onChange: ((project: string, publisher: string) => void) | undefined;
+  /** Called when a project's file may have been written or deleted. */
+  onWrite: ((project: string) => void) | undefined;
   private readonly folder: string;
   private publishers: ReadonlyMap<string, string> = new Map();
   private readonly queues = new Map<string, SerialQueue>();
@@ -101,7 +103,7 @@ export class GuideStore {
       if (!this.publishers.has(project)) return;
       if (this.indexedProjects.has(project) && (await this.worker.call('describe', project)) === undefined)
         throw new HubError('io_failed', `The index of ${project}'s guides was lost. The next pass rebuilds it.`);
-      await this.worker.call('apply', project, changes);
+      await this.write(project, changes);
     });
   }
 
@@ -120,7 +122,7 @@ export class GuideStore {
       const withheldIds = new Set(recordIds);
       const chapters = indexed.chapters.filter((chapter) => chapter.recordIds.some((id) => withheldIds.has(id)));
       const removed = [...paths, ...chapters.map((chapter) => chapter.path)].filter((file) => indexed.hashes.has(file));
-      if (removed.length > 0) await this.worker.call('apply', project, { changed: [], removed });
+      if (removed.length > 0) await this.write(project, { changed: [], removed });
     });
     this.removals.add(removal);
     return removal.finally(() => this.removals.delete(removal));
@@ -143,10 +145,15 @@ export class GuideStore {
     return this.worker.close();
   }
 
-  private remove(project: string): Promise<void> {
+  private write(project: string, changes: GuideChanges): Promise<void> {
+    return this.worker.call('apply', project, changes).finally(() => this.onWrite?.(project));
+  }
+
+  private async remove(project: string): Promise<void> {
     this.waitingPaths.delete(project);
-    if (this.worker.isRunning) return this.worker.call('remove', project);
-    return fs.rm(this.getFile(project), { force: true, recursive: true });
+    if (this.worker.isRunning) await this.worker.call('remove', project);
+    else await fs.rm(this.getFile(project), { force: true, recursive: true });
+    this.onWrite?.(project);
   }
 
   private enqueue<T>(project: string, job: () => Promise<T>): Promise<T> {

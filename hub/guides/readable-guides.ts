@@ -4,8 +4,11 @@ import { HubError, onHubError } from '../../core/base/errors';
 import { type GuideView, NO_PAGES, type ProjectPages } from '../../core/guides/guide';
 import type { GuideCoverage, GuideReadRequest, GuideSearchRequest } from '../../core/protocol/guide-search';
 import type { ReadFilter } from '../../core/protocol/read-access';
+import type { SimilarEntries } from '../../core/protocol/semantic-search';
+import { GUIDE_QUERY_TIMEOUT_MS, type SemanticService } from '../semantic/semantic-service';
 import type { ClientDirectory } from '../state/client-directory';
 import type { FoundGuides, RecentGuide } from './guide-index';
+import { addGuideMeaning } from './guide-meaning';
 import type { GuideStore } from './guide-store';
 
 const NO_GUIDES = { terms: [], termCounts: new Map(), entries: 0, length: 0, documentFrequencies: [] };
@@ -22,6 +25,7 @@ export class ReadableGuides {
     private readonly store: GuideStore,
     private readonly clients: Pick<ClientDirectory, 'listMirrors'>,
     private readonly getFilter: () => ReadFilter,
+    private readonly semantic?: Pick<SemanticService, 'findSimilar' | 'findSimilarPages'>,
   ) {}
 
   /** Lists the projects whose guides any node publishes. */
@@ -44,10 +48,17 @@ export class ReadableGuides {
     const projects = listRequested();
     const here = projects.filter((project) => this.store.isPublished(project));
     if (here.length === 0) return { ...NO_GUIDES, unsearched: projects };
-    const found = await this.store.worker.call('search', here, request).catch(onHubError(() => undefined));
+    const found = await this.searchHere(here, request).catch(onHubError(() => undefined));
     // Entries are still searched, even though guides can't be.
     if (found === undefined || !this.areStillReadable(here)) return { ...NO_GUIDES, unsearched: listRequested() };
     return { ...found, unsearched: projects.filter((name) => !here.includes(name) || found.unsearched.includes(name)) };
+  }
+
+  /** @returns undefined if the model can't answer. The search for guides says why. */
+  async findSimilarEntries({ query, meaning }: GuideSearchRequest): Promise<SimilarEntries | undefined> {
+    if (meaning?.entries === undefined) return undefined;
+    const finding = this.semantic?.findSimilar(query, this.getFilter(), [meaning.entries], GUIDE_QUERY_TIMEOUT_MS);
+    return finding?.catch(onHubError(() => undefined));
   }
 
   async read({ project, path }: GuideReadRequest): Promise<ReadGuide> {
@@ -77,6 +88,18 @@ export class ReadableGuides {
     const counts = await this.store.worker.call('count', here).catch(onHubError(() => []));
     const readable = new Set(this.listProjects());
     return new Map([...counts].filter(([project]) => readable.has(project)));
+  }
+
+  private async searchHere(projects: readonly string[], request: GuideSearchRequest): Promise<FoundGuides> {
+    const { semantic } = this;
+    const { worker } = this.store;
+    const found = await worker.call('search', projects, request);
+    if (semantic === undefined || request.meaning === undefined) return found;
+    const searchedProjects = projects.filter((project) => !found.unsearched.includes(project));
+    return addGuideMeaning(found, request, searchedProjects, {
+      findSimilarPages: (text, query) => semantic.findSimilarPages(text, query),
+      read: ({ project, path }) => worker.call('read', project, path),
+    });
   }
 
   private async ask<T>(

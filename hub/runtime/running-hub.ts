@@ -10,7 +10,7 @@ import { hashHostName } from '../../core/machine/host-name-hash';
 import { deriveInstanceId } from '../../core/machine/local-hub/hub-file';
 import { createHubAddress, parseHubAddress } from '../../core/protocol/hub-address';
 import type { PublicAddress } from '../../core/protocol/public-address';
-import { NO_ACCESS } from '../../core/protocol/read-access';
+import { NO_ACCESS, type ReadFilter } from '../../core/protocol/read-access';
 import { type Hello, PROTOCOL_VERSION, type StatusInfo } from '../../core/protocol/responses';
 import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
 import type { HubOverview } from '../../core/protocol/web-api';
@@ -20,7 +20,7 @@ import { readFreeBytes } from '../data-dir/disk';
 import { getDraftSupport } from '../engine/batch';
 import { LogSummary } from '../engine/log-summary';
 import { ProjectLines } from '../engine/project-lines';
-import { GuideStore } from '../guides/guide-store';
+import { getGuideFolder, GuideStore } from '../guides/guide-store';
 import { ReadableGuides } from '../guides/readable-guides';
 import { MirrorGuideMarker } from '../mirror/mark-guides';
 import { MirrorService } from '../mirror/mirror-service';
@@ -192,6 +192,7 @@ export class RunningHub {
       report: (cause) => alerts.report('search index', cause),
     });
     const semantic = (this.semantic = this.startSemanticSearch());
+    this.guides.onWrite = (project) => semantic?.updateGuides(project);
     const sharedState = new SharedState(context.engine, config.dataDir);
     const organizations = new Organizations(sharedState, () => this.mirrors.listPublishing());
     this.mirrors = new MirrorService(context, organizations, this.guides, sharedState, log);
@@ -229,7 +230,7 @@ export class RunningHub {
       return undefined;
     }
     return new SemanticService({
-      options: { ...config.model, vectorFile },
+      options: { ...config.model, vectorFile, guideFolder: getGuideFolder(config.dataDir) },
       log: openedEngine.engine,
       hiddenSequences: openedEngine.hiddenEntries.sequences,
       logger: log,
@@ -312,9 +313,9 @@ export class RunningHub {
   private getGuides(identity: SessionIdentity): ReadableGuides {
     const { auth, guides, deps } = this;
     // A user may be removed while their request waits.
-    return new ReadableGuides(guides, deps.openedEngine.engine.clients, () =>
-      auth.findOwner(identity) === undefined ? NO_ACCESS : auth.getReadFilter(identity),
-    );
+    const getFilter = (): ReadFilter =>
+      auth.findOwner(identity) === undefined ? NO_ACCESS : auth.getReadFilter(identity);
+    return new ReadableGuides(guides, deps.openedEngine.engine.clients, getFilter, this.semantic);
   }
 
   private getGuideOffer(identity: SessionIdentity): Hello['guide_search'] {

@@ -1,16 +1,17 @@
 /**
  * The entry point of the model process, which is bundled as `model.js`. The process does one thing at a time: it answers
- * the hub's requests, and indexes entries whenever there are none.
+ * the hub's requests, and indexes entries and guides whenever there are none.
  */
 
 import { EventEmitter, once } from 'node:events';
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../core/base/errors';
 import type { StoredEntry } from '../../core/entry/entry';
-import type { SimilarEntries } from '../../core/protocol/semantic-search';
 import { createEmbedder, type Embed } from './embedder';
+import { GuideVectors } from './guide-vectors';
 import { loadModelFiles } from './model-files';
-import type { ModelMessage, ModelOptions, ModelRequest, ModelState } from './model-messages';
+import type { ModelMessage, ModelOptions, ModelRequest, ModelResult, ModelState } from './model-messages';
+import { TextVectors } from './text-vectors';
 import { VectorFile } from './vector-file';
 import { VectorIndex } from './vector-index';
 import { quantize, type StoredVector } from './vectors';
@@ -59,40 +60,57 @@ const parseLines = (lines: Uint8Array): readonly StoredEntry[] =>
 
 async function serve(): Promise<never> {
   const file = new VectorFile(options.vectorFile, (text) => send({ kind: 'warning', text }));
-  const index = new VectorIndex(await file.load());
+  const vectors = new TextVectors(await file.load());
+  const entries = new VectorIndex(vectors);
+  const guides = new GuideVectors(options.guideFolder, vectors);
   const unsaved = new Map<string, StoredVector>();
-  // An entry may have been redacted while this process wasn't running.
+  // An entry or a guide may have been redacted while this process wasn't running.
   let needsPruning = true;
   let isLoading = false;
 
-  const handle = async (request: ModelRequest): Promise<SimilarEntries | undefined> => {
-    if (request.kind === 'query')
-      return embed && index.findSimilar(await embed(request.text), request.reader, request.filters);
-    if (index.addLines(parseLines(request.lines))) needsPruning = true;
-    if (!request.isLast || !needsPruning) return undefined;
+  /** Call it only after all guides and the whole log have been added. */
+  const prune = async (): Promise<void> => {
     needsPruning = false;
-    const unusedHashes = index.prune();
+    const unusedHashes = vectors.keepOnly(new Set([...entries.listHashes(), ...guides.listHashes()]));
     for (const hash of unusedHashes) unsaved.delete(hash);
     await file.erase(unusedHashes);
     if (!isLoading) void loadModel();
     isLoading = true;
-    return undefined;
+  };
+
+  const handle = async (request: ModelRequest): Promise<ModelResult> => {
+    switch (request.kind) {
+      case 'query':
+        return embed
+          ? { entries: entries.findSimilar(await embed(request.text), request.reader, request.filters) }
+          : {};
+      case 'guide query':
+        return embed ? { pages: guides.findSimilar(await embed(request.text), request.query) } : {};
+      case 'guides':
+        guides.update(request.project);
+        needsPruning = true;
+        return {};
+      case 'lines':
+        if (entries.addLines(parseLines(request.lines))) needsPruning = true;
+        if (request.isLast && needsPruning) await prune();
+        return {};
+    }
   };
 
   const indexNext = async (): Promise<boolean> => {
     if (embed === undefined) return false;
-    const pending = index.takePending();
+    const pending = vectors.takePending();
     if (pending !== undefined) {
       const vector = quantize(await embed(pending.text));
-      index.setVector(pending.hash, vector);
+      vectors.set(pending.hash, vector);
       unsaved.set(pending.hash, vector);
     }
-    if (unsaved.size >= VECTORS_PER_SAVE || index.pendingCount === 0) {
+    if (unsaved.size >= VECTORS_PER_SAVE || vectors.pendingCount === 0) {
       await file.save(unsaved);
       unsaved.clear();
     }
-    report({ state: 'ready', pending: index.pendingCount });
-    return index.pendingCount > 0;
+    report({ state: 'ready', pending: vectors.pendingCount });
+    return vectors.pendingCount > 0;
   };
 
   for (;;) {

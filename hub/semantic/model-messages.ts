@@ -2,11 +2,13 @@
 
 import type { ReadFilter } from '../../core/protocol/read-access';
 import type { SimilarEntries, SimilarFilter } from '../../core/protocol/semantic-search';
+import type { PageQuery, SimilarPages } from './guide-vectors';
 import type { ModelSource } from './model-files';
 
 /** The process's only argument, as JSON. */
 export interface ModelOptions extends ModelSource {
   readonly vectorFile: string;
+  readonly guideFolder: string;
 }
 
 export type ModelCall =
@@ -17,7 +19,16 @@ export type ModelCall =
       readonly text: string;
       readonly reader: ReadFilter;
       readonly filters: readonly SimilarFilter[];
-    };
+    }
+  /** The guide store has written or deleted a project's file. Outdated vectors are erased after the next `isLast`. */
+  | { readonly kind: 'guides'; readonly project: string }
+  | { readonly kind: 'guide query'; readonly text: string; readonly query: PageQuery };
+
+/** What each query returns. */
+export interface ModelResult {
+  readonly entries?: SimilarEntries;
+  readonly pages?: SimilarPages;
+}
 
 export type ModelRequest = ModelCall & { readonly callId: number };
 
@@ -29,6 +40,6 @@ export type ModelState =
   | { readonly state: 'failed'; readonly problem: string; readonly advice?: string | undefined };
 
 export type ModelMessage =
-  | { readonly kind: 'result'; readonly callId: number; readonly result: SimilarEntries | undefined }
+  | { readonly kind: 'result'; readonly callId: number; readonly result: ModelResult }
   | { readonly kind: 'state'; readonly state: ModelState }
   | { readonly kind: 'warning'; readonly text: string };

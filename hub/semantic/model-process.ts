@@ -4,8 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import os from 'node:os';
 import path from 'node:path';
 import { getErrorMessage, HubError } from '../../core/base/errors';
-import type { SimilarEntries } from '../../core/protocol/semantic-search';
-import type { ModelCall, ModelMessage, ModelOptions, ModelRequest, ModelState } from './model-messages';
+import type { ModelCall, ModelMessage, ModelOptions, ModelRequest, ModelResult, ModelState } from './model-messages';
 
 /** A process that takes this long to answer is hung. Loading the model takes seconds, or more on a busy machine. */
 const HUNG_AFTER_MS = 5 * 60_000;
@@ -31,7 +30,7 @@ function spawnModel(options: ModelOptions): ChildProcess {
 
 export class ModelProcess {
   private readonly child: ChildProcess;
-  private readonly pendingCalls = new Map<number, (result: SimilarEntries | undefined | HubError) => void>();
+  private readonly pendingCalls = new Map<number, (result: ModelResult | HubError) => void>();
   private callCount = 0;
   private hasExited = false;
   /** Resolves to how the process ended, and the end of its error output. */
@@ -74,7 +73,7 @@ export class ModelProcess {
   }
 
   /** @throws HubError `going_away` if the process ends first */
-  call(call: ModelCall): Promise<SimilarEntries | undefined> {
+  call(call: ModelCall): Promise<ModelResult> {
     if (this.hasExited || !this.child.connected) return Promise.reject(createStoppedError());
     const callId = ++this.callCount;
     const watchdog = setTimeout(() => this.kill(), HUNG_AFTER_MS).unref();

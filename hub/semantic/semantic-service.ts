@@ -1,9 +1,10 @@
-/** Semantic search on the hub: keeps the model process running, sends it the log, and passes queries to it. */
+/** Semantic search on the hub: keeps the model process running, sends it the log and the guides, and passes queries to it. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { HubError, onHubError } from '../../core/base/errors';
 import { raceAbort, withTimeout } from '../../core/machine/deadline';
+import { listDirectory } from '../../core/machine/files/regular-file';
 import type { ReadFilter } from '../../core/protocol/read-access';
 import type { SemanticStatus } from '../../core/protocol/responses';
 import {
@@ -13,7 +14,8 @@ import {
 } from '../../core/protocol/semantic-search';
 import type { AlertCause } from '../monitoring/alerts';
 import { concatLines, type LogReader } from '../store/log-reader';
-import type { ModelOptions, ModelState } from './model-messages';
+import type { PageQuery, SimilarPages } from './guide-vectors';
+import type { ModelCall, ModelOptions, ModelResult, ModelState } from './model-messages';
 import { ModelProcess } from './model-process';
 import { removeVectors } from './vector-file';
 
@@ -21,6 +23,8 @@ const PAGE_BYTES = 256 * 1024;
 /** New lines are collected for this long, because a message per entry would slow down publishing. */
 const BATCH_MS = 100;
 const QUERY_TIMEOUT_MS = 1_000;
+/** A client waits a second for guides, and must get the keyword matches in that time. */
+export const GUIDE_QUERY_TIMEOUT_MS = 500;
 const MAX_PENDING_QUERIES = 16;
 const FIRST_RESTART_MS = 1_000;
 /** Also how long the process must run before its next exit counts as the first. */
@@ -39,6 +43,8 @@ export class SemanticService {
   private state: ModelState = { state: 'loading' };
   /** The processes that have received the whole log once, and so have erased outdated vectors. */
   private readonly caughtUpModels = new WeakSet<ModelProcess>();
+  /** The projects whose guides the process has yet to read. */
+  private readonly changedProjects = new Set<string>();
   private wakeUp = (): void => undefined;
   private readonly closing = new AbortController();
   private readonly unsubscribe: () => void;
@@ -56,7 +62,39 @@ export class SemanticService {
   }
 
   /** @throws HubError with the reason, which any reader may see */
-  async findSimilar(text: string, reader: ReadFilter, filters: readonly SimilarFilter[]): Promise<SimilarEntries> {
+  async findSimilar(
+    text: string,
+    reader: ReadFilter,
+    filters: readonly SimilarFilter[],
+    timeoutMs = QUERY_TIMEOUT_MS,
+  ): Promise<SimilarEntries> {
+    const call = { kind: 'query', text: text.slice(0, MAX_SEMANTIC_QUERY_LENGTH), reader, filters } as const;
+    const { entries = [], indexing = true } = (await this.ask(call, timeoutMs)).entries ?? {};
+    // The process may not have received the latest marks.
+    return { entries: entries.filter(({ sequence }) => !this.deps.hiddenSequences.has(sequence)), indexing };
+  }
+
+  /** @throws HubError with the reason, which any reader may see */
+  async findSimilarPages(text: string, query: PageQuery): Promise<SimilarPages> {
+    const call = { kind: 'guide query', text: text.slice(0, MAX_SEMANTIC_QUERY_LENGTH), query } as const;
+    const { pages } = await this.ask(call, GUIDE_QUERY_TIMEOUT_MS);
+    return pages ?? { candidates: [], checkout: [], related: [], indexing: true };
+  }
+
+  /** Call it whenever a project's guides have been written or deleted. */
+  updateGuides(project: string): void {
+    this.changedProjects.add(project);
+    this.wakeUp();
+  }
+
+  async close(): Promise<void> {
+    this.closing.abort();
+    this.unsubscribe();
+    this.wakeUp();
+    await this.supervision;
+  }
+
+  private async ask(call: ModelCall, timeoutMs: number): Promise<ModelResult> {
     const { model, state } = this;
     if (state.state === 'failed')
       throw new HubError('going_away', "The hub's model isn't working. An operator can see why: ctx hub status");
@@ -67,18 +105,8 @@ export class SemanticService {
       );
     const createBusyError = (): HubError => new HubError('timeout', "The hub's model is too busy to answer in time.");
     if (model.pendingCount >= MAX_PENDING_QUERIES) throw createBusyError();
-    const call = model.call({ kind: 'query', text: text.slice(0, MAX_SEMANTIC_QUERY_LENGTH), reader, filters });
-    const result = await withTimeout(QUERY_TIMEOUT_MS, createBusyError, undefined, (signal) => raceAbort(signal, call));
-    const { entries = [], indexing = true } = result ?? {};
-    // The process may not have received the latest marks.
-    return { entries: entries.filter(({ sequence }) => !this.deps.hiddenSequences.has(sequence)), indexing };
-  }
-
-  async close(): Promise<void> {
-    this.closing.abort();
-    this.unsubscribe();
-    this.wakeUp();
-    await this.supervision;
+    const result = model.call(call);
+    return withTimeout(timeoutMs, createBusyError, undefined, (signal) => raceAbort(signal, result));
   }
 
   private isClosing(): boolean {
@@ -119,6 +147,7 @@ export class SemanticService {
         onState: (state) => this.setState(state),
         onWarning: (text) => logger.warn(text),
       });
+      for (const project of listDirectory(options.guideFolder)) this.changedProjects.add(project);
       const failure = await Promise.race([this.sendLog(model), model.exited.then(() => undefined)]);
       model.kill();
       const { reason, output } = await model.exited;
@@ -132,22 +161,27 @@ export class SemanticService {
   }
 
   /**
-   * Sends the log until the hub or the process stops.
+   * Sends the log and the changed guides until the hub or the process stops.
    * @returns the error, if the log can't be read
    */
   private async sendLog(model: ModelProcess): Promise<HubError | undefined> {
     const { log } = this.deps;
     const { signal } = this.closing;
     try {
-      for (let sequence = 0; !this.isClosing();) {
+      // The next process must get every project, so this loop must not outlive its own.
+      for (let sequence = 0; !this.isClosing() && model === this.model;) {
+        for (const project of this.changedProjects) {
+          this.changedProjects.delete(project);
+          await raceAbort(signal, model.call({ kind: 'guides', project }));
+        }
         const lines = sequence < log.head().sequence ? await log.readAfter(sequence, PAGE_BYTES) : [];
         sequence = lines.at(-1)?.sequence ?? sequence;
         const isLast = lines.length === 0 || sequence >= log.head().sequence;
         await raceAbort(signal, model.call({ kind: 'lines', lines: concatLines(lines), isLast }));
         if (!isLast) continue;
         this.caughtUpModels.add(model);
-        if (sequence >= log.head().sequence && !this.isClosing())
-          await new Promise<void>((resolve) => (this.wakeUp = resolve));
+        const isIdle = sequence >= log.head().sequence && this.changedProjects.size === 0;
+        if (isIdle && !this.isClosing()) await new Promise<void>((resolve) => (this.wakeUp = resolve));
         await delay(BATCH_MS, undefined, { signal });
       }
     } catch (error) {

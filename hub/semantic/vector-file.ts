@@ -1,4 +1,4 @@
-/** `entries.vectors`, which saves embedding every entry again after a restart. Vectors are keyed by a hash of their text. */
+/** `entries.vectors`, which saves embedding every entry and guide again after a restart. Vectors are keyed by a hash of their text. */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -29,7 +29,7 @@ export class VectorFile {
     private readonly file: string,
     private readonly warn: (message: string) => void,
   ) {
-    const onCorrupt = (): void => warn(`${file} was corrupt, so the entries will be indexed again.`);
+    const onCorrupt = (): void => warn(`${file} was corrupt, so everything will be indexed again.`);
     this.database = new Database({ file, resourceName: 'the vectors', schema: SCHEMA, onCorrupt });
   }
 

@@ -3,13 +3,13 @@
 import { entryKey, ENTRY_TYPES, type EntryType, type StoredEntry } from '../../core/entry/entry';
 import { type EntryKind, getEntryKind } from '../../core/entry/entry-kind';
 import { getUtcTimestamp } from '../../core/entry/entry-time';
-import { sha256Hex } from '../../core/machine/files/sha256';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import type { SimilarEntries, SimilarEntry, SimilarFilter } from '../../core/protocol/semantic-search';
 import { listEmbeddingTexts } from '../../core/search/embedding-text';
+import { listSectionTexts } from '../../core/search/section-texts';
 import { classifyIncoming } from '../../core/sync/validate-incoming';
-import { MODEL_ID } from './model-files';
-import { computeCosine, type StoredVector } from './vectors';
+import { parseRecordContent, splitDocument } from '../../core/text/record-content';
+import { MAX_SCANNED_SECTIONS, type TextVectors } from './text-vectors';
 
 /** Enough for a page of related entries, and for the keyword matches that deserve to move up. */
 const MAX_SIMILAR_ENTRIES = 100;
@@ -23,6 +23,8 @@ interface IndexedEntry {
   readonly day: string;
   /** The keys of the entry's vectors. Empty if the model can't read the entry's language. */
   readonly hashes: readonly string[];
+  /** Those of a decision record's sections. */
+  readonly sectionHashes: readonly string[];
   /** All versions of the entry, oldest first. */
   readonly versions: readonly IndexedEntry[];
   isHidden: boolean;
@@ -43,26 +45,23 @@ interface ScoredEntry {
   readonly similarity: number;
 }
 
-/** Keeps `best` short and sorted, so that most entries take one comparison. */
-function addIfAmongBest(best: ScoredEntry[], scored: ScoredEntry): void {
-  if (scored.similarity <= (best[MAX_SIMILAR_ENTRIES - 1]?.similarity ?? -Infinity)) return;
-  best.splice(best.findLastIndex(({ similarity }) => similarity >= scored.similarity) + 1, 0, scored);
-  if (best.length > MAX_SIMILAR_ENTRIES) best.pop();
+/** Keeps its list short and sorted, so that most entries take one comparison. */
+function selectBest(scoredEntries: readonly ScoredEntry[], filter: SimilarFilter): ScoredEntry[] {
+  const best: ScoredEntry[] = [];
+  for (const scored of scoredEntries) {
+    if (scored.similarity <= (best[MAX_SIMILAR_ENTRIES - 1]?.similarity ?? -Infinity)) continue;
+    if (!matchesFilter(scored.entry, filter)) continue;
+    best.splice(best.findLastIndex(({ similarity }) => similarity >= scored.similarity) + 1, 0, scored);
+    if (best.length > MAX_SIMILAR_ENTRIES) best.pop();
+  }
+  return best;
 }
 
 export class VectorIndex {
   private readonly entries = new Map<number, IndexedEntry>();
   private readonly versionsByKey = new Map<string, IndexedEntry[]>();
-  /** The texts that have no vector yet, by hash. A string could keep its whole log line in memory. */
-  private readonly pendingTexts = new Map<string, Buffer>();
-  /** The keys of `pendingTexts`, in log order. */
-  private readonly queue: string[] = [];
 
-  constructor(private readonly vectors: Map<string, StoredVector>) {}
-
-  get pendingCount(): number {
-    return this.pendingTexts.size;
-  }
+  constructor(private readonly vectors: TextVectors) {}
 
   /**
    * Adds the next lines of the log.
@@ -86,77 +85,61 @@ export class VectorIndex {
     return marks.some(({ kind }) => kind === 'redacted');
   }
 
-  /**
-   * Forgets the texts and vectors that no entry has. Call it only after the whole log was added.
-   * @returns their hashes
-   */
-  prune(): readonly string[] {
-    const usedHashes = new Set([...this.entries.values()].flatMap(({ hashes }) => hashes));
-    const unusedHashes = [...this.vectors.keys(), ...this.pendingTexts.keys()].filter((hash) => !usedHashes.has(hash));
-    for (const hash of unusedHashes) {
-      this.vectors.delete(hash);
-      this.pendingTexts.delete(hash);
-    }
-    return unusedHashes;
-  }
-
-  /** Returns the newest text that has no vector. */
-  takePending(): { readonly hash: string; readonly text: string } | undefined {
-    for (let hash = this.queue.pop(); hash !== undefined; hash = this.queue.pop()) {
-      const text = this.pendingTexts.get(hash)?.toString('utf8');
-      if (text !== undefined) return { hash, text };
-    }
-    return undefined;
-  }
-
-  setVector(hash: string, vector: StoredVector): void {
-    this.pendingTexts.delete(hash);
-    this.vectors.set(hash, vector);
+  listHashes(): string[] {
+    return [...this.entries.values()].flatMap(({ hashes, sectionHashes }) => [...hashes, ...sectionHashes]);
   }
 
   /** Returns the entries that are among the most similar for any of the filters. */
   findSimilar(query: Float32Array, reader: ReadFilter, filters: readonly SimilarFilter[]): SimilarEntries {
+    const { vectors } = this;
+    const entries = this.listCurrent(reader).filter((entry) => filters.some((filter) => matchesFilter(entry, filter)));
+    const compare = (entry: IndexedEntry, hasSections: boolean): ScoredEntry[] => {
+      const hashes = hasSections ? [...entry.hashes, ...entry.sectionHashes] : entry.hashes;
+      const best = vectors.findBest(query, hashes);
+      return best === undefined ? [] : [{ entry, similarity: best.similarity }];
+    };
+    const sectionCount = entries.reduce((sum, { sectionHashes }) => sum + sectionHashes.length, 0);
+    const scoredEntries = entries.flatMap((entry) => compare(entry, sectionCount <= MAX_SCANNED_SECTIONS));
+    const bestEntries = new Set(filters.flatMap((filter) => selectBest(scoredEntries, filter)));
+    const similarEntries = [...bestEntries]
+      .flatMap(({ entry }) => compare(entry, true))
+      .map(({ entry: { sequence, id }, similarity }): SimilarEntry => ({ sequence, id, similarity }));
+    return {
+      entries: similarEntries.sort((a, b) => b.similarity - a.similarity),
+      indexing: entries.some(
+        ({ hashes, sectionHashes }) => vectors.isPending(hashes) || vectors.isPending(sectionHashes),
+      ),
+    };
+  }
+
+  /** Lists the newest version of each entry that the reader can see. */
+  private listCurrent(reader: ReadFilter): IndexedEntry[] {
     const isVisible = (entry: IndexedEntry): boolean => !entry.isHidden && canRead(reader, entry);
-    const rankings = filters.map((filter) => ({ filter, best: [] as ScoredEntry[] }));
-    let indexing = false;
-    for (const entry of this.entries.values()) {
-      if (entry.hashes.length === 0 || !isVisible(entry) || entry.versions.findLast(isVisible) !== entry) continue;
-      const vectors = entry.hashes.map((hash) => this.vectors.get(hash)).filter((vector) => vector !== undefined);
-      let scored: ScoredEntry | undefined;
-      for (const { filter, best } of rankings) {
-        if (!matchesFilter(entry, filter)) continue;
-        if (vectors.length < entry.hashes.length) indexing = true;
-        if (vectors.length === 0) continue;
-        scored ??= { entry, similarity: Math.max(...vectors.map((vector) => computeCosine(query, vector))) };
-        addIfAmongBest(best, scored);
-      }
-    }
-    const best = new Set(rankings.flatMap((ranking) => ranking.best));
-    const entries = [...best].map(({ entry: { sequence, id }, similarity }): SimilarEntry => ({
-      sequence,
-      id,
-      similarity: Number(similarity.toFixed(3)),
-    }));
-    return { entries: entries.sort((a, b) => b.similarity - a.similarity), indexing };
+    return [...this.entries.values()].filter((entry) => entry.versions.findLast(isVisible) === entry);
   }
 
   private addEntry(stored: StoredEntry): void {
     const { sequence, id, origin, type } = stored;
-    const textsByHash = new Map(listEmbeddingTexts(stored).map((text) => [hashText(text), text]));
-    const hashes = [...textsByHash.keys()];
+    const hashes = listEmbeddingTexts(stored).map((text) => this.vectors.add(text, 'entry'));
+    const record = hashes.length === 0 ? undefined : parseRecordContent(stored.content);
+    const sections = record === undefined ? [] : listSectionTexts(record.title, splitDocument(record.document).body);
+    const sectionHashes = sections.map(({ text }) => this.vectors.add(text, 'section'));
     const kind = getEntryKind(stored);
     const day = getUtcTimestamp(stored).slice(0, 10);
     const versions = this.versionsByKey.get(entryKey(stored)) ?? [];
-    const entry: IndexedEntry = { sequence, id, origin, type, kind, day, hashes, versions, isHidden: false };
+    const entry: IndexedEntry = {
+      sequence,
+      id,
+      origin,
+      type,
+      kind,
+      day,
+      hashes,
+      sectionHashes,
+      versions,
+      isHidden: false,
+    };
     versions.push(entry);
     this.entries.set(sequence, entry);
-    for (const [hash, text] of textsByHash) {
-      if (this.vectors.has(hash) || this.pendingTexts.has(hash)) continue;
-      this.pendingTexts.set(hash, Buffer.from(text));
-      this.queue.push(hash);
-    }
   }
 }
-
-/** Includes the model, so that another model's vectors are never reused. */
-export const hashText = (text: string): string => sha256Hex(`${MODEL_ID}\n${text}`).slice(0, 32);

@@ -14,7 +14,9 @@ import {
   type WireGuide,
 } from '../../core/protocol/guide-search';
 import { parseWithSchema } from '../../core/protocol/schemas';
+import { STILL_INDEXING_NOTICE } from '../../core/protocol/semantic-search';
 import type { ReadableGuides } from '../guides/readable-guides';
+import { SIMILAR_FILTER } from './similar-request';
 
 /** Fits the hashes of a checkout's guides, and the names of all mirrors. */
 export const MAX_GUIDE_REQUEST_BYTES = 128 * 1024;
@@ -28,17 +30,19 @@ const SEARCH_REQUEST = z.object({
   checkout: z
     .object({ project: z.string(), path_hashes: z.array(z.string().length(PATH_HASH_LENGTH)).max(MAX_GUIDES) })
     .optional(),
+  meaning: z.object({ entries: SIMILAR_FILTER.optional() }).optional(),
 });
 const READ_REQUEST = z.object({ project: z.string(), path: z.string() });
 const LIST_REQUEST = z.object({ project: z.string().optional() });
 
-const toWireGuide = ({ project, path, title, document, lineMap, facts, changed }: GuideView): WireGuide => ({
+const toWireGuide = ({ project, path, title, document, lineMap, facts, similar, changed }: GuideView): WireGuide => ({
   project,
   path,
   title,
   document,
   line_map: lineMap,
   facts,
+  similar,
   changed,
 });
 
@@ -47,17 +51,28 @@ const measureJson = (value: object): number => Buffer.byteLength(JSON.stringify(
 
 export async function answerGuideSearch(readable: ReadableGuides, body: unknown): Promise<GuideSearchResponse> {
   const request = parseWithSchema(SEARCH_REQUEST, body, 'invalid', 'Invalid request');
-  const found = await readable.search(request);
+  const [found, similarEntries] = await Promise.all([readable.search(request), readable.findSimilarEntries(request)]);
   const { terms, documentFrequencies: frequencies, entries: total, length, unsearched } = found;
-  const response = { terms, guides: [], frequencies, total, length, unsearched };
+  const meaning = {
+    checkout_similar: found.checkoutSimilarities?.map((similar) => similar ?? null),
+    similar_entries: similarEntries,
+    meaning_notice: found.meaningNotice ?? (similarEntries?.indexing === true ? STILL_INDEXING_NOTICE : undefined),
+  };
+  const response = { terms, guides: [], frequencies, total, length, unsearched, ...meaning };
   const candidates = [...found.termCounts].map(([guide, counts]) => ({
     ...toWireGuide(guide),
     counts,
     abridged: guide.abridged,
   }));
-  let bytes = measureJson({ ...response, partial: true });
-  const guides = candidates.filter((guide) => (bytes += measureJson(guide)) <= MAX_GUIDE_RESPONSE_BYTES);
-  return { ...response, guides, partial: guides.length < Math.min(candidates.length, request.limit) || found.partial };
+  let bytes = measureJson({ ...response, related: found.related && [], partial: true });
+  const fits = (guide: WireGuide): boolean => {
+    bytes += measureJson(guide);
+    return bytes <= MAX_GUIDE_RESPONSE_BYTES;
+  };
+  const guides = candidates.filter(fits);
+  const related = found.related?.map(toWireGuide).filter(fits);
+  const partial = guides.length < Math.min(candidates.length, request.limit) || found.partial;
+  return { ...response, guides, related, partial };
 }
 
 export async function answerGuideRead(readable: ReadableGuides, body: unknown): Promise<GuideReadResponse> {

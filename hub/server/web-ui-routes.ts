@@ -19,7 +19,7 @@ import { formatPendingApproval } from '../../core/protocol/read-access';
 import { parseRequest } from '../../core/protocol/requests';
 import { getPersonName, isRepositoryClient } from '../../core/protocol/roles';
 import { parseWithSchema } from '../../core/protocol/schemas';
-import { SIMILAR_PATH, type SimilarFinder, similarRequestSchema } from '../../core/protocol/semantic-search';
+import { SIMILAR_PATH, type SimilarFinder } from '../../core/protocol/semantic-search';
 import {
   type WebQuery,
   type HubOverview,
@@ -53,6 +53,7 @@ import { PerUserQueue } from './per-user-queue';
 import { getRequestCost, hasPermission, requirePermission } from './permissions';
 import { RateLimiter } from './rate-limiter';
 import type { SessionContext } from './session';
+import { SIMILAR_REQUEST } from './similar-request';
 import type { WebSignInRoutes } from './web-sign-in-routes';
 import { sendRedirect, serveDiagramScript, serveFile, SHELL_PATH } from './web-ui-files';
 
@@ -70,8 +71,6 @@ const MAX_QUEUED_QUERIES = 32;
 /** Per user. An editor sends a query whenever its user pauses while typing. */
 const QUERY_BURST = 120;
 const QUERIES_PER_SECOND = 10;
-
-const SIMILAR_REQUEST = similarRequestSchema();
 
 /**
  * Parses a query string.

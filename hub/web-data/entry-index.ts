@@ -177,7 +177,7 @@ function findCandidates(view: ReaderView, searchQuery: Query, query: MixedQuery)
     .addRelated(addSimilarCandidates(sql, candidates, meaning?.similar, cacheView))
     .filter(({ entry }) => canRead(reader, entry))
     .map(({ entry }) => toShownEntry(view, entry));
-  return { entries, corpusStats, meaning };
+  return { entries, corpusStats };
 }
 
 /** @param identified an entry may have been redacted since its lookup, so its text is read again */
@@ -189,6 +189,7 @@ function search(
 ): SearchAnswer<ShownEntry> {
   return answerSearch(request, {
     ...findCandidates(view, request.query, request.filters),
+    meaning: view.meaning,
     guides: guides !== undefined && guides.entries > 0 ? [guides] : [],
     identified: selectStoredEntry(view, identified).map((entry) => toShownEntry(view, entry))[0],
   });

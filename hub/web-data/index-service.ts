@@ -32,6 +32,7 @@ import { isValidEntry } from '../../core/sync/validate-incoming';
 import { allowsGuides } from '../../core/view/entry-query';
 import { readFreeBytes } from '../data-dir/disk';
 import { findWithheldParents } from '../engine/withheld-parents';
+import type { FoundGuides } from '../guides/guide-index';
 import type { ReadableGuides } from '../guides/readable-guides';
 import type { AlertCause } from '../monitoring/alerts';
 import { concatLines, type LogLine, type LogReader } from '../store/log-reader';
@@ -120,7 +121,12 @@ export class IndexService {
     const countedQueries = [filters, withAnyProject(filters), withAnyKind(filters)];
     const { meaning, notice } = await findMeaning(query.q, countedQueries, findSimilar);
     const entryList = await this.runQuery(async () => {
-      const guides = await findGuides(query.q, { ...withAnyKind(filters), limit: MAX_SEARCH_RESULTS }, readable);
+      const guides = await findGuides(
+        query.q,
+        { ...withAnyKind(filters), limit: MAX_SEARCH_RESULTS },
+        readable,
+        meaning,
+      );
       const list = await this.worker.call('list', query, this.toIndexReader(reader), meaning, guides);
       const showsGuides = guides !== undefined && allowsGuides(filters);
       const first = list.first && (await this.addGuideLinks(list.first, reader, readable));
@@ -129,6 +135,7 @@ export class IndexService {
         ...list,
         ...guideFields,
         first,
+        notice: notice ?? (showsGuides ? guides.meaningNotice : undefined),
         guide_notice: showsGuides ? describeGaps(guides) : guideFields.guide_notice,
       };
     });
@@ -139,7 +146,7 @@ export class IndexService {
       rows[0]?.sequence === entryList.first?.sequence
         ? entryList.first && this.omitHiddenChain(entryList.first)
         : undefined;
-    return { ...entryList, rows, notice, first: firstEntry, incomplete: isIncomplete, partial: isIncomplete };
+    return { ...entryList, rows, first: firstEntry, incomplete: isIncomplete, partial: isIncomplete };
   }
 
   /** Returns an entry's details, or `undefined` if it doesn't exist or the reader can't read it. */
@@ -195,25 +202,24 @@ export class IndexService {
     readable: ReadableGuides,
     findSimilar?: SimilarFinder,
   ): Promise<string> {
-    const { meaning, notice } =
-      'query' in query && query.isGuidesOnly !== true ? await findMeaning(query.query, [query], findSimilar) : {};
-    const { text, sequences, guideNotice } = await this.runQuery<AgentResult & { guideNotice?: string | undefined }>(
+    const { meaning, notice } = 'query' in query ? await findMeaning(query.query, [query], findSimilar) : {};
+    const { text, sequences, guides } = await this.runQuery<AgentResult & { guides?: FoundGuides | undefined }>(
       async () => {
         const indexReader = { ...this.toIndexReader(reader), guideProjects: readable.listProjects() };
         if (!('query' in query)) {
           const lookups = await Promise.all(query.map((id) => lookUpGuide(id, readable)));
           return this.worker.call('readForAgent', query, indexReader, lookups);
         }
-        const guides = await findGuides(query.query, query, readable);
-        const result = await this.worker.call('searchForAgent', query, indexReader, meaning, guides);
-        return { ...result, guideNotice: guides && describeGaps(guides) };
+        const found = await findGuides(query.query, query, readable, meaning);
+        return { ...(await this.worker.call('searchForAgent', query, indexReader, meaning, found)), guides: found };
       },
     );
     // An entry may have been hidden while the query was running.
     if (sequences.some((sequence) => this.deps.hiddenSequences.has(sequence)))
       throw new HubError('going_away', STILL_INDEXING_MESSAGE);
-    const note = this.firstSequence > 1 ? STILL_INDEXING_MESSAGE : notice;
-    return [text, note, guideNotice].filter(Boolean).join('\n\n');
+    const note = this.firstSequence > 1 ? STILL_INDEXING_MESSAGE : (notice ?? guides?.meaningNotice);
+    // An agent may stop reading at the first result, and must know that the best one may be missing.
+    return [guides && describeGaps(guides), text, note].filter(Boolean).join('\n\n');
   }
 
   async close(): Promise<void> {

@@ -18,6 +18,7 @@ import {
   type WebQuery,
 } from '../../core/protocol/web-api';
 import { countWantedCandidates } from '../../core/search/answer';
+import type { Meaning } from '../../core/search/meaning';
 import { allowsGuides, type EntryQuery } from '../../core/view/entry-query';
 import type { FoundGuides } from '../guides/guide-index';
 import type { ReadableGuides } from '../guides/readable-guides';
@@ -30,6 +31,7 @@ export async function findGuides(
   text: string,
   query: EntryQuery,
   readable: ReadableGuides,
+  meaning?: Meaning,
 ): Promise<FoundGuides | undefined> {
   const { project } = query;
   const limit = countWantedCandidates(query);
@@ -38,6 +40,7 @@ export async function findGuides(
     query: text,
     limit,
     abridge: true,
+    meaning: meaning && {},
     projects: project === undefined ? undefined : [project],
   });
 }

@@ -9,6 +9,7 @@ import {
   type SearchAnswer,
   type SearchRequest,
 } from '../../search/answer';
+import type { Meaning } from '../../search/meaning';
 import type { Query } from '../../search/query';
 import { allowsGuides, type MixedQuery } from '../../view/entry-query';
 import type { EntryView } from '../../view/entry-view';
@@ -20,6 +21,8 @@ import { toEntrySource } from './lookup-source';
 export interface AnswerOptions extends SearchOptions, Pick<SearchRequest, 'order'> {
   /** Adds other projects' guides. Without it, the query stays on this machine. */
   readonly hubGuides?: HubGuideSearch | undefined;
+  /** Ignores what the hub's model has said along with those guides. */
+  readonly isKeywordsOnly?: boolean | undefined;
 }
 
 /** If the rules in effect are wanted, one of them takes the place of its copy on the hub. */
@@ -44,24 +47,30 @@ export async function answerQuery(
   filters: MixedQuery,
   options: AnswerOptions,
 ): Promise<SearchAnswer<EntryView>> {
-  const { hubGuides, meaning, order } = options;
+  const { hubGuides, order, isKeywordsOnly = false } = options;
   const limit = countWantedCandidates(filters);
   const checkout = allowsGuides(filters) ? await source.loadGuides() : undefined;
   const isOwnWanted = filters.source !== 'hub' && (filters.project ?? checkout?.project) === checkout?.project;
   const ownGuides = isOwnWanted ? checkout : undefined;
-  if (allowsGuides(filters) && filters.source !== 'local') hubGuides?.start({ ...filters, limit }, checkout);
+  const hasSimilarEntries = options.meaning !== undefined;
+  if (allowsGuides(filters) && filters.source !== 'local')
+    hubGuides?.start({ ...filters, limit }, checkout, hasSimilarEntries);
+  if (hubGuides?.findsEntries === true) await hubGuides.finish(limit);
+  const getMeaning = (): Meaning | undefined => (isKeywordsOnly ? undefined : (options.meaning ?? hubGuides?.meaning));
+  const findEntries = () =>
+    findCandidates(source, [query], { ...filters, limit }, { ...options, meaning: getMeaning() });
   const searchLocally = async () => ({
-    found:
-      filters.isGuidesOnly === true ? undefined : await findCandidates(source, [query], { ...filters, limit }, options),
+    found: filters.isGuidesOnly === true ? undefined : await findEntries(),
     identified: await findIdentified(source, query, filters, options),
-    ownSelection: ownGuides?.selectCandidates(query, limit) ?? [],
+    ownMatches: ownGuides?.selectCandidates(query, limit),
   });
   // The request must end even if the local search fails.
-  const { found, identified, ownSelection } = await searchLocally().finally(() => hubGuides?.finish(limit));
-  const guides = [ownSelection, hubGuides?.listCandidates(query) ?? []].flat();
+  const { found, identified, ownMatches } = await searchLocally().finally(() => hubGuides?.finish(limit));
+  const ownSelection = ownMatches && ownGuides?.addMeaning(ownMatches, hubGuides?.checkoutSimilarities ?? new Map());
+  const guides = [ownSelection ?? [], hubGuides?.listCandidates(query) ?? []].flat();
   const answer = answerSearch(
     { query, filters, project: source.options.project, favorsProject: true, order },
-    { ...(found ?? NO_ENTRIES), guides, identified, meaning },
+    { ...(found ?? NO_ENTRIES), guides, identified, meaning: getMeaning() },
   );
   const isEmpty = answer.results.length === 0;
   if (isEmpty && found !== undefined) await requireUsableCache(source, filters, found);

@@ -10,7 +10,14 @@ import { withOverdue } from '../../guides/guide-facts';
 import { describeManyOmissions } from '../../guides/page-summary';
 import { explainReason } from '../../guides/reasons';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { type GuideCandidates, type GuideCorpus, selectGuideCandidates } from '../../search/guide-candidates';
+import type { PageSimilarity } from '../../protocol/guide-search';
+import {
+  addSimilarities,
+  type GuideCandidates,
+  type GuideCorpus,
+  selectGuideCandidates,
+} from '../../search/guide-candidates';
+import { MAX_RELATED_HITS } from '../../search/meaning';
 import type { Query } from '../../search/query';
 import { findPostings } from '../../search/term-table';
 import { type GuideIndex, type IndexedGuide, readReasons, toGuide } from '../guides/indexed-guide';
@@ -44,6 +51,20 @@ export class CheckoutGuides {
       getName: (position) => ({ ...getAt(guides, position), project: this.project }),
     };
     return selectGuideCandidates(corpus, query, limit);
+  }
+
+  /** Gives each guide the similarity of the hub's page at its path, and adds the most similar of the other guides. */
+  addMeaning(candidates: GuideCandidates, similarities: ReadonlyMap<string, PageSimilarity>): GuideCandidates {
+    const selectedPaths = new Set([...candidates.termCounts.keys()].map((guide) => guide.path));
+    const others = this.index.guides.flatMap((guide) => {
+      const similar = similarities.get(guide.path);
+      return similar === undefined || selectedPaths.has(guide.path) ? [] : { guide, similar };
+    });
+    const related = others
+      .sort((a, b) => b.similar.similarity - a.similar.similarity)
+      .slice(0, MAX_RELATED_HITS)
+      .map(({ guide, similar }) => ({ ...this.describe(guide), similar }));
+    return addSimilarities(candidates, (guide) => similarities.get(guide.path), related);
   }
 
   /**

@@ -2,8 +2,9 @@
 
 import { HubError } from '../../base/errors';
 import { isProjectName } from '../../entry/entry';
+import { toSingleLine } from '../../entry/untrusted-text';
 import { type GuideView, type ProjectPages, toGuideView } from '../../guides/guide';
-import { sha256Hex } from '../../machine/files/sha256';
+import { hashGuidePath } from '../../guides/path-hash';
 import {
   GUIDE_LIST_PATH,
   GUIDE_READ_PATH,
@@ -18,12 +19,14 @@ import {
   MAX_GUIDE_QUERY_LENGTH,
   MAX_GUIDE_RESULTS,
   PARTIAL_NOTICE,
-  PATH_HASH_LENGTH,
   type GuideFacts,
+  type PageSimilarity,
   type WireGuide,
 } from '../../protocol/guide-search';
 import type { GuideCandidates } from '../../search/guide-candidates';
+import { isSemanticQuery, type Meaning } from '../../search/meaning';
 import type { Query } from '../../search/query';
+import { toSubscribedFilter } from '../../search/search-filter';
 import type { MixedQuery } from '../../view/entry-query';
 import { CONSENT_COMMANDS } from '../state/query-consent';
 import type { CheckoutGuides } from './checkout-guides';
@@ -43,10 +46,8 @@ function pickFacts(facts: GuideFacts): GuideFacts {
 
 function toView(guide: WireGuide): GuideView {
   const { project, path, title, document, line_map: lineMap, facts, changed, commit, files_url: filesUrl } = guide;
-  return toGuideView(
-    { path, title, document, lineMap, facts: facts && pickFacts(facts), changed, commit, filesUrl },
-    project,
-  );
+  const page = { path, title, document, lineMap, facts: facts && pickFacts(facts), changed, commit, filesUrl };
+  return { ...toGuideView(page, project), similar: guide.similar };
 }
 
 /** Terms are matched by name, because another version of ctx may split a query differently. */
@@ -56,6 +57,7 @@ function toCandidates(response: GuideSearchResponse, { terms }: Query): GuideCan
     termCounts: new Map(
       response.guides.map((guide) => [{ ...toView(guide), abridged: guide.abridged }, align(guide.counts)]),
     ),
+    related: response.related?.map(toView),
     entries: response.total,
     length: response.length,
     documentFrequencies: align(response.frequencies),
@@ -101,6 +103,9 @@ export interface HubSearchOptions {
 export class HubGuideSearch {
   /** After the search, says which guides it couldn't search. */
   notice: string | undefined;
+  /** Whether the response has to come before the search for entries, since it says which of them are similar. */
+  findsEntries = false;
+  private checkoutPaths: readonly string[] = [];
   private responses: readonly GuideSearchResponse[] = [];
   private wait: (() => Promise<GuideResponses<GuideSearchResponse>>) | undefined;
 
@@ -109,8 +114,14 @@ export class HubGuideSearch {
     private readonly options: HubSearchOptions,
   ) {}
 
-  /** @param checkout its files beat the mirror's versions of them */
-  start({ project, limit = Infinity, isGuidesOnly }: MixedQuery, checkout: CheckoutGuides | undefined): void {
+  /**
+   * Sends the request, unless that has been done.
+   * @param checkout its files beat the mirror's versions of them
+   * @param hasSimilarEntries whether the caller has asked the hub's model about entries already
+   */
+  start(query: MixedQuery, checkout: CheckoutGuides | undefined, hasSimilarEntries: boolean): void {
+    if (this.wait !== undefined) return;
+    const { project, limit = Infinity, isGuidesOnly } = query;
     const { access, options } = this;
     const { state, connection } = access;
     // A user who said no needs a reminder only when asking for nothing but guides.
@@ -122,6 +133,10 @@ export class HubGuideSearch {
       return;
     }
     const subscribed = connection.origins && [...connection.origins, connection.project].filter(isProjectName);
+    const usesMeaning = access.allowsMeaning === true && options.isAllWords !== true && isSemanticQuery(options.text);
+    this.findsEntries = usesMeaning && !hasSimilarEntries && isGuidesOnly !== true;
+    const meaning = { entries: this.findsEntries ? toSubscribedFilter(query, connection) : undefined };
+    this.checkoutPaths = checkout?.paths ?? [];
     const buildBody = (
       projects = project === undefined ? subscribed : ([project] as readonly string[]),
     ): GuideSearchRequest => ({
@@ -130,12 +145,10 @@ export class HubGuideSearch {
       limit: Math.min(limit, MAX_GUIDE_RESULTS),
       abridge: true,
       projects,
-      checkout: checkout && {
-        project: checkout.project,
-        path_hashes: checkout.paths.map((path) => sha256Hex(path).slice(0, PATH_HASH_LENGTH)),
-      },
+      checkout: checkout && { project: checkout.project, path_hashes: this.checkoutPaths.map(hashGuidePath) },
+      meaning: usesMeaning ? meaning : undefined,
     });
-    this.wait ??= startRequest(
+    this.wait = startRequest(
       access,
       { path: GUIDE_SEARCH_PATH, buildBody, isResponse: isGuideSearchResponse, describeFailure: describeSearchFailure },
       SIDE_WAIT_MS,
@@ -153,6 +166,31 @@ export class HubGuideSearch {
 
   listCandidates(query: Query): GuideCandidates[] {
     return this.responses.map((response) => toCandidates(response, query));
+  }
+
+  /** After the search, what the hub's model has found, if it has answered. The candidates have their own similarities. */
+  get meaning(): Meaning | undefined {
+    const similar = this.responses.find((response) => response.similar_entries)?.similar_entries;
+    if (similar === undefined && this.responses.every(({ related }) => related === undefined)) return undefined;
+    return { text: this.options.text, similar: similar ?? { entries: [], indexing: true } };
+  }
+
+  /** After the search, says that the model is still indexing, or why it didn't answer. */
+  get meaningNotice(): string | undefined {
+    const notice = this.responses.find((response) => response.meaning_notice)?.meaning_notice;
+    return notice && toSingleLine(notice, 200);
+  }
+
+  /** After the search, the similarities of the hub's versions of the checkout's guides, by path. */
+  get checkoutSimilarities(): ReadonlyMap<string, PageSimilarity> {
+    const similarities = new Map<string, PageSimilarity>();
+    for (const { checkout_similar: values = [] } of this.responses) {
+      for (const [index, path] of this.checkoutPaths.entries()) {
+        const similar = values[index];
+        if (similar) similarities.set(path, similar);
+      }
+    }
+    return similarities;
   }
 
   /** After the search, whether the hub may have guides that meet its filters. */

@@ -16,6 +16,8 @@ export interface QueryAccess {
   readonly addresses: readonly string[];
   /** How long the user wants to wait for the hub at least, or 0. */
   readonly minWaitMs: number;
+  /** Whether the hub has a model, and the user hasn't turned semantic search off. */
+  readonly allowsMeaning?: boolean;
 }
 
 const getMachine = (connection: Connection, purpose: QueryPurpose): string | undefined =>
@@ -40,9 +42,11 @@ export async function getQueryAccess(connection: Connection, env: Env, purpose: 
   const access = { purpose, connection, addresses: [], minWaitMs: readWaitSetting(env) ?? 0 };
   if (getMachine(connection, purpose) === undefined) return { ...access, state: 'not_offered' };
   const consent = await readConsent(env, connection, purpose);
-  if (consent === true) return { ...access, state: 'on', addresses: [...new Set([hub_addr, ...peers])] };
+  const hasModel = connection.semantic_machine !== undefined;
+  const allowsMeaning = hasModel && (await readConsent(env, connection, 'semantic-search')) !== false;
+  if (consent === true) return { ...access, state: 'on', allowsMeaning, addresses: [...new Set([hub_addr, ...peers])] };
   if (consent === undefined && isOnThisMachine(connection, purpose))
-    return { ...access, state: 'on', addresses: [hub_addr] };
+    return { ...access, state: 'on', allowsMeaning, addresses: [hub_addr] };
   return { ...access, state: consent === false ? 'off' : 'unanswered' };
 }
 

@@ -1,6 +1,5 @@
 /** Asks the hub which entries are similar to a query. */
 
-import { ENTRY_TYPES } from '../../entry/entry';
 import {
   formatKeywordsOnly,
   isSimilarEntries,
@@ -10,7 +9,7 @@ import {
   type SimilarRequest,
   STILL_INDEXING_NOTICE,
 } from '../../protocol/semantic-search';
-import { toSimilarFilter } from '../../search/search-filter';
+import { toSubscribedFilter } from '../../search/search-filter';
 import type { EntryQuery } from '../../view/entry-query';
 import type { Connection } from '../state/connection-file';
 import type { QueryAccess } from './query-access';
@@ -22,20 +21,10 @@ export interface SimilarResponse {
   readonly notice?: string | undefined;
 }
 
-/** Includes the subscription, because the cache has no other entries to show. */
-function buildRequest(
-  text: string,
-  query: EntryQuery,
-  { types = ENTRY_TYPES, origins, project }: Connection,
-): SimilarRequest {
-  const filter = toSimilarFilter(query);
-  return {
-    ...filter,
-    query: text.slice(0, MAX_SEMANTIC_QUERY_LENGTH).toWellFormed(),
-    types: types.filter((type) => filter.types?.includes(type) !== false),
-    origins: filter.origins ?? (origins && [...origins, project]),
-  };
-}
+const buildRequest = (text: string, query: EntryQuery, connection: Connection): SimilarRequest => ({
+  ...toSubscribedFilter(query, connection),
+  query: text.slice(0, MAX_SEMANTIC_QUERY_LENGTH).toWellFormed(),
+});
 
 function parseResponse({ status, value }: QueryResponse): SimilarResponse {
   if (status === 200 && isSimilarEntries(value))

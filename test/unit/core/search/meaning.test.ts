@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { looksEnglish, toEmbeddingText } from '../../../../core/search/embedding-text';
-import { isSemanticQuery, searchWithMeaning } from '../../../../core/search/meaning';
+import { isSemanticQuery, rankByMeaning } from '../../../../core/search/meaning';
 import { parseQuery, searchInMemory } from '../../../../core/search/search';
 
 /** @param rows each entry's text and similarity. An entry without a similarity has no vector. */
@@ -17,7 +17,8 @@ function rank(text: string, rows: readonly (readonly [content: string, similarit
     similarity === undefined ? [] : [{ id: String(index), sequence: index + 1, similarity }],
   );
   const meaning = { text, similar: { entries: similarEntries, indexing: false } };
-  const hits = searchWithMeaning((filter) => searchInMemory(parseQuery(text), entries, filter), entries, {}, meaning);
+  const matches = searchInMemory(parseQuery(text), entries).map((hit) => ({ ...hit, relevance: hit.score }));
+  const hits = rankByMeaning(matches, entries, {}, meaning);
   assert.deepEqual(
     hits,
     hits.toSorted((a, b) => b.score - a.score),

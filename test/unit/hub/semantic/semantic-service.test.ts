@@ -21,7 +21,7 @@ async function readAlert(folder: string, vectorFile: string): Promise<string> {
   let service: SemanticService | undefined;
   const alert = await new Promise<AlertCause | undefined>((report) => {
     service = new SemanticService({
-      options: { folder, canDownload: false, vectorFile },
+      options: { folder, canDownload: false, vectorFile, guideFolder: tempDir() },
       log: UNREADABLE_LOG,
       hiddenSequences: new Set(),
       logger: pino({ enabled: false }),

@@ -5,7 +5,8 @@ import type { StoredEntry } from '../../../../core/entry/entry';
 import type { ReadFilter } from '../../../../core/protocol/read-access';
 import type { SimilarFilter } from '../../../../core/protocol/semantic-search';
 import { toEmbeddingText } from '../../../../core/search/embedding-text';
-import { hashText, VectorIndex } from '../../../../hub/semantic/vector-index';
+import { hashText, TextVectors } from '../../../../hub/semantic/text-vectors';
+import { VectorIndex } from '../../../../hub/semantic/vector-index';
 import { DIMENSIONS, toStoredVector } from '../../../../hub/semantic/vectors';
 
 const TIME = '2026-01-01T00:00:00.000Z';
@@ -13,7 +14,8 @@ const QUERY = Float32Array.from({ length: DIMENSIONS }, (_, index) => Number(ind
 
 /** Entry `n` is in the project `even` or `odd`, and the higher `n`, the more similar it is. The log has them shuffled. */
 function createIndex(): VectorIndex {
-  const index = new VectorIndex(new Map());
+  const vectors = new TextVectors(new Map());
+  const index = new VectorIndex(vectors);
   for (let sequence = 1; sequence <= 250; sequence++) {
     const number = (sequence * 37) % 251;
     const line = {
@@ -30,7 +32,7 @@ function createIndex(): VectorIndex {
     index.addLines([line as StoredEntry]);
     const components = new Int8Array(DIMENSIONS);
     components.set([number - 125, 127]);
-    index.setVector(index.takePending()?.hash ?? assert.fail(), toStoredVector(components));
+    vectors.set(vectors.takePending()?.hash ?? assert.fail(), toStoredVector(components));
   }
   return index;
 }
@@ -52,15 +54,16 @@ describe('the vector index', () => {
       const entry = { sequence: 1, id: 'a', type: 'decision', origin: 'shop', content, ...fields } as const;
       const toVector = (values: number[]) =>
         toStoredVector(Int8Array.from({ length: DIMENSIONS }, (_, at) => values[at] ?? 0));
-      const index = new VectorIndex(new Map([[hashText(toEmbeddingText(entry) ?? ''), toVector([0, 127])]]));
+      const vectors = new TextVectors(new Map([[hashText(toEmbeddingText(entry) ?? ''), toVector([0, 127])]]));
+      const index = new VectorIndex(vectors);
       index.addLines([entry]);
       const find = () => index.findSimilar(QUERY, {}, [{}]);
       assert.deepEqual(find(), { entries: [{ sequence: 1, id: 'a', similarity: 0 }], indexing: true });
-      const { hash, text } = index.takePending() ?? assert.fail();
+      const { hash, text } = vectors.takePending() ?? assert.fail();
       assert.match(text, /^Spring review\n[^]{0,480}Refund it\./);
-      index.setVector(hash, toVector([127]));
+      vectors.set(hash, toVector([127]));
       assert.deepEqual(find(), { entries: [{ sequence: 1, id: 'a', similarity: 1 }], indexing: false });
-      assert.deepEqual(index.prune(), []);
+      assert.deepEqual(vectors.keepOnly(new Set(index.listHashes())), []);
     }
   });
 

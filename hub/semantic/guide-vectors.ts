@@ -1,0 +1,116 @@
+/** The sections of the published guides, kept in step with the guide store's files. A page is as similar as its best section. */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import { getAt } from '../../core/base/get-at';
+import { type Guide, isPlaceholderPage, isTableOfContents } from '../../core/guides/guide';
+import { toFileLine } from '../../core/guides/line-map';
+import { hashGuidePath } from '../../core/guides/path-hash';
+import type { GuideReadRequest, GuideSearchRequest, PageSimilarity } from '../../core/protocol/guide-search';
+import { MAX_RELATED_HITS } from '../../core/search/meaning';
+import { listSectionTexts } from '../../core/search/section-texts';
+import { decodeGuide, type GuideFile, readGuideFile } from '../guides/guide-file';
+import { MAX_SCANNED_SECTIONS, type TextVectors } from './text-vectors';
+
+export interface PageQuery extends Pick<GuideSearchRequest, 'checkout'> {
+  /** Those that the reader may see, and wants to search. No other guide affects the result. */
+  readonly projects: readonly string[];
+  /** The pages that keywords have found. */
+  readonly candidates: readonly GuideReadRequest[];
+}
+
+export interface SimilarPages {
+  /** In the order of the query's lists. A page without vectors has none. */
+  readonly candidates: readonly (PageSimilarity | undefined)[];
+  readonly checkout: readonly (PageSimilarity | undefined)[];
+  /** The most similar of the other pages. */
+  readonly related: readonly (GuideReadRequest & { readonly similar: PageSimilarity })[];
+  readonly indexing: boolean;
+}
+
+interface Page extends GuideReadRequest {
+  readonly sourceHash: string;
+  /** The keys of the sections' vectors, and the line of the file on which each section starts. */
+  readonly hashes: readonly string[];
+  readonly lines: readonly number[];
+}
+
+export class GuideVectors {
+  /** Each project's pages, by the hash of their path. */
+  private readonly projects = new Map<string, ReadonlyMap<string, Page>>();
+
+  constructor(
+    private readonly folder: string,
+    private readonly vectors: TextVectors,
+  ) {}
+
+  /** Reads a project's file again, and queues the sections that are new. */
+  update(project: string): void {
+    const file = path.join(this.folder, project);
+    let guides: GuideFile['guides'];
+    try {
+      guides = readGuideFile(file).guides;
+    } catch {
+      // The store may be writing the file, and reports the project again when it has finished, or has deleted it.
+      if (!fs.existsSync(file)) this.projects.delete(project);
+      return;
+    }
+    const knownPages = this.projects.get(project);
+    const pages = new Map<string, Page>();
+    for (const { info, json } of guides) {
+      const key = hashGuidePath(info.path);
+      const known = knownPages?.get(key);
+      pages.set(key, known?.sourceHash === info.hash ? known : this.addPage(project, decodeGuide(json), info.hash));
+    }
+    this.projects.set(project, pages);
+  }
+
+  listHashes(): string[] {
+    return this.listPages([...this.projects.keys()]).flatMap(({ hashes }) => hashes);
+  }
+
+  findSimilar(query: Float32Array, { projects, candidates, checkout }: PageQuery): SimilarPages {
+    const compare = (page: Page | undefined): PageSimilarity | undefined => page && this.compare(query, page);
+    const candidatePages = candidates.map((guide) => this.projects.get(guide.project)?.get(hashGuidePath(guide.path)));
+    const ownPages = checkout && projects.includes(checkout.project) ? this.projects.get(checkout.project) : undefined;
+    const checkoutPages = checkout?.path_hashes.map((hash) => ownPages?.get(hash)) ?? [];
+    const allPages = this.listPages(projects);
+    const listedPages = new Set([...candidatePages, ...checkoutPages]);
+    const sectionCount = allPages.reduce((sum, { hashes }) => sum + hashes.length, 0);
+    const scannedPages = sectionCount > MAX_SCANNED_SECTIONS ? [] : allPages.filter((page) => !listedPages.has(page));
+    const related = scannedPages.flatMap((page) => {
+      const similar = compare(page);
+      return similar === undefined ? [] : { project: page.project, path: page.path, similar };
+    });
+    return {
+      candidates: candidatePages.map(compare),
+      checkout: checkoutPages.map(compare),
+      related: related.sort((a, b) => b.similar.similarity - a.similar.similarity).slice(0, MAX_RELATED_HITS),
+      indexing:
+        projects.some((project) => !this.projects.has(project)) ||
+        allPages.some(({ hashes }) => this.vectors.isPending(hashes)),
+    };
+  }
+
+  private listPages(projects: readonly string[]): Page[] {
+    return projects.flatMap((project) => [...(this.projects.get(project)?.values() ?? [])]);
+  }
+
+  /** A page would sink if only some of its sections counted, so it has no similarity until all have a vector. */
+  private compare(query: Float32Array, { hashes, lines }: Page): PageSimilarity | undefined {
+    const best = this.vectors.isPending(hashes) ? undefined : this.vectors.findBest(query, hashes);
+    return best && { similarity: best.similarity, line: getAt(lines, best.index) };
+  }
+
+  private addPage(project: string, guide: Guide, sourceHash: string): Page {
+    const hasAnswers = !isTableOfContents(guide) && !isPlaceholderPage(guide);
+    const sections = hasAnswers ? listSectionTexts(guide.title, guide.document) : [];
+    return {
+      project,
+      path: guide.path,
+      sourceHash,
+      hashes: sections.map(({ text }) => this.vectors.add(text, 'section')),
+      lines: sections.map(({ line }) => toFileLine(guide.lineMap, line)),
+    };
+  }
+}
