@@ -6,6 +6,7 @@ import type { PageTree } from './page-tree';
 import { findDatedPlace, hasIncidentPath, isTopPage, listPathOmissions, listSensitiveOmissions } from './path-rules';
 import type { Omission, Reason } from './reasons';
 import type { GuideSettings } from './settings';
+import { isOnlyTopic } from './topic-names';
 
 /** What a mirror knows beyond a checkout. */
 export interface Publishing {
@@ -43,7 +44,8 @@ function findDefaultOmission(
 ): Omission | undefined {
   const globs = added.filter(({ matches }) => matches(page)).map(({ text }) => text.toLowerCase());
   const isNamed = ({ place }: Omission): boolean => globs.some((glob) => glob.includes(getName(place).toLowerCase()));
-  const omissions = [...listPathOmissions(page, tree)];
+  // An operator agreed to publish what these rules allowed, so a mirror needs a glob for a page that they leave out.
+  const omissions = listPathOmissions(page, tree).filter((found) => publishing !== undefined || !isOnlyTopic(found, page, tree, marks));
   if (marks?.folderReason !== undefined)
     omissions.push({ leftOut: marks.folderReason, place: getParent(page) || page });
   const omission = omissions.find((found) =>

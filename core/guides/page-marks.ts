@@ -2,6 +2,7 @@
 
 import { blankFencedCode } from '../base/code-fence';
 import { groupBy } from '../base/group-by';
+import { looksEnglish } from '../base/looks-english';
 import { toLf } from '../markdown/fields';
 import { splitPageByLines } from '../markdown/front-matter-lines';
 import { splitPage } from '../markdown/read-front-matter';
@@ -15,10 +16,12 @@ export interface PageMarks {
   /** Whether its front matter keeps it off its site, or its title or name calls it a draft. Only a mirror asks. */
   readonly isUnpublished: () => boolean;
   readonly isIncidentReport: boolean;
+  readonly isEnglish: boolean;
   /** Set if most pages in its folder are like it. A few such pages, such as a command reference, are useful. */
   readonly folderReason: FolderReason | undefined;
 }
 
+const LANGUAGE_SAMPLE_LENGTH = 2 * 1024;
 const MIN_FOLDER_PAGES = 10;
 const MIN_DATA_FIELDS = 6;
 /** A generator signs a page at its top or its bottom. */
@@ -69,6 +72,7 @@ function readMarks(page: string, bytes: Uint8Array): PageMarks {
   return {
     isUnpublished: () => isUnpublished(page, text),
     isIncidentReport: isIncidentReport(fields.get('title'), body),
+    isEnglish: looksEnglish(blankFencedCode(body.slice(0, LANGUAGE_SAMPLE_LENGTH))),
     folderReason: /^readme\./i.test(getName(page)) ? undefined : folderReason,
   };
 }

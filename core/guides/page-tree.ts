@@ -31,6 +31,8 @@ const isMostly = <T>(items: readonly T[], test: (item: T) => boolean): boolean =
 
 export const isVersionName = (name: string): boolean => VERSION.test(name);
 
+export const isManualName = (name: string): boolean => MANUAL_FOLDER.test(toWords(name));
+
 export class PageTree {
   private readonly pagesByFolder: ReadonlyMap<string, readonly string[]>;
   /** Each folder's pages, including those in its subfolders. */
@@ -57,7 +59,7 @@ export class PageTree {
     if (folder === '') return false;
     const names = (this.pagesByFolder.get(folder) ?? []).map(getName);
     const ordinaryNames = names.filter((name) => /\p{Ll}/u.test(removeExtension(name)) && !/^readme/i.test(name));
-    return MANUAL_FOLDER.test(toWords(getName(folder))) || ordinaryNames.length >= MIN_MANUAL_PAGES;
+    return isManualName(getName(folder)) || ordinaryNames.length >= MIN_MANUAL_PAGES;
   });
 
   readonly isInManual: (folder: string) => boolean = this.memoize(
@@ -99,6 +101,19 @@ export class PageTree {
     const versions = names.filter(isVersionName).sort((a, b) => compareNaturally(toNumber(a), toNumber(b)));
     return names.find((name) => CURRENT_VERSION.test(name)) ?? versions.at(-1);
   });
+
+  private readonly countNamesWith = this.memoize(
+    (suffix) => [...this.originals].filter((page) => LANGUAGE_SUFFIX.exec(page)?.[0] === suffix).length,
+  );
+
+  /** @param place a translated page or folder */
+  isTranslatedWidely(place: string): boolean {
+    if (TRANSLATIONS_FOLDER.test(toWords(getName(getParent(place))))) return true;
+    const suffix = LANGUAGE_SUFFIX.exec(place)?.[0];
+    if (suffix === undefined) return this.countPages(place) >= MIN_TRANSLATED_PAGES;
+    // No English name ends like `README.de.md`.
+    return suffix.startsWith('.') || this.countNamesWith(suffix) >= MIN_TRANSLATED_PAGES;
+  }
 
   countPages(folder: string): number {
     return this.descendants.get(folder)?.length ?? 0;

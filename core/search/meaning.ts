@@ -1,10 +1,11 @@
 /** Merges keyword matches with the entries and guides that the hub's model finds similar to the query. No I/O. */
 
 import { getAt } from '../base/get-at';
+import { looksEnglish } from '../base/looks-english';
 import { getTitle } from '../entry/entry';
 import { isGuideView } from '../guides/guide';
 import type { SimilarEntries } from '../protocol/semantic-search';
-import { looksEnglish, toEmbeddingText } from './embedding-text';
+import { toEmbeddingText } from './embedding-text';
 import { FITTED_RESULTS } from './heading-fit';
 import { createTermFinder, extractQueryTerms, parseStrictQuery, parseQuery } from './query';
 import {

@@ -2,8 +2,8 @@
 
 import { createLineCounter } from '../base/blocks';
 import { blankFencedCode } from '../base/code-fence';
+import { looksEnglish } from '../base/looks-english';
 import { splitDocument } from '../text/record-content';
-import { looksEnglish } from './embedding-text';
 import { findLandmarks } from './landmarks';
 
 const MAX_SECTIONS = 40;

@@ -20,6 +20,7 @@ import {
   printPreview,
   request,
 } from './mirror-run';
+import { suggestSemanticSearch } from './model-progress';
 import { formatOrganizationPreview, toOrganizationPreviewJson } from './organization-text';
 
 const POLL_MS = 1_000;
@@ -56,6 +57,7 @@ export async function addOrganization(run: MirrorRun, settings: OrganizationRequ
   const preview = await requestWithProgress<OrganizationPreview>(run, 'Looking for records', 'org_preview', settings);
   const { planId, organization, additions, guideOnlyCount = 0 } = preview;
   if (settings.guides === true && organization.allGuides !== true) throw createOldHubError();
+  if (flags.guides === true) await suggestSemanticSearch(run.dataDir, io);
   if (flags.dryRun === true) {
     run.printResult('hub_organization_preview', toOrganizationPreviewJson(preview), formatOrganizationPreview(preview));
     return undefined;

@@ -29,6 +29,7 @@ import {
   requestMirrors,
 } from './mirror-run';
 import { formatPreview, toPreviewJson } from './mirror-text';
+import { suggestSemanticSearch } from './model-progress';
 
 async function requestPreview(run: MirrorRun, source: PreviewRequest): Promise<MirrorPreview> {
   const preview = await request<MirrorPreview>(run, 'preview', source);
@@ -64,6 +65,7 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
   const { io, flags } = run;
   if (io.stderrIsTty) io.stderr('Fetching the repository…\n');
   const preview = await requestPreview(run, source);
+  if (flags.guides === true) await suggestSemanticSearch(run.dataDir, io);
   const isReread = source.reread === true;
   if (flags.dryRun === true) {
     run.printResult('hub_mirror_preview', toPreviewJson(preview), formatPreview(preview, isReread));

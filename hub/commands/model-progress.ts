@@ -16,6 +16,13 @@ export function describeSemanticStatus({ state, percent = 0, pending = 0 }: Sema
   return state === 'indexing' ? `semantic, indexing (${pending} to go)` : `semantic, ${state}`;
 }
 
+/** Tells an operator who is about to publish guides that a model would find them better, unless the hub has one. */
+export async function suggestSemanticSearch(dataDir: string, io: ProgramIo): Promise<void> {
+  const hub = await findLocalHub(dataDir);
+  if (hub.kind !== 'running' || (await readLocalStatus(dataDir, hub.file)).semantic_search !== undefined) return;
+  io.stderr('To find guides by meaning too, and not only by their words, start the hub with --semantic-search.\n');
+}
+
 /** @returns how the wait ended */
 async function pollModel(
   dataDir: string,

@@ -53,8 +53,6 @@ export const encodeGuide = ({ path, title, document, lineMap, facts, changed, co
 
 export const decodeGuide = (json: Buffer): Guide => JSON.parse(json.toString()) as Guide;
 
-export const decodeGuide = (json: Buffer): Guide => JSON.parse(json.toString('utf8')) as Guide;
-
 /** Doesn't wait for the disk, because the checksum reveals a torn file. */
 export function writeGuideFile(file: string, { guides, chapters, terms: { cells, ...table } }: GuideFile): void {
   const header: Header = { ...table, chapters, guides: guides.map(({ info, json }) => [info, json.length]) };

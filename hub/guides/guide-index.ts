@@ -7,7 +7,7 @@ import { getErrorMessage, HubError } from '../../core/base/errors';
 import { getAt } from '../../core/base/get-at';
 import { type Guide, type GuideView, type ProjectPages, toGuideView } from '../../core/guides/guide';
 import { withOverdue } from '../../core/guides/guide-facts';
-import { hashGuidePath } from '../../core/guides/path-hash';
+import { hashGuidePath } from '../../core/machine/files/guide-path-hash';
 import { compareStrings } from '../../core/markdown/fields';
 import type { GuideCoverage, GuideSearchRequest, PageSimilarity } from '../../core/protocol/guide-search';
 import { abridgeCandidates } from '../../core/search/abridge';

@@ -2,16 +2,32 @@
 
 import { onHubError } from '../../core/base/errors';
 import type { GuideView } from '../../core/guides/guide';
-import type { GuideReadRequest, GuideSearchRequest } from '../../core/protocol/guide-search';
-import { formatKeywordsOnly, STILL_INDEXING_NOTICE } from '../../core/protocol/semantic-search';
+import type { GuideReadRequest, GuideSearchRequest, PageSimilarity } from '../../core/protocol/guide-search';
+import type { ReadFilter } from '../../core/protocol/read-access';
+import { formatKeywordsOnly, type SimilarEntries, type SimilarFilter, STILL_INDEXING_NOTICE } from '../../core/protocol/semantic-search';
 import { addSimilarities } from '../../core/search/guide-candidates';
-import type { PageQuery, SimilarPages } from '../semantic/guide-vectors';
 import type { FoundGuides } from './guide-index';
 
-export interface GuideMeaningDeps {
-  /** @throws HubError with a reason that any reader may see */
-  readonly findSimilarPages: (text: string, query: PageQuery) => Promise<SimilarPages>;
-  readonly read: (guide: GuideReadRequest) => Promise<GuideView | null | undefined>;
+export interface PageQuery extends Pick<GuideSearchRequest, 'checkout'> {
+  /** Those that the reader may see, and wants to search. No other guide affects the result. */
+  readonly projects: readonly string[];
+  /** The pages that keywords have found. */
+  readonly candidates: readonly GuideReadRequest[];
+}
+
+export interface SimilarPages {
+  /** In the order of the query's lists. A page without vectors has none. */
+  readonly candidates: readonly (PageSimilarity | undefined)[];
+  readonly checkout: readonly (PageSimilarity | undefined)[];
+  /** The most similar of the other pages. */
+  readonly related: readonly (GuideReadRequest & { readonly similar: PageSimilarity })[];
+  readonly indexing: boolean;
+}
+
+/** Both queries throw a HubError with a reason that any reader may see, in time for the keyword matches to be sent. */
+export interface GuideModel {
+  findSimilarPages(text: string, query: PageQuery): Promise<SimilarPages>;
+  findSimilarEntries(text: string, reader: ReadFilter, filter: SimilarFilter): Promise<SimilarEntries>;
 }
 
 /** @param projects those that were searched */
@@ -19,11 +35,12 @@ export async function addGuideMeaning(
   found: FoundGuides,
   { query, checkout }: GuideSearchRequest,
   projects: readonly string[],
-  { findSimilarPages, read }: GuideMeaningDeps,
+  model: GuideModel,
+  read: (guide: GuideReadRequest) => Promise<GuideView | null | undefined>,
 ): Promise<FoundGuides> {
   const ask = async (): Promise<FoundGuides> => {
     const candidates = [...found.termCounts.keys()].map(({ project, path }) => ({ project, path }));
-    const pages = await findSimilarPages(query, { projects, candidates, checkout });
+    const pages = await model.findSimilarPages(query, { projects, candidates, checkout });
     const related: GuideView[] = [];
     for (const { similar, ...name } of pages.related) {
       // The model may not have heard yet that a guide was taken down.

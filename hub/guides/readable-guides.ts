@@ -5,10 +5,9 @@ import { type GuideView, NO_PAGES, type ProjectPages } from '../../core/guides/g
 import type { GuideCoverage, GuideReadRequest, GuideSearchRequest } from '../../core/protocol/guide-search';
 import type { ReadFilter } from '../../core/protocol/read-access';
 import type { SimilarEntries } from '../../core/protocol/semantic-search';
-import { GUIDE_QUERY_TIMEOUT_MS, type SemanticService } from '../semantic/semantic-service';
 import type { ClientDirectory } from '../state/client-directory';
 import type { FoundGuides, RecentGuide } from './guide-index';
-import { addGuideMeaning } from './guide-meaning';
+import { addGuideMeaning, type GuideModel } from './guide-meaning';
 import type { GuideStore } from './guide-store';
 
 const NO_GUIDES = { terms: [], termCounts: new Map(), entries: 0, length: 0, documentFrequencies: [] };
@@ -25,7 +24,7 @@ export class ReadableGuides {
     private readonly store: GuideStore,
     private readonly clients: Pick<ClientDirectory, 'listMirrors'>,
     private readonly getFilter: () => ReadFilter,
-    private readonly semantic?: Pick<SemanticService, 'findSimilar' | 'findSimilarPages'>,
+    private readonly model?: GuideModel,
   ) {}
 
   /** Lists the projects whose guides any node publishes. */
@@ -57,7 +56,7 @@ export class ReadableGuides {
   /** @returns undefined if the model can't answer. The search for guides says why. */
   async findSimilarEntries({ query, meaning }: GuideSearchRequest): Promise<SimilarEntries | undefined> {
     if (meaning?.entries === undefined) return undefined;
-    const finding = this.semantic?.findSimilar(query, this.getFilter(), [meaning.entries], GUIDE_QUERY_TIMEOUT_MS);
+    const finding = this.model?.findSimilarEntries(query, this.getFilter(), meaning.entries);
     return finding?.catch(onHubError(() => undefined));
   }
 
@@ -91,15 +90,12 @@ export class ReadableGuides {
   }
 
   private async searchHere(projects: readonly string[], request: GuideSearchRequest): Promise<FoundGuides> {
-    const { semantic } = this;
     const { worker } = this.store;
     const found = await worker.call('search', projects, request);
-    if (semantic === undefined || request.meaning === undefined) return found;
+    if (this.model === undefined || request.meaning === undefined) return found;
     const searchedProjects = projects.filter((project) => !found.unsearched.includes(project));
-    return addGuideMeaning(found, request, searchedProjects, {
-      findSimilarPages: (text, query) => semantic.findSimilarPages(text, query),
-      read: ({ project, path }) => worker.call('read', project, path),
-    });
+    const read = ({ project, path }: GuideReadRequest) => worker.call('read', project, path);
+    return addGuideMeaning(found, request, searchedProjects, this.model, read);
   }
 
   private async ask<T>(

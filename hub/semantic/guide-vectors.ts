@@ -5,28 +5,13 @@ import path from 'node:path';
 import { getAt } from '../../core/base/get-at';
 import { type Guide, isPlaceholderPage, isTableOfContents } from '../../core/guides/guide';
 import { toFileLine } from '../../core/guides/line-map';
-import { hashGuidePath } from '../../core/guides/path-hash';
-import type { GuideReadRequest, GuideSearchRequest, PageSimilarity } from '../../core/protocol/guide-search';
+import { hashGuidePath } from '../../core/machine/files/guide-path-hash';
+import type { GuideReadRequest, PageSimilarity } from '../../core/protocol/guide-search';
 import { MAX_RELATED_HITS } from '../../core/search/meaning';
 import { listSectionTexts } from '../../core/search/section-texts';
 import { decodeGuide, type GuideFile, readGuideFile } from '../guides/guide-file';
+import type { PageQuery, SimilarPages } from '../guides/guide-meaning';
 import { MAX_SCANNED_SECTIONS, type TextVectors } from './text-vectors';
-
-export interface PageQuery extends Pick<GuideSearchRequest, 'checkout'> {
-  /** Those that the reader may see, and wants to search. No other guide affects the result. */
-  readonly projects: readonly string[];
-  /** The pages that keywords have found. */
-  readonly candidates: readonly GuideReadRequest[];
-}
-
-export interface SimilarPages {
-  /** In the order of the query's lists. A page without vectors has none. */
-  readonly candidates: readonly (PageSimilarity | undefined)[];
-  readonly checkout: readonly (PageSimilarity | undefined)[];
-  /** The most similar of the other pages. */
-  readonly related: readonly (GuideReadRequest & { readonly similar: PageSimilarity })[];
-  readonly indexing: boolean;
-}
 
 interface Page extends GuideReadRequest {
   readonly sourceHash: string;

@@ -2,7 +2,7 @@
 
 import type { ReadFilter } from '../../core/protocol/read-access';
 import type { SimilarEntries, SimilarFilter } from '../../core/protocol/semantic-search';
-import type { PageQuery, SimilarPages } from './guide-vectors';
+import type { PageQuery, SimilarPages } from '../guides/guide-meaning';
 import type { ModelSource } from './model-files';
 
 /** The process's only argument, as JSON. */

@@ -14,7 +14,7 @@ import {
 } from '../../core/protocol/semantic-search';
 import type { AlertCause } from '../monitoring/alerts';
 import { concatLines, type LogReader } from '../store/log-reader';
-import type { PageQuery, SimilarPages } from './guide-vectors';
+import type { GuideModel, PageQuery, SimilarPages } from '../guides/guide-meaning';
 import type { ModelCall, ModelOptions, ModelResult, ModelState } from './model-messages';
 import { ModelProcess } from './model-process';
 import { removeVectors } from './vector-file';
@@ -24,7 +24,7 @@ const PAGE_BYTES = 256 * 1024;
 const BATCH_MS = 100;
 const QUERY_TIMEOUT_MS = 1_000;
 /** A client waits a second for guides, and must get the keyword matches in that time. */
-export const GUIDE_QUERY_TIMEOUT_MS = 500;
+const GUIDE_QUERY_TIMEOUT_MS = 500;
 const MAX_PENDING_QUERIES = 16;
 const FIRST_RESTART_MS = 1_000;
 /** Also how long the process must run before its next exit counts as the first. */
@@ -38,7 +38,7 @@ interface SemanticServiceDeps {
   readonly report: (cause: AlertCause | undefined) => void;
 }
 
-export class SemanticService {
+export class SemanticService implements GuideModel {
   private model: ModelProcess | undefined;
   private state: ModelState = { state: 'loading' };
   /** The processes that have received the whole log once, and so have erased outdated vectors. */
@@ -74,7 +74,10 @@ export class SemanticService {
     return { entries: entries.filter(({ sequence }) => !this.deps.hiddenSequences.has(sequence)), indexing };
   }
 
-  /** @throws HubError with the reason, which any reader may see */
+  findSimilarEntries(text: string, reader: ReadFilter, filter: SimilarFilter): Promise<SimilarEntries> {
+    return this.findSimilar(text, reader, [filter], GUIDE_QUERY_TIMEOUT_MS);
+  }
+
   async findSimilarPages(text: string, query: PageQuery): Promise<SimilarPages> {
     const call = { kind: 'guide query', text: text.slice(0, MAX_SEMANTIC_QUERY_LENGTH), query } as const;
     const { pages } = await this.ask(call, GUIDE_QUERY_TIMEOUT_MS);

@@ -5,6 +5,7 @@ import { type GuideView, toGuideView } from '../../core/guides/guide';
 import { parseGuide } from '../../core/guides/parse-guide';
 import { type Answerable, answerSearch, NO_ENTRIES, type SearchRequest } from '../../core/search/answer';
 import { selectGuideCandidates } from '../../core/search/guide-candidates';
+import type { Meaning } from '../../core/search/meaning';
 import { parseQuery } from '../../core/search/query';
 import { countEntryTerms, findPostings, TermTableBuilder } from '../../core/search/term-table';
 
@@ -28,6 +29,7 @@ export function askTexts(
   guides: readonly GuideView[],
   entries: readonly Answerable[] = [],
   request: Partial<SearchRequest> = {},
+  meaning?: Meaning,
 ) {
   const builder = new TermTableBuilder();
   for (const guide of guides) builder.addRow(countEntryTerms(guide));
@@ -43,8 +45,9 @@ export function askTexts(
     query,
     30,
   );
+  const related = guides.filter((guide) => guide.similar !== undefined && !selection.termCounts.has(guide));
   return answerSearch(
     { query, filters: {}, project: 'web', ...request },
-    { ...NO_ENTRIES, entries, guides: [selection] },
+    { ...NO_ENTRIES, entries, guides: [{ ...selection, related }], meaning },
   );
 }

@@ -4,7 +4,7 @@ import { HubError } from '../../base/errors';
 import { isProjectName } from '../../entry/entry';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { type GuideView, type ProjectPages, toGuideView } from '../../guides/guide';
-import { hashGuidePath } from '../../guides/path-hash';
+import { hashGuidePath } from '../../machine/files/guide-path-hash';
 import {
   GUIDE_LIST_PATH,
   GUIDE_READ_PATH,

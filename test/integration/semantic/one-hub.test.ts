@@ -1,10 +1,7 @@
 /** Semantic search with the real model, on one hub with two users. */
 
 import assert from 'node:assert/strict';
-import fs from 'node:fs';
 import os from 'node:os';
-import path from 'node:path';
-import { Database } from '../../../core/machine/database/database';
 import { isProcessAlive } from '../../../core/machine/files/platform';
 import { changeAccess } from '../../support/access';
 import { filesWith } from '../../support/files-with';
@@ -12,13 +9,14 @@ import { type HubProcess, registerClient, startHub } from '../../support/hub-pro
 import { MODEL_DIR, requireModel, serveModel, untilModelIs } from '../../support/model';
 import { operate } from '../../support/people';
 import { listChildProcesses } from '../../support/process-stats';
-import { removeTempDirs, tempDir, until } from '../../support/processes';
+import { removeTempDirs, until } from '../../support/processes';
 import { type CliProject, connect, newProject, succeeded } from '../../support/projects';
 import { story } from '../../support/story';
 import {
   assertFoundEverywhere,
   OTHER_WORDS,
   postSimilar,
+  readVectors,
   searchByMeaning,
   searchOnHub,
   shareReadmeDecision,
@@ -34,19 +32,10 @@ story('semantic search with the real model (not run if it cannot be downloaded)'
   let downloads: readonly string[];
 
   const findModelProcess = (): number => listChildProcesses(hub.process.process.pid ?? 0, 'model.js')[0] ?? NaN;
-  /** Reads a copy, so that the test never holds the file's lock. */
-  async function readVectors(): Promise<readonly string[]> {
-    const file = path.join(tempDir(), 'copy');
-    fs.copyFileSync(path.join(hub.dataDir, 'entries.vectors'), file);
-    const database = new Database({ file, resourceName: 'the copy', schema: ['create table vectors (vector)'] });
-    return ((await database.read((sql) => sql.all('select vector from vectors'))) ?? []).map(({ vector }) =>
-      String(vector),
-    );
-  }
   const untilVectors = (count: number): Promise<readonly string[]> =>
     until(
       `${count} vectors are saved`,
-      () => readVectors().then((vectors) => vectors.length === count && vectors),
+      () => readVectors(hub).then((vectors) => vectors.length === count && vectors),
       90_000,
     );
   async function assertNotFound(reader: string): Promise<void> {

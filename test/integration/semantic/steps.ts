@@ -1,6 +1,9 @@
 /** What the tests with the real model share. */
 
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { Database } from '../../../core/machine/database/database';
 import { exchangeHttp } from '../../../core/machine/http-exchange';
 import { openTls } from '../../../core/machine/tls-pinning';
 import { parseHubAddress } from '../../../core/protocol/hub-address';
@@ -9,7 +12,7 @@ import { splitTrust } from '../../../core/protocol/token';
 import type { EntryList } from '../../../core/protocol/web-api';
 import { connectAgent } from '../../support/agent-client';
 import type { HubProcess } from '../../support/hub-process';
-import { until } from '../../support/processes';
+import { tempDir, until } from '../../support/processes';
 import { type CliProject, succeeded } from '../../support/projects';
 import { visitPage } from '../../support/web-ui-client';
 
@@ -21,6 +24,15 @@ export async function shareReadmeDecision(project: CliProject): Promise<void> {
   succeeded(
     await project.ctx(['add', 'decision', UTC, '-m', 'Two services disagreed by an hour.', '--id', 'utc', '--share']),
   );
+}
+
+/** Reads a copy, so that the test never holds the file's lock. */
+export async function readVectors({ dataDir }: HubProcess): Promise<readonly string[]> {
+  const file = path.join(tempDir(), 'copy');
+  fs.copyFileSync(path.join(dataDir, 'entries.vectors'), file);
+  const database = new Database({ file, resourceName: 'the copy', schema: ['create table vectors (vector)'] });
+  const rows = await database.read((sql) => sql.all('select vector from vectors'));
+  return (rows ?? []).map(({ vector }) => String(vector));
 }
 
 export async function postSimilar({ address }: HubProcess, tokenText: string, body: object) {

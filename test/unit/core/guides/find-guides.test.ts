@@ -14,6 +14,8 @@ const split = (text: string): string[] => text.split(/\s+/).filter(Boolean);
 const repeat = (count: number, name: (index: number) => string): string[] =>
   Array.from({ length: count }, (_, index) => name(index));
 
+const getSampleText = (path: string): string => (/\/(?:de|ja|zh)\//.test(path) ? 'Das ist ein Text.' : 'Text.');
+
 interface Options {
   readonly records?: readonly string[];
   readonly isMirror?: boolean;
@@ -22,7 +24,7 @@ interface Options {
 }
 
 async function find(paths: readonly string[], settings: string | Buffer = '', options: Options = {}) {
-  const { records = [], isMirror = false, getText = () => 'Text.', getSize = () => 1 } = options;
+  const { records = [], isMirror = false, getText = getSampleText, getSize = () => 1 } = options;
   const read = (files: readonly string[]) =>
     Promise.resolve(
       new Map(files.map((file) => [file, () => Buffer.from(file === SETTINGS ? settings : getText(file))])),
@@ -77,6 +79,23 @@ describe('finding guides', () => {
     const { paths, reasons } = await find([...GUIDES, ...Object.keys(OTHERS), 'docs/notes.txt', '.context/TASKS.md']);
     assert.deepEqual(reasons, OTHERS);
     assert.deepEqual(paths.toSorted(), GUIDES.toSorted());
+  });
+
+  it("doesn't take a topic for the kind of a page, but publishes such a page only if a glob names it", async () => {
+    const topics = split(`docs/request-id.md docs/benefits_uk.md docs/leave/it/README.md docs/message-archive/search.md
+      billing/plans/enterprise.md docs/mail/templates/syntax.md`);
+    const originals = split('docs/request.md docs/benefits.md docs/leave/README.md docs/setup.md');
+    const others = byPath({
+      translation: 'docs/setup-de.md docs/setup.fr.md',
+      archive: 'docs/2019-archive/x.md docs/wiki-archive/x.md docs/mail-archive/2020-01-05.md',
+      plan: 'plans/x.md api/docs/plans/x.md docs/agent/plans/2025-01-05-x.md',
+      template: 'app/mail/templates/welcome.md docs/mail/page-templates/x.md',
+    });
+    const pages = [...topics, ...originals, ...Object.keys(others)];
+    const getText = (path: string) => (path.endsWith('-de.md') ? 'Das ist die Anleitung.' : 'This is the page.');
+    assert.deepEqual((await find(pages, '', { getText })).reasons, others);
+    assert.deepEqual((await find(pages, '', { getText, isMirror: true })).paths.toSorted(), originals.toSorted());
+    assert.ok((await find(pages, 'guides: docs/request-id.md', { isMirror: true })).paths.includes('docs/request-id.md'));
   });
 
   it('keeps a manual that has only one language', async () => {

@@ -24,6 +24,45 @@ describe('the order of an answer', () => {
     assert.equal(listIds('backup the hub', [often, script])[0], 'erasure');
   });
 
+  it('puts a page that has only a title or headings after one that says something', () => {
+    for (const text of ['# Hub backup plan', '# Hub backup plan\n\n## Steps\n'])
+      for (const question of ['hub backup', 'hub backup plan'])
+        assert.deepEqual(listIds(question, [toGuide('empty.md', text), often]), ['erasure', 'empty'], question);
+  });
+
+  it("doesn't call the matches weak if a result further down has all the words", () => {
+    const partial = Array.from({ length: 6 }, (_, index) => toLearning(`e${index}`, 'Backup\n\nA backup.'));
+    const whole = toLearning('whole', `Notes\n\nA nightly backup. ${FILLER.repeat(40)}`, { stage: 'obsolete' });
+    const ask = (limit: number) => askTexts('nightly backup', [], [...partial, whole], { filters: { limit } });
+    assert.deepEqual(ask(5).notices.missingWords, ['nightly']);
+    assert.equal(ask(20).results.at(-1)?.entry.id, 'whole');
+    assert.equal(ask(20).notices.missingWords, undefined);
+  });
+
+  describe('with the model', () => {
+    const question = 'nightly backup schedule';
+    const meaning = { text: question, similar: { entries: [], indexing: false } };
+    const rank = (...similarities: (number | undefined)[]): string[] => {
+      const texts = ['A nightly backup.', `A backup. ${FILLER}`, 'We copy the database at two.'];
+      const guides = texts.map((text, index) => {
+        const similarity = similarities[index];
+        const similar = similarity === undefined ? undefined : { similarity, line: 1 };
+        return { ...toGuide(`${index}.md`, `# Page\n\n${text}`), similar };
+      });
+      return listIds(question, guides, [], {}, meaning);
+    };
+
+    it('moves a similar guide up, and adds one that has none of the words', () => {
+      assert.deepEqual(rank(0.1, 0.6, 0.1), ['1', '0']);
+      assert.deepEqual(rank(0.1, 0.1, 0.7), ['2', '0', '1']);
+    });
+
+    it('keeps the place of a guide without vectors', () => {
+      assert.deepEqual(rank(undefined, 0.9, 0.8), ['0', '1', '2']);
+      assert.deepEqual(rank(), ['0', '1']);
+    });
+  });
+
   it('keeps the order of entries among themselves', () => {
     const entries = [
       toLearning('often', `Erasure\n\n${'A hub has a backup. '.repeat(4)}${FILLER}`),

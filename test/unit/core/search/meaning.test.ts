@@ -1,7 +1,8 @@
 /** Merging keyword matches with the model's similarities. */
 
 import assert from 'node:assert/strict';
-import { looksEnglish, toEmbeddingText } from '../../../../core/search/embedding-text';
+import { looksEnglish } from '../../../../core/base/looks-english';
+import { toEmbeddingText } from '../../../../core/search/embedding-text';
 import { isSemanticQuery, rankByMeaning } from '../../../../core/search/meaning';
 import { parseQuery, searchInMemory } from '../../../../core/search/search';
 
