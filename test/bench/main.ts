@@ -11,6 +11,7 @@ import { clusterGroup } from './groups/cluster';
 import { commandsGroup } from './groups/commands';
 import { editorGroup } from './groups/editor';
 import { fanOutGroup } from './groups/fanout';
+import { guideMeaningGroup } from './groups/guide-meaning';
 import { guidesGroup } from './groups/guides';
 import { idleGroup } from './groups/idle';
 import { memoryGroup } from './groups/memory';
@@ -55,6 +56,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   mirror: mirrorGroup,
   'mirror-nodes': mirrorNodesGroup,
   guides: guidesGroup,
+  'guide-meaning': guideMeaningGroup,
   page: pageGroup,
   'project-home': projectHomeGroup,
   adoption: adoptionGroup,

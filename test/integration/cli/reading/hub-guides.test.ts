@@ -132,7 +132,7 @@ story("other projects' guides, on a hub on another machine", () => {
     if (process.platform !== 'win32') {
       hub.process.process.kill('SIGSTOP');
       assert.match(await search(web), expected);
-      assert.match(await ask(), expected);
+      assert.match(await ask(), /^Couldn't search other projects' guides[^]*use a form/);
     }
     await hub.kill9();
     assert.match(await search(web), expected);
