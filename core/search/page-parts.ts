@@ -1,6 +1,6 @@
 /** Finds the part of a page that matches a search best. Lexing is slow, so it skims the others. No I/O. */
 
-import { getLineNumberAt, type HeadingBlock, type MarkdownBlock } from '../base/blocks';
+import { createLineCounter, getLineNumberAt, type HeadingBlock, type MarkdownBlock } from '../base/blocks';
 import { splitFence } from '../base/code-fence';
 import { isTableRule } from '../base/table-row';
 import { toLetters } from '../guides/line-map';
@@ -274,4 +274,12 @@ export function readBestPart(document: string, search: PartSearch): ReadPart | u
     if (read.matching.length > 0 || read.sentences.some((sentence) => search.isOpening?.(sentence))) return read;
   }
   return undefined;
+}
+
+/** Reads the first part that starts on or below a line of the document, whatever words it has. */
+export function readPartAt(document: string, line: number, search: PartSearch): ReadPart | undefined {
+  const reader = new PartReader(document, search);
+  const countLines = createLineCounter(document);
+  const part = reader.parts.find(({ blocks }) => countLines(blocks[0]?.start ?? 0) >= line);
+  return part && reader.read(part);
 }
