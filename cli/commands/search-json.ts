@@ -36,6 +36,7 @@ const toGuidesJson = ({ results }: Answer) =>
       line: passage.line,
       passage: toPassageText(passage),
       position: index + 1,
+      via: result.via === 'meaning' ? result.via : undefined,
       changed,
       ...facts,
     };

@@ -52,11 +52,16 @@ function formatLines(lines: readonly PassageLine[], style: TerminalStyle): strin
   return rows.map((row) => `${INDENT}${row}\n`).join('');
 }
 
-function listBody(hit: Hit<EntryView>, position: number): readonly PassageLine[] {
-  const lines = listEntryLines(findExcerpts(hit, position), position);
-  if (hit.via !== 'meaning') return lines;
+function labelIfRelated({ via }: Pick<Hit<unknown>, 'via'>, lines: readonly PassageLine[]): readonly PassageLine[] {
+  if (via !== 'meaning') return lines;
   const [first = { text: '', isCode: false }, ...others] = lines;
+  // The label must not look like a part of a command.
+  if (first.isCode) return [{ text: '(related)', isCode: false }, ...lines];
   return [{ ...first, text: `(related) ${first.text}`.trimEnd() }, ...others];
+}
+
+function listBody(hit: Hit<EntryView>, position: number): readonly PassageLine[] {
+  return labelIfRelated(hit, listEntryLines(findExcerpts(hit, position), position));
 }
 
 /** The place is never cut off, because people click and copy it. */
@@ -94,7 +99,7 @@ function formatTerminalGuide(hit: Hit<GuideView>, position: number, style: Termi
   return (
     formatRow([[label, 'yellow'], ...titleParts], style) +
     formatPlace(`${escapeLine(hit.entry.id)}:${line}`, details, style) +
-    formatLines(lines, style)
+    formatLines(labelIfRelated(hit, lines), style)
   );
 }
 
@@ -140,7 +145,7 @@ function formatPipedGuide(hit: Hit<GuideView>, position: number, style: Terminal
   const [factLine, dayLine] = [listGuideDetails({ facts }), listGuideDetails({ changed })].map((details) =>
     details.length === 0 ? '' : `${INDENT}(${details.join(' · ')})\n`,
   );
-  return [row, factLine, formatLines(listPassageLines(passage), style), dayLine].join('');
+  return [row, factLine, formatLines(labelIfRelated(hit, listPassageLines(passage)), style), dayLine].join('');
 }
 
 /**

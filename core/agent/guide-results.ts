@@ -21,6 +21,7 @@ export function formatGuideSummary(hit: Hit<GuideView>, position: number): strin
     // Another project's ID starts with its name.
     ...(origin === undefined ? ['this project'] : []),
     ...listGuideDetails(hit.entry),
+    ...(hit.via === 'meaning' ? ['related by meaning'] : []),
   ];
   const lines = [fields.join(' · '), toSingleLine(title), ...listPassageLines(passage).map(({ text }) => text)];
   return `${lines.join('\n  ')}\n`;

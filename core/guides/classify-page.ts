@@ -45,7 +45,9 @@ function findDefaultOmission(
   const globs = added.filter(({ matches }) => matches(page)).map(({ text }) => text.toLowerCase());
   const isNamed = ({ place }: Omission): boolean => globs.some((glob) => glob.includes(getName(place).toLowerCase()));
   // An operator agreed to publish what these rules allowed, so a mirror needs a glob for a page that they leave out.
-  const omissions = listPathOmissions(page, tree).filter((found) => publishing !== undefined || !isOnlyTopic(found, page, tree, marks));
+  const omissions = listPathOmissions(page, tree).filter(
+    (found) => publishing !== undefined || !isOnlyTopic(found, page, tree, marks),
+  );
   if (marks?.folderReason !== undefined)
     omissions.push({ leftOut: marks.folderReason, place: getParent(page) || page });
   const omission = omissions.find((found) =>

@@ -183,7 +183,8 @@ export interface GuideLink {
   readonly title: string;
 }
 
-export interface GuideRow extends Omit<GuideLink, 'title'>, Pick<EntryRow, 'title' | 'passage' | 'corrections'> {
+export interface GuideRow
+  extends Omit<GuideLink, 'title'>, Pick<EntryRow, 'title' | 'passage' | 'corrections' | 'via'> {
   /** The place in the whole list of entries and guides, from 1. */
   readonly position: number;
   /** The passage's line in the file, or 0 without a search. */

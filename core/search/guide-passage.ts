@@ -4,7 +4,14 @@ import type { GuideView } from '../guides/guide';
 import { toDocumentLine, toFileLine } from '../guides/line-map';
 import { measureCoverage } from './heading-fit';
 import { type PartSearch, readBestPart, readPartAt } from './page-parts';
-import { buildPassage, findBestMatch, getMatchLength, getSourceLength, type Passage, type SectionFactors } from './passage';
+import {
+  buildPassage,
+  findBestMatch,
+  getMatchLength,
+  getSourceLength,
+  type Passage,
+  type SectionFactors,
+} from './passage';
 import type { Hit } from './rank';
 
 export interface GuidePassage extends Passage {
@@ -33,7 +40,8 @@ export function findGuidePassage({ entry, match, via }: Hit<GuideView>, position
       }),
   };
   const similarLine = via === 'meaning' ? entry.similar?.line : undefined;
-  const similarPart = similarLine === undefined ? undefined : readPartAt(document, toDocumentLine(lineMap, similarLine), search);
+  const similarPart =
+    similarLine === undefined ? undefined : readPartAt(document, toDocumentLine(lineMap, similarLine), search);
   const part = similarPart ?? readBestPart(document, search);
   const { sentences = [], matching: best = [] } = part ?? {};
   const matching = best.length > 0 ? best : sentences.slice(0, 1);

@@ -5,6 +5,7 @@ import { looksEnglish } from '../base/looks-english';
 import { getTitle } from '../entry/entry';
 import { isGuideView } from '../guides/guide';
 import type { SimilarEntries } from '../protocol/semantic-search';
+import { parseRecordContent } from '../text/record-content';
 import { toEmbeddingText } from './embedding-text';
 import { FITTED_RESULTS } from './heading-fit';
 import { createTermFinder, extractQueryTerms, parseStrictQuery, parseQuery } from './query';
@@ -54,7 +55,10 @@ function createExactMatchTest(text: string): (hit: Hit<Searchable>) => boolean {
   const terms = extractQueryTerms(text);
   const findTerms = createTermFinder(terms);
   const names = words.map((word) => word.replace(/[.,;:?!]$/, '')).filter((word) => TECHNICAL_NAME.test(word));
-  return ({ entry: { content }, corrections = [] }) => {
+  return ({ entry, corrections = [] }) => {
+    const { content } = entry;
+    // A page mentions many names in passing, and several have the same words in their titles.
+    if (!isEntry(entry) || parseRecordContent(content) !== undefined) return false;
     const title = getTitle(content);
     // The model can't read a mistyped word, so its correction counts as typed.
     const correctedCount = corrections.filter(

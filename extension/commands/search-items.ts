@@ -96,7 +96,13 @@ function describeGuide(project: Project, hit: Hit<GuideView>, position: number):
     icon: facts?.deprecated ? 'warning' : 'file-text',
     title: withoutIcons(toSingleLine(title)),
     // Many guides have the same title.
-    labels: ['Guide', ...(facts?.deprecated ? [DEPRECATED_LABEL] : []), escapeLine(path), ...describeFacts(facts)],
+    labels: [
+      'Guide',
+      ...(hit.via === 'meaning' ? ['related'] : []),
+      ...(facts?.deprecated ? [DEPRECATED_LABEL] : []),
+      escapeLine(path),
+      ...describeFacts(facts),
+    ],
     projectName,
     date: changed,
     excerpts: [brief],

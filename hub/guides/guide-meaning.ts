@@ -4,7 +4,12 @@ import { onHubError } from '../../core/base/errors';
 import type { GuideView } from '../../core/guides/guide';
 import type { GuideReadRequest, GuideSearchRequest, PageSimilarity } from '../../core/protocol/guide-search';
 import type { ReadFilter } from '../../core/protocol/read-access';
-import { formatKeywordsOnly, type SimilarEntries, type SimilarFilter, STILL_INDEXING_NOTICE } from '../../core/protocol/semantic-search';
+import {
+  formatKeywordsOnly,
+  type SimilarEntries,
+  type SimilarFilter,
+  STILL_INDEXING_NOTICE,
+} from '../../core/protocol/semantic-search';
 import { addSimilarities } from '../../core/search/guide-candidates';
 import type { FoundGuides } from './guide-index';
 

@@ -12,9 +12,9 @@ import {
   type SimilarEntries,
   type SimilarFilter,
 } from '../../core/protocol/semantic-search';
+import type { GuideModel, PageQuery, SimilarPages } from '../guides/guide-meaning';
 import type { AlertCause } from '../monitoring/alerts';
 import { concatLines, type LogReader } from '../store/log-reader';
-import type { GuideModel, PageQuery, SimilarPages } from '../guides/guide-meaning';
 import type { ModelCall, ModelOptions, ModelResult, ModelState } from './model-messages';
 import { ModelProcess } from './model-process';
 import { removeVectors } from './vector-file';

@@ -47,5 +47,6 @@ export const toGuideRows = (hits: readonly MixedHit<Searchable>[], start: number
         title: highlightTerms(toTitleLine(title), terms),
         passage: highlightTerms(brief, terms),
         ...(corrections.length > 0 && { corrections }),
+        ...(hit.via === 'meaning' && { via: hit.via }),
       };
     });

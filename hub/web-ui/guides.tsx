@@ -34,6 +34,7 @@ export const GuideResult = ({ row }: { readonly row: GuideRow }): JSX.Element =>
       {row.changed === undefined ? null : <time dateTime={row.changed}>{formatShortDate(row.changed)}</time>}
       <span class="passage">
         <b>{row.project}</b> <i>{row.facts?.deprecated ? `${DEPRECATED_LABEL} guide` : 'guide'}</i>{' '}
+        {row.via === 'meaning' ? <i>related</i> : null}{' '}
         <bdi>{escapeLine(row.path) + (row.line > 0 ? `:${row.line}` : '')}</bdi>
         {describeFacts(row.facts).map((text) => (
           <bdi key={text}> · {text}</bdi>

@@ -92,7 +92,10 @@ async function measure(bench: Bench, count: number): Promise<readonly Row[]> {
   bench.say(`${GROUP}, ${count} guides`);
   const dataDir = await mirrorGuides(bench, count);
   await saveRandomVectors(bench, dataDir);
-  const hub = await startHub({ dataDir, args: ['--semantic-search', '--semantic-model', MODEL_DIR, '--no-rate-limit'] });
+  const hub = await startHub({
+    dataDir,
+    args: ['--semantic-search', '--semantic-model', MODEL_DIR, '--no-rate-limit'],
+  });
   try {
     const { token } = await registerClient(hub, 'reader');
     const session = await openSession({ address: hub.address, token });
@@ -129,7 +132,14 @@ async function measure(bench: Bench, count: number): Promise<readonly Row[]> {
       ['its CPU time to index 1,000 guides', indexMs / REAL_GUIDES, 's'],
     ];
     return figures.map(([name, ours, unit, max]) =>
-      figureRow({ group: GROUP, durability: '', name: `${guideCount} guides, ${name}`, ours, unit, ...(max !== undefined && { goal: atMost(max) }) }),
+      figureRow({
+        group: GROUP,
+        durability: '',
+        name: `${guideCount} guides, ${name}`,
+        ours,
+        unit,
+        ...(max !== undefined && { goal: atMost(max) }),
+      }),
     );
   } finally {
     await hub.stop();

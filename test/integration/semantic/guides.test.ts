@@ -62,14 +62,19 @@ story('guides by meaning (not run if the model cannot be downloaded)', () => {
     });
   const post = (reader: string, request: object = { meaning: { entries: {} } }): Promise<string> =>
     untilAnswered(
-      async () => (await sendWithToken(hub, reader, GUIDE_SEARCH_PATH, { query: GUIDE_QUESTION, limit: 5, ...request })).body,
+      async () =>
+        (await sendWithToken(hub, reader, GUIDE_SEARCH_PATH, { query: GUIDE_QUESTION, limit: 5, ...request })).body,
     );
 
   async function searchInEditor(text: string): Promise<string> {
     const paths = projectPaths(web.cwd);
     const project = { origin: 'web', paths, openCatalog: () => new Catalog({ paths, project: 'web', env: web.env }) };
-    const hubGuides = new HubGuideSearch((await readQueryAccess(paths, web.env, 'guide-search')) ?? assert.fail(), { text });
-    const hits = await new WindowSearch([project as unknown as Project], {}).search(parseQuery(text), () => ({ hubGuides }));
+    const hubGuides = new HubGuideSearch((await readQueryAccess(paths, web.env, 'guide-search')) ?? assert.fail(), {
+      text,
+    });
+    const hits = await new WindowSearch([project as unknown as Project], {}).search(parseQuery(text), () => ({
+      hubGuides,
+    }));
     return [...hits.map(({ hit }) => hit.entry.title), hubGuides.meaningNotice].join('\n');
   }
 
@@ -120,7 +125,10 @@ story('guides by meaning (not run if the model cannot be downloaded)', () => {
   });
 
   it("shows the most similar section, and a checkout's own file", async () => {
-    assert.match(await searchIn(web, GUIDE_QUESTION, '--type', 'guide'), /shop\/docs\/handbook\.md:11\n[^]*page the engineer/);
+    assert.match(
+      await searchIn(web, GUIDE_QUESTION, '--type', 'guide'),
+      /shop\/docs\/handbook\.md:11\n[^]*page the engineer/,
+    );
     assert.match(await searchIn(clone, GUIDE_QUESTION), / docs\/handbook\.md:11\n[^]*related[^]*page the engineer/);
   });
 
@@ -145,10 +153,14 @@ story('guides by meaning (not run if the model cannot be downloaded)', () => {
     const before = await readVectors(hub);
     writeFiles(shop.maintainer, { 'docs/handbook.md': formatHandbook('Book your leave a week ahead.') });
     await shop.merge(hub);
-    const edited = await until('the new vector is saved', async () => {
-      const vectors = await readVectors(hub);
-      return vectors.some((vector) => !before.includes(vector)) && vectors;
-    }, 90_000);
+    const edited = await until(
+      'the new vector is saved',
+      async () => {
+        const vectors = await readVectors(hub);
+        return vectors.some((vector) => !before.includes(vector)) && vectors;
+      },
+      90_000,
+    );
     assert.equal(edited.length, before.length);
     assert.equal(edited.filter((vector) => !before.includes(vector)).length, 1);
 

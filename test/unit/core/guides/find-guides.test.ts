@@ -95,7 +95,9 @@ describe('finding guides', () => {
     const getText = (path: string) => (path.endsWith('-de.md') ? 'Das ist die Anleitung.' : 'This is the page.');
     assert.deepEqual((await find(pages, '', { getText })).reasons, others);
     assert.deepEqual((await find(pages, '', { getText, isMirror: true })).paths.toSorted(), originals.toSorted());
-    assert.ok((await find(pages, 'guides: docs/request-id.md', { isMirror: true })).paths.includes('docs/request-id.md'));
+    assert.ok(
+      (await find(pages, 'guides: docs/request-id.md', { isMirror: true })).paths.includes('docs/request-id.md'),
+    );
   });
 
   it('keeps a manual that has only one language', async () => {

@@ -19,7 +19,13 @@ function createHub() {
   const vectors = new TextVectors(new Map());
   const guides = new GuideVectors(folder, vectors);
   const publish = async (project: string, documents: Record<string, string>): Promise<void> => {
-    const changed = Object.entries(documents).map(([file, document]) => ({ path: file, title: file, document, lineMap: [], hash: document }));
+    const changed = Object.entries(documents).map(([file, document]) => ({
+      path: file,
+      title: file,
+      document,
+      lineMap: [],
+      hash: document,
+    }));
     await store.apply(project, { changed, removed: [] });
     guides.update(project);
   };
@@ -45,11 +51,14 @@ describe("the guides' vectors", () => {
   it('come from the opening and the first 40 sections, without code, addresses or other languages', () => {
     const document = `---\ndescription: On call\n---\nSee [the rota](https://example.org/a).\n\n## **Pager**\n\n\`\`\`sh\n# not a heading\n\`\`\`\nCall us.\n\nLater\n-----\n${'word '.repeat(500)}`;
     const [opening, pager, later, ...others] = listSectionTexts('Outages', document);
-    assert.deepEqual([opening, pager, others], [
-      { text: 'Outages\ndescription: On call See the rota .', line: 1 },
-      { text: 'Outages - Pager\nCall us.', line: 6 },
-      [],
-    ]);
+    assert.deepEqual(
+      [opening, pager, others],
+      [
+        { text: 'Outages\ndescription: On call See the rota .', line: 1 },
+        { text: 'Outages - Pager\nCall us.', line: 6 },
+        [],
+      ],
+    );
     assert.equal(later?.text.length, 'Outages - Later\n'.length + 600);
     assert.equal(listSectionTexts('Long', '## Step\n'.repeat(100)).length, 41);
     assert.deepEqual(listSectionTexts('Zeit', 'Wir speichern die Zeit immer in UTC.\n\n## Docker\n'), []);
@@ -70,7 +79,10 @@ describe("the guides' vectors", () => {
     await publish('shop', toPages(1, 7));
     embed();
     const alone = find(['shop']);
-    assert.deepEqual(alone.related.map((page) => page.path), ['p7', 'p6', 'p5', 'p4', 'p3']);
+    assert.deepEqual(
+      alone.related.map((page) => page.path),
+      ['p7', 'p6', 'p5', 'p4', 'p3'],
+    );
     await publish('vault', toPages(100, 9));
     embed(8);
     assert.deepEqual(find(['shop']), alone);
