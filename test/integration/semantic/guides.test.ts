@@ -154,14 +154,13 @@ story('guides by meaning (not run if the model cannot be downloaded)', () => {
     writeFiles(shop.maintainer, { 'docs/handbook.md': formatHandbook('Book your leave a week ahead.') });
     await shop.merge(hub);
     const edited = await until(
-      'the new vector is saved',
+      'a new vector has replaced the old one',
       async () => {
         const vectors = await readVectors(hub);
-        return vectors.some((vector) => !before.includes(vector)) && vectors;
+        return vectors.length === before.length && vectors.some((vector) => !before.includes(vector)) && vectors;
       },
       90_000,
     );
-    assert.equal(edited.length, before.length);
     assert.equal(edited.filter((vector) => !before.includes(vector)).length, 1);
 
     succeeded(await hubCommand(hub.dataDir, 'redact', 'shop/docs/handbook.md', '--reason', 'test'));
