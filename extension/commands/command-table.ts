@@ -40,7 +40,7 @@ import { openRule, updateRuleIndexCommand } from './rule-files';
 import { showSearch } from './search';
 import { toggleSemanticSearch } from './semantic-search';
 import { shareAnywhere } from './share-anywhere';
-import { retryPending, shareEdited, shareUnshared, shareUnsharedRow } from './share-checklist';
+import { retryPending, shareEdited, shareUnshared, shareUnsharedEntry } from './share-checklist';
 import * as share from './share-commands';
 import { shareRule } from './share-rule';
 import { updateImports } from './stale-imports';
@@ -163,7 +163,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.feed.deleteEntry': withEntry(deleteEntry),
     'ctxHub.feed.takeBack': withEntry(feed.retractFromFeed),
     'ctxHub.feed.markRead': withEntry((_, { entry }) => app.feed.markRead(entry)),
-    'ctxHub.feed.shareEntry': withEntry(shareUnsharedRow),
+    'ctxHub.feed.shareEntry': withEntry(shareUnsharedEntry),
     'ctxHub.feed.shareConflict': withEntry(async (_, row) => {
       if (!isUnsharedRow(row) || row.entry.kind !== 'rule' || row.location === undefined)
         return share.shareConflict(app, row);

@@ -5,13 +5,17 @@ import type { EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { pickAndContinue, type TakeEarlyText } from '../common/early-text';
 import { toQuickPickText } from '../common/safe-text';
+import { awaitsShare } from '../feed/entry-page';
+import { readEntry } from '../feed/entry-reader';
+import { parseEntryUri } from '../feed/entry-uri';
 import { classifyContextFile } from '../language/context-file';
 import { findFileRecord } from '../records/record-lenses';
-import type { App } from './app';
+import { type App, requireTrust } from './app';
 import { shareDocument } from './document-commands';
 import { shareUnshared } from './share-checklist';
 import { findEntryAt, listTypeItems, newEntry, PICKER_LABELS, shareExisting, shareSelection } from './share-commands';
 import { shareRule } from './share-rule';
+import { shareWrittenEntry } from './share-written';
 
 interface ShareItem extends vscode.QuickPickItem {
   /** Set for a type of new entry. */
@@ -43,6 +47,17 @@ function listOpenItem(app: App, { document, selection }: vscode.TextEditor): Sha
   return entry === undefined ? [] : [toOpenItem(getTypeInfo(entry.type).name, entry.title, shareAtCursor)];
 }
 
+/** Offers the entry whose page is open, if it has text to share. */
+async function listPageItem(app: App): Promise<ShareItem[]> {
+  const input = vscode.window.tabGroups.activeTabGroup.activeTab?.input;
+  const address = input instanceof vscode.TabInputCustom ? parseEntryUri(input.uri) : undefined;
+  const page = address && (await readEntry(app.projects, address));
+  if (page?.owner === undefined || page.local === undefined || !awaitsShare(page)) return [];
+  const { owner, local } = page;
+  const share = async (): Promise<unknown> => (await requireTrust()) && shareWrittenEntry(app, owner, local);
+  return [toOpenItem(getTypeInfo(local.type).name, local.title, share)];
+}
+
 /** Offers the text that was written earlier. */
 async function listEarlierItems(app: App): Promise<ShareItem[]> {
   const items = (await app.documents.listUnfinished()).map((document): ShareItem => ({
@@ -67,13 +82,13 @@ export async function shareAnywhere(app: App, caller: unknown): Promise<unknown>
   const entryDocument = await app.documents.find(editor?.document.uri);
   const shareOpenDocument = (): unknown => shareDocument(app, [entryDocument]);
   if (entryDocument !== undefined && caller !== 'elsewhere') return shareOpenDocument();
-  const openItems = editor === undefined ? [] : listOpenItem(app, editor);
+  const openItems = editor === undefined ? await listPageItem(app) : listOpenItem(app, editor);
   if (entryDocument !== undefined) openItems.push(toOpenItem('Document', '', shareOpenDocument));
   const hasSelection = editor?.selections.some((range) => editor.document.getText(range).trim() !== '') === true;
   const isAboutCode = hasSelection && openItems.length === 0;
   const items = [
     ...openItems,
-    ...withHeading('new', listTypeItems()),
+    ...(openItems.length === 0 ? listTypeItems() : withHeading('new', listTypeItems())),
     ...withHeading('written earlier', isAboutCode ? [] : await listEarlierItems(app)),
   ];
   const run = async ({ type, run: runItem }: ShareItem, takeEarlyText: TakeEarlyText): Promise<unknown> => {

@@ -8,11 +8,12 @@ import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { removeField } from '../../core/text/edit';
 import { getField } from '../../core/text/parse';
 import { pickMany } from '../common/pick-many';
-import { toExcerpt, toQuickPickText } from '../common/safe-text';
+import { toExcerpt, toQuickPickText, withoutIcons } from '../common/safe-text';
 import { showSuccess, showWarning } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
-import { showLocalEntry } from '../feed/entry-uri';
+import { entryUri, showEntry, showLocalEntry } from '../feed/entry-uri';
 import type { Project } from '../project/project';
+import { describeNewAudience } from '../share/audience';
 import { saveEntryFiles } from '../share/local-entry';
 import {
   type findUnsharedEntries,
@@ -21,7 +22,8 @@ import {
   matchPickedEntries,
   type UnsharedEntry,
 } from '../share/unshared-entries';
-import { type App, requireConnected } from './app';
+import { type App, requireConnected, requireTrust } from './app';
+import { ensureConnected } from './connect';
 import { publishPending } from './hub-commands';
 
 interface Choice {
@@ -42,6 +44,8 @@ interface Checklist {
   readonly emptyMessage: string | undefined;
   /** Whether the user has already chosen the entries, and only needs to confirm them. */
   readonly isPreselected?: boolean;
+  /** Set if `includes` selects one entry, which then needs no check box. */
+  readonly isOneEntry?: boolean;
 }
 
 /** Saves the project's entries first, so that the shared text is the text on the screen. */
@@ -96,6 +100,25 @@ async function pickEntries(
   return pickedItems?.flatMap(({ choice }) => choice ?? []) ?? [];
 }
 
+/**
+ * Asks about one entry, with its page behind the question.
+ * @returns no entries if the user canceled
+ */
+async function confirmEntry({ hub }: App, choice: Choice, { title }: Checklist): Promise<readonly Choice[]> {
+  const { project, entry } = choice;
+  const name = { origin: project.origin, type: entry.type, id: entry.id, title: entry.title };
+  await showEntry(entryUri(project.id, name), true);
+  const item = {
+    label: isEdit(entry) ? 'Share Your Edit' : 'Share',
+    description: toQuickPickText(entry.title),
+    detail: withoutIcons(await describeNewAudience(hub, project, entry.type)),
+    iconPath: new vscode.ThemeIcon('cloud-upload'),
+  };
+  // A page that is still loading takes the focus.
+  const options = { title, placeHolder: 'Press Enter to share it', ignoreFocusOut: true };
+  return (await vscode.window.showQuickPick([item], options)) === undefined ? [] : [choice];
+}
+
 /** @param projects connected projects in a trusted workspace */
 export async function showShareChecklist(app: App, projects: readonly Project[], checklist: Checklist): Promise<void> {
   const { includes, emptyMessage } = checklist;
@@ -127,7 +150,11 @@ export async function showShareChecklist(app: App, projects: readonly Project[],
     );
   } else if (candidates.length === 0 && conflict === undefined && emptyMessage !== undefined) showSuccess(emptyMessage);
   if (choices.length === 0) return;
-  for (const [project, picked] of groupBy(await pickEntries(choices, checklist), (choice) => choice.project)) {
+  const [first] = choices;
+  // A rule has no page, and is reviewed in its file.
+  const needsNoList = checklist.isOneEntry === true && first !== undefined && first.entry.kind !== 'rule';
+  const pickedChoices = needsNoList ? await confirmEntry(app, first, checklist) : await pickEntries(choices, checklist);
+  for (const [project, picked] of groupBy(pickedChoices, (choice) => choice.project)) {
     const entries = picked.map(({ entry }) => entry);
     await sharePicked(app, project, entries);
   }
@@ -177,14 +204,16 @@ export const shareEdited = (app: App, project: Project): Promise<void> =>
     emptyMessage: 'No edited entries to share',
   });
 
-/** Opens the entry of a row under "Needs you", and asks for confirmation. */
-export async function shareUnsharedRow(app: App, { source, entry: { id } }: SelectedEntry): Promise<void> {
-  const project = app.projects.byId(source);
-  if (project?.connection === undefined) return;
+/** Shares one entry from its page or its row, after a confirmation. Connects its project first if needed. */
+export async function shareUnsharedEntry(app: App, { source, entry }: SelectedEntry): Promise<void> {
+  const project = app.projects.findOwner(source, entry.origin) ?? app.projects.byId(source);
+  if (project === undefined || !(await requireTrust()) || !(await ensureConnected(app, project))) return;
+  const id = project.shares.fileIds.get(entry.id) ?? entry.id;
   await showShareChecklist(app, [project], {
     title: 'Share This Entry?',
-    includes: (entry) => entry.id === id,
+    includes: (unshared) => unshared.id === id,
     emptyMessage: 'Nothing to share',
     isPreselected: true,
+    isOneEntry: true,
   });
 }

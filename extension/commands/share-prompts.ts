@@ -120,16 +120,17 @@ class EntryPrompts {
     }
     for (let takeEarlyText: EarlyTyping['stop'] | undefined = typing.stop; ; takeEarlyText = undefined) {
       const { code } = this;
-      const codeNote =
-        code === undefined
-          ? 'No code goes with it.'
-          : `The selected code goes with it: ${describeCodeSelection(code)}.`;
       const buttons = [...(options.buttons ?? []), ...(code === undefined ? [] : [OMIT_CODE_BUTTON]), EDITOR_BUTTON];
-      const prompt = `${audience} ${codeNote}${moreNote}`;
+      const prompt = `${audience}${this.describeCode()}${moreNote}`;
       const answer = await askText({ ...options, prompt, buttons, shiftEnterButton: EDITOR_BUTTON, takeEarlyText });
       if (answer?.button !== OMIT_CODE_BUTTON) return answer;
       this.code = undefined;
     }
+  }
+
+  private describeCode(): string {
+    if (this.code !== undefined) return ` The selected code goes with it: ${describeCodeSelection(this.code)}.`;
+    return this.options.code === undefined ? '' : ' No code goes with it.';
   }
 
   private toTypedEntry(typed: FieldValues, { button }: PromptAnswer): TypedEntry {

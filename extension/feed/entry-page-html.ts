@@ -97,6 +97,7 @@ export async function renderListedEntryHtml(
     summary === undefined
       ? (await buildBody(parts, links, highlight)).text
       : `<article class="entry-text"><p>${escapeHtml(summary)} ${renderLink('Read more')}</p></article>`,
+    renderPart('entry-actions', parts.actions),
   ].join('\n');
 }
 

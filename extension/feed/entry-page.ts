@@ -64,6 +64,13 @@ export async function loadEntryPage(
 export const hasUnsentText = ({ share }: EntryPage): boolean =>
   share !== undefined && ['edited', 'pending', 'rejected'].includes(share.state);
 
+/** Whether the page shows text from `.context` that only waits for the user to share it. */
+export function awaitsShare({ shared, local, record, share }: EntryPage): boolean {
+  if (local === undefined || record !== undefined) return false;
+  // A project that isn't connected has no states.
+  return share === undefined ? shared === undefined : share.state === 'local' || share.state === 'edited';
+}
+
 /** Finds the difference that someone has yet to act on: an edit that isn't shared or pulled, or a proposed change. */
 export function findOpenChange(page: EntryPage): Comparison | undefined {
   const { shared, share } = page;

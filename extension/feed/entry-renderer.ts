@@ -1,6 +1,7 @@
 /** Describes an entry for its page or its hover, with links to the entries and files that it mentions. */
 
 import type * as vscode from 'vscode';
+import { blankFencedCode } from '../../core/base/code-fence';
 import { getErrorMessage, onHubError } from '../../core/base/errors';
 import { loadCheckoutPages, loadHubPages } from '../../core/client/catalog/guide-pages';
 import { READ_WAIT_MS } from '../../core/client/catalog/hub-guides';
@@ -23,7 +24,7 @@ import { readAccess } from '../project/query-access';
 import { type CitingFiles, findCitingFiles } from './citing-files';
 import { listStageActions } from './entry-actions';
 import type { EntryLinks } from './entry-markdown';
-import { findOpenChange, hasUnsentText } from './entry-page';
+import { awaitsShare, findOpenChange, hasUnsentText } from './entry-page';
 import {
   type Highlighter,
   type PageContent,
@@ -71,7 +72,10 @@ function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
   if (text === undefined) return [];
   const facts = shared?.entry ?? { kind: getEntryKind(text), stage: getStage(text) };
   const stageActions = owner === undefined ? [] : listStageActions(facts, local !== undefined, entry.share);
+  const isOpenTask = facts.kind === 'task' && stageActions.includes('retire');
   return [
+    ...(awaitsShare(entry) ? (['shareEntry'] as const) : []),
+    ...(isOpenTask ? (['finish'] as const) : []),
     ...(findOpenChange(entry) === undefined ? [] : (['compare'] as const)),
     ...(local === undefined ? [] : (['edit'] as const)),
     // A draft is meant to be merged, so only its row's menu offers to accept it without that.
@@ -241,14 +245,16 @@ export async function renderListedEntry(
   const shown = { ...entry, timestamp, content: getPreviewText(kind, entry.content) };
   const getHref: PageLinks['getHref'] = (linked) => buildActionHref('open', { source, entry: linked });
   const resolve = await loadReferences(reader, shown);
-  const parts = layOutEntry(shown, { resolve, getHref }, { omitsProject: true });
+  const changeLink = ['Show change', buildActionHref('compare', { source, entry })] as const;
+  const actions = entry.edited === undefined ? [] : [changeLink];
+  const parts = layOutEntry(shown, { resolve, getHref }, { omitsProject: true, actions });
   const { text, isRecord } = parts.body;
   const isLong = isRecord || text.length > MAX_LISTED_LENGTH || text.split('\n').length > MAX_LISTED_LINES;
   const pathReader = { paths: reader.paths, project: reader.origin, env: process.env };
   const targets = isLong ? new Map() : await loadPathTargets(pathReader, shown);
   const pathLinks = toPathLinks(targets, { source, origin, path: entry.path, owner: undefined });
   const paths = new Map([...pathLinks].map(([path, target]) => [path, withoutImage(target)]));
-  const summary = isLong ? extractSentences(shown.content) : undefined;
+  const summary = isLong ? extractSentences(blankFencedCode(shown.content)) : undefined;
   return renderListedEntryHtml(
     { parts, links: { resolve, getHref, paths } },
     { href: getHref(entry), summary },

@@ -3,10 +3,11 @@
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
-import { markAsRead, markManyAsRead, markReadUpTo } from '../../core/client/catalog/user-feed';
+import { loadReadMark } from '../../core/client/cache/read-marks';
+import { markAsRead, markManyAsRead, markReadUpTo, undoMarking } from '../../core/client/catalog/user-feed';
 import { isLeftToMirror } from '../../core/client/share-states/project-item';
 import type { EntryName } from '../../core/entry/entry';
-import { type ArrivedEntry, EVERYTHING_READ } from '../../core/entry/read-mark';
+import { type ArrivedEntry, EVERYTHING_READ, type ReadMark } from '../../core/entry/read-mark';
 import { formatDraftState } from '../../core/entry/stage-notes';
 import { coalesce } from '../common/coalesce';
 import { toMessageText } from '../common/safe-text';
@@ -133,6 +134,20 @@ export class FeedController {
     await this.saveMarks(lastSequences, ({ paths }, sequence) => markReadUpTo(paths, process.env, sequence));
   }
 
+  /**
+   * Marks entries as read.
+   * @returns a function that makes them unread again
+   */
+  async makeUndoable(mark: () => Promise<unknown>): Promise<() => Promise<void>> {
+    const before = await this.loadMarks();
+    await mark();
+    const after = await this.loadMarks();
+    return () =>
+      this.saveMarks(before, ({ id, paths }, oldMark) =>
+        undoMarking(paths, process.env, oldMark, after.get(id) ?? oldMark),
+      );
+  }
+
   /** Call this when the rules change, because a followed rule is unread only if it has an update. */
   reloadReadStates(): void {
     for (const { readTracker } of this.feeds.values()) readTracker.reload();
@@ -142,6 +157,15 @@ export class FeedController {
     for (const feed of [...this.feeds.values(), this.unsharedThrottle, this.unsharedSearch]) feed.close();
     this.loadEmitter.dispose();
     this.changeEmitter.dispose();
+  }
+
+  private async loadMarks(): Promise<ReadonlyMap<SourceId, ReadMark>> {
+    const marks = new Map<SourceId, ReadMark>();
+    for (const { id, paths } of this.projects.all) {
+      const mark = await loadReadMark(paths, process.env);
+      if (mark !== undefined) marks.set(id, mark);
+    }
+    return marks;
   }
 
   private saveManyMarks(marked: ReadonlyMap<SourceId, readonly ArrivedEntry[]>): Promise<void> {

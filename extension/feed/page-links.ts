@@ -20,12 +20,16 @@ export const ACTION_COMMANDS = {
   replace: 'ctxHub.feed.replaceEntry',
   retire: 'ctxHub.feed.retireRecord',
   share: 'ctxHub.feed.shareRecord',
+  shareEntry: 'ctxHub.feed.shareEntry',
+  finish: 'ctxHub.feed.finishTask',
 } as const;
 
 export const ACTION_TITLES = {
   compare: 'Compare',
   edit: 'Edit',
   share: 'Share',
+  shareEntry: 'Share…',
+  finish: 'Done',
   accept: 'Accept…',
   restore: 'Restore…',
   replace: 'Replace…',
@@ -35,7 +39,7 @@ export const ACTION_TITLES = {
 const OPEN_FILE_COMMAND = 'ctxHub.feed.openFile';
 const OPEN_GUIDE_COMMAND = 'ctxHub.feed.openGuide';
 
-/** The only commands that a page can run. Each of them asks before it shares anything. */
+/** The only commands that a page can run. Each of them asks before it shares any text. */
 export const PAGE_COMMANDS = [OPEN_FILE_COMMAND, OPEN_GUIDE_COMMAND, ...Object.values(ACTION_COMMANDS)].filter(
   (name) => name !== ACTION_COMMANDS.share,
 );

@@ -124,6 +124,7 @@ function findRedundantStatus(entry: ShownEntry, links: EntryLinks, reason: strin
   if (/^accepted\.?$/i.test(status) || (stage === 'proposed' && /^(?:proposed|pending|draft)\.?$/i.test(status)))
     return status;
   if (stage !== 'obsolete') return undefined;
+  if (entry.type === 'task' && status === findFinishedState(entry.content)) return status;
   const reference = findSuccessor(entry, links) && findSuccessorReference(entry.content);
   const verdict = reference === undefined ? 'Retired' : `${reference.id})`;
   const start = status.indexOf(verdict);

@@ -11,12 +11,21 @@ export type Block = { readonly key: string; readonly className: string } & (
   | { readonly children: readonly Block[] }
 );
 
-export type WhatsNewAction = 'markAllRead' | 'markProjectRead' | 'loadMore' | 'showNew' | 'showAll';
+export type WhatsNewAction =
+  | 'markAllRead'
+  | 'markProjectRead'
+  | 'markEntryRead'
+  | 'undo'
+  | 'loadMore'
+  | 'showNew'
+  | 'showAll';
 
 export interface WhatsNewNotes {
   /** Why entries may be missing. */
   readonly notice: string | undefined;
   readonly hiddenProjects: readonly string[];
+  /** Whether the last thing that the user did here was to mark entries as read. */
+  readonly canUndo?: boolean;
 }
 
 const countEntries = (count: number, adjective: string): string =>
@@ -29,7 +38,10 @@ function renderButton(label: string, action: WhatsNewAction, className: string, 
 }
 
 /** Its height never changes, so that nothing below it moves. */
-function renderBar({ project, sections, newCount, otherCount }: WhatsNewView, { notice }: WhatsNewNotes): Block {
+function renderBar(
+  { project, sections, newCount, otherCount }: WhatsNewView,
+  { notice, canUndo }: WhatsNewNotes,
+): Block {
   const listedCount = sections.reduce((sum, { unreadCount }) => sum + unreadCount, 0);
   const count = listedCount + newCount;
   const projectCount = sections.filter(({ unreadCount }) => unreadCount > 0).length;
@@ -46,6 +58,9 @@ function renderBar({ project, sections, newCount, otherCount }: WhatsNewView, { 
   const html = [
     `<h1 tabindex="-1">What's New${project === undefined ? '' : ` in ${textToHtml(project)}`}</h1>`,
     `<span class="summary muted" role="status" title="${summary}">${summary}</span>`,
+    // It isn't where the other buttons are, so that a double click can't select it.
+    canUndo === true ? renderButton('Undo', 'undo', 'quiet') : '',
+    '<span class="space"></span>',
     newCount > 0 ? renderButton(`Show ${formatCount(newCount)} New`, 'showNew', 'secondary') : '',
     otherCount > 0 ? renderButton('All Projects', 'showAll', 'secondary') : '',
     listedCount > 0 ? markButton : '',
@@ -68,7 +83,7 @@ function renderSection({ project, entries, unreadCount, restCount }: WhatsNewSec
     ...entries.map(({ key, html, isUnread }) => ({
       key,
       className: isUnread ? 'item entry unread' : 'item entry',
-      html,
+      html: html + renderButton('Mark as Read', 'markEntryRead', 'quiet mark'),
     })),
     ...(restCount === 0 ? [] : [{ key: 'more', className: 'more', html: more }]),
   ];
@@ -101,7 +116,8 @@ export function layOutWhatsNew(fullView: WhatsNewView, notes: WhatsNewNotes): re
   const view = { ...fullView, sections };
   const isEmpty = sections.every(({ entries, restCount }) => entries.length + restCount === 0);
   if (isEmpty) return [renderBar(view, notes), renderEmptyPage(view, notes)];
-  const hint = '<kbd>J</kbd> and <kbd>K</kbd> move between entries, and <kbd>Enter</kbd> opens one.';
+  const hint =
+    '<kbd>J</kbd> and <kbd>K</kbd> move between entries, <kbd>Enter</kbd> opens one, and <kbd>M</kbd> marks it as read.';
   return [
     renderBar(view, notes),
     ...sections.map((section) => renderSection(section, view.project === undefined)),

@@ -128,11 +128,19 @@ export class WhatsNewList {
     await this.load(rest.slice(0, WHATS_NEW_PAGE_SIZE));
   }
 
-  /** Takes a project's entries off the page, or else all entries. */
-  clear(project?: string): void {
+  findEntry(key: string): CountedEntry | undefined {
+    return this.listShown().find((shown) => shown.key === key);
+  }
+
+  /**
+   * Takes a project's entries off the page, or else all entries.
+   * @returns a function that puts them back
+   */
+  clear(project?: string): () => Promise<void> {
     if (project !== undefined) this.clearedProjects.add(project);
-    for (const { key, entry } of this.listShown())
-      if (entry.origin === (project ?? entry.origin)) this.htmlByKey.delete(key);
+    const cleared = this.listShown().filter(({ entry }) => entry.origin === (project ?? entry.origin));
+    for (const { key } of cleared) this.htmlByKey.delete(key);
+    return () => this.load(cleared);
   }
 
   async dropRemoved(): Promise<void> {

@@ -13,6 +13,23 @@ let isFirstDraw = true;
 /** Where the focus goes once the selected button has done its work. */
 let findNextFocus;
 
+/** The page loads again after the user has opened an entry, and then continues at that entry. */
+function findLastItem() {
+  const { itemKey } = editor.getState() ?? {};
+  return [...page.querySelectorAll('.item')].find((item) => getKey(item) === itemKey);
+}
+
+function restoreFocus() {
+  if (!document.hasFocus() || document.activeElement !== document.body) return;
+  findLastItem()?.querySelector('.open').focus({ preventScroll: true });
+}
+
+page.addEventListener('focusin', ({ target }) => {
+  const item = target.closest('.item');
+  saveState({ itemKey: item === null ? undefined : getKey(item) });
+});
+addEventListener('focus', restoreFocus);
+
 function setHtml(element, html) {
   const focused = document.activeElement;
   const index = listControls(element).indexOf(focused);
@@ -46,6 +63,8 @@ addEventListener('message', ({ data: { blocks, state, isNewList, isAnswer } }) =
   if (isNewList) scrollTo(0, 0);
   else if (isFirstDraw) scrollTo(0, editor.getState()?.scrollY ?? 0);
   if (isAnswer) (findNextFocus?.() ?? page.querySelector('.empty h2, .item .open'))?.focus({ preventScroll: true });
+  if (isNewList) saveState({ itemKey: undefined });
+  else if (isFirstDraw) restoreFocus();
   isFirstDraw = false;
   saveState({ list: state, scrollY });
   requestAnimationFrame(() => editor.postMessage({ action: 'drawn' }));
@@ -58,6 +77,7 @@ function prepareFocus({ dataset: { action }, parentElement: block }) {
     const count = section.querySelectorAll('.item').length;
     return () => section.querySelectorAll('.item')[count]?.querySelector('.open');
   }
+  if (action === 'markEntryRead') return () => (findLastItem() ?? block).querySelector('.open');
   if (!block.matches('.heading')) return undefined;
   return () => {
     if (!section.isConnected) return undefined;
@@ -71,7 +91,7 @@ page.addEventListener('click', (event) => {
   const button = event.target.closest('button');
   if (button !== null) {
     findNextFocus = prepareFocus(button);
-    editor.postMessage({ ...button.dataset });
+    editor.postMessage({ ...button.dataset, key: getKey(button.parentElement) });
   }
   const anchor = event.target.closest('.item a[href^="#"]');
   if (anchor === null) return;
@@ -83,13 +103,15 @@ page.addEventListener('click', (event) => {
 });
 
 addEventListener('keydown', ({ key, ctrlKey, metaKey, altKey }) => {
-  const step = { j: 1, k: -1 }[key];
+  const step = { j: 1, k: -1, m: 1 }[key];
   if (step === undefined || ctrlKey || metaKey || altKey) return;
   const items = [...page.querySelectorAll('.item')];
   const top = page.querySelector('.bar').getBoundingClientRect().bottom;
   const isInView = (item) => item.getBoundingClientRect().bottom > top && item.getBoundingClientRect().top < innerHeight;
-  const index = items.findIndex((item) => item.contains(document.activeElement) && isInView(item));
-  const item = index === -1 ? items.find(isInView) : items[index + step];
+  const lastItem = findLastItem();
+  const current = lastItem !== undefined && isInView(lastItem) ? lastItem : undefined;
+  if (key === 'm' && current?.matches('.unread')) current.querySelector('.mark').click();
+  const item = current === undefined ? items.find(isInView) : items[items.indexOf(current) + step];
   item?.scrollIntoView({ block: 'nearest' });
   item?.querySelector('.open').focus();
 });

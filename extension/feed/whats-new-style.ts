@@ -14,7 +14,9 @@ html { scroll-padding: 110px 0 24px; }
 .bar { position: sticky; top: 0; z-index: 2; display: flex; gap: 8px; align-items: center; height: var(--bar-height); background: var(--vscode-editor-background); }
 .bar h1 { margin: 0 4px 0 0; font-size: 1.5em; }
 .bar :is(h1, .summary), .heading h2 { overflow: hidden; white-space: nowrap; text-overflow: ellipsis; }
-.bar .summary { flex: 1; padding-top: 4px; }
+.bar .summary { padding-top: 4px; }
+.bar .quiet { margin-top: 4px; }
+.bar .space { flex: 1; }
 
 .project { margin-bottom: 16px; border: 1px solid var(--rule); border-radius: 6px; scroll-margin-top: -54px; }
 .heading { position: sticky; top: var(--bar-height); z-index: 1; display: flex; gap: 10px; align-items: center; height: 36px; padding: 0 8px 0 16px; border-radius: 5px 5px 0 0; box-shadow: 0 1px var(--rule); background: color-mix(in srgb, var(--vscode-foreground) 5%, var(--vscode-editor-background)); }
@@ -27,7 +29,10 @@ html { scroll-padding: 110px 0 24px; }
 .item + :is(.item, .more) { border-top: 1px solid var(--rule); }
 .item:has(:focus-visible) { box-shadow: inset 2px 0 var(--vscode-focusBorder); }
 .item.unread .title::before { content: '' / 'Unread: '; position: absolute; top: 17px; left: 15px; border: 4px solid var(--vscode-textLink-foreground); border-radius: 50%; }
-.item .title { margin: 0; font-size: 1.08em; }
+.item .title { margin: 0 110px 0 0; font-size: 1.08em; }
+.item .mark { position: absolute; top: 8px; right: 8px; visibility: hidden; }
+.item.unread:is(:hover, :focus-within) .mark { visibility: visible; }
+.item .entry-actions, .item .entry-actions p { margin: 4px 0 0; }
 .item .title > .open:only-child:not(:hover) { color: var(--vscode-editor-foreground); }
 .item:not(.unread) .title { opacity: 0.7; }
 .item .byline { margin: 0; font-size: 0.92em; }

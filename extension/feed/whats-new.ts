@@ -35,6 +35,8 @@ const WEBVIEW_OPTIONS: vscode.WebviewOptions = {
 interface PageMessage {
   readonly action: WhatsNewAction | 'ready' | 'drawn';
   readonly project?: string;
+  /** That of the block that has the button. */
+  readonly key?: string;
 }
 
 interface PageServices {
@@ -92,6 +94,8 @@ class WhatsNewPage {
   private readonly source: WhatsNewSource;
   private readonly renderAgain: () => void;
   private shownBlocks = '';
+  /** Reverses the last time that the user marked entries as read here. */
+  private undo: (() => Promise<unknown>) | undefined;
 
   constructor(
     readonly panel: vscode.WebviewPanel,
@@ -152,6 +156,7 @@ class WhatsNewPage {
       lastSequences: [...model.lastSequences],
     });
     this.isNewList = true;
+    this.undo = undefined;
   }
 
   /** The highlighter is another extension, which is slow to start. So code gets its colors after the page has appeared. */
@@ -170,7 +175,7 @@ class WhatsNewPage {
     this.renderAgain();
   }
 
-  private receive({ action, project }: PageMessage): void {
+  private receive({ action, ...target }: PageMessage): void {
     if (action === 'drawn') return void this.startHighlighter();
     if (action === 'ready') {
       // A page loads again whenever it becomes visible.
@@ -180,20 +185,36 @@ class WhatsNewPage {
     }
     // The user has marked what they saw, even if an earlier click is about to show more.
     const { list } = this;
-    if (list !== undefined) void this.run(() => this.perform(action, list, project ?? ''), true);
+    if (list !== undefined) void this.run(() => this.perform(action, list, target), true);
   }
 
-  private async perform(action: WhatsNewAction, list: WhatsNewList, project: string): Promise<void> {
+  private async perform(
+    action: WhatsNewAction,
+    list: WhatsNewList,
+    target: Omit<PageMessage, 'action'>,
+  ): Promise<unknown> {
     const { feed } = this.services;
+    const { project = '', key = '' } = target;
     switch (action) {
       case 'markAllRead':
-        await feed.markAllRead(list.lastSequences);
-        list.clear();
-        return;
+        return this.mark(
+          () => feed.markAllRead(list.lastSequences),
+          () => list.clear(),
+        );
       case 'markProjectRead':
-        await feed.markProjectRead(project, list.lastSequences);
-        list.clear(project);
-        return;
+        return this.mark(
+          () => feed.markProjectRead(project, list.lastSequences),
+          () => list.clear(project),
+        );
+      case 'markEntryRead': {
+        const found = list.findEntry(key);
+        return found && this.mark(() => feed.markRead(found.entry));
+      }
+      case 'undo': {
+        const { undo } = this;
+        this.undo = undefined;
+        return undo?.();
+      }
       case 'loadMore':
         return list.loadMore(project);
       case 'showNew':
@@ -203,8 +224,15 @@ class WhatsNewPage {
     }
   }
 
+  /** @param clear takes the marked entries off the page, and returns a function that puts them back */
+  private async mark(markAsRead: () => Promise<unknown>, clear?: () => () => Promise<void>): Promise<void> {
+    const restoreMarks = await this.services.feed.makeUndoable(markAsRead);
+    const putBack = clear?.();
+    this.undo = () => restoreMarks().then(putBack);
+  }
+
   /** Does what the user has asked for, and reports a failure. */
-  private run(work: () => Promise<void>, isAnswer = false): Promise<void> {
+  private run(work: () => Promise<unknown>, isAnswer = false): Promise<void> {
     const { log } = this.services;
     return this.queue
       .run(() => work().then(() => this.draw(isAnswer)))
@@ -229,7 +257,11 @@ class WhatsNewPage {
     const { list, isNewList } = this;
     if (list === undefined || !this.isReady) return;
     const { feed, model } = this.services;
-    const blocks = layOutWhatsNew(list.describe(), { notice: feed.notice, hiddenProjects: model.filter.hidden });
+    const blocks = layOutWhatsNew(list.describe(), {
+      notice: feed.notice,
+      hiddenProjects: model.filter.hidden,
+      canUndo: this.undo !== undefined,
+    });
     const text = JSON.stringify(blocks);
     if (text === this.shownBlocks && !isNewList && !isAnswer) return;
     this.shownBlocks = text;

@@ -53,9 +53,10 @@ export function hasOwnText({ untouchedText }: DocumentPurpose, text: string): bo
 }
 
 /** Names the file, and therefore the tab, such as `Edit - Use UTC.md`. The first word keeps it apart from the entry's page. */
-function nameFile({ type, original }: DocumentPurpose, text: string): string {
-  const verb = original === undefined ? 'New' : 'Edit';
-  const { title } = parseNewDocument(type, text);
+function nameFile({ type, original, replaces }: DocumentPurpose, text: string): string {
+  const newVerb = replaces === undefined ? 'New' : 'Replace';
+  const verb = original === undefined ? newVerb : 'Edit';
+  const { title } = replaces ?? parseNewDocument(type, text);
   const portableTitle = toPlainTitle(title, MAX_TITLE_LENGTH)
     .replaceAll(/[\\/:*?"<>|\s]+/g, ' ')
     .trim();

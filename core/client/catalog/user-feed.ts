@@ -16,6 +16,7 @@ import {
   isOwnShare,
   MAX_READ_KEYS,
   mergeReadMarks,
+  type ReadMark,
 } from '../../entry/read-mark';
 import { toSafeName } from '../../entry/untrusted-text';
 import { selectEntryUpTo, selectKeysAfter } from '../../machine/cache-db/feed-queries';
@@ -212,6 +213,19 @@ export async function markReadUpTo(readerProject: ProjectPaths, env: Env, sequen
       lookedAt: new Date().toISOString(),
     };
   });
+}
+
+/** Returns to the mark from before a change. The entries that the user has opened since the change stay read. */
+export async function undoMarking(
+  readerProject: ProjectPaths,
+  env: Env,
+  before: ReadMark,
+  after: ReadMark,
+): Promise<void> {
+  const markedKeys = new Set(after.beyond);
+  await updateReadMark(readerProject, env, ({ beyond }) =>
+    mergeReadMarks(before, { beyond: beyond.filter((key) => !markedKeys.has(key)) }),
+  );
 }
 
 const FLAG_ANSWERS: Readonly<Record<FlagAnswer['answer'], string>> = {

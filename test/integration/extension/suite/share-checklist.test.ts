@@ -122,7 +122,7 @@ story('capturing and sharing entries', () => {
   it('shares one row after showing it, and only if the user confirms', async () => {
     const [row] = await unsharedRows('local: Run make before you push');
     await runAndAnswer('closeQuickOpen', 'feed.shareEntry', row);
-    assert.equal(vscode.window.activeTextEditor?.document.uri.fsPath, paths.files.convention);
+    assert.equal(vscode.window.tabGroups.activeTabGroup.activeTab?.label, 'Run make before you push');
     assert.equal(sharedTitles().length, 2);
     await runAndAnswer('acceptSelectedQuickOpenItem', 'feed.shareEntry', row);
     assert.equal(sharedTitles().at(-1), 'Run make before you push');

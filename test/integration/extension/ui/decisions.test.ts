@@ -76,7 +76,7 @@ story('the life of a decision', function () {
     const { keyboard } = window.page;
     await openPage(window, old);
     await clickLink(window, 'Replace…');
-    await window.writesIn('New Decision.md');
+    await window.writesIn('Replace - ');
     await window.page.locator('.codelens-decoration', { hasText: `Replaces "${old}"` }).waitFor();
     await keyboard.insertText(title);
     for (const key of ['ArrowDown', 'ArrowDown']) await keyboard.press(key);

@@ -225,6 +225,40 @@ story("Share and an entry's own document", function () {
     assert.equal(readDecisions(), before);
   });
 
+  it('shares a kept edit from its page, with its link or the shortcut, and shows a reader the change', async () => {
+    const keepEdit = async (text: string): Promise<void> => {
+      await openEdit('Mail servers stall');
+      await ada.page.keyboard.press('Control+End');
+      await ada.page.keyboard.insertText(` ${text}`);
+      await ada.palette('Keep Without Sharing');
+      await ada.viewRow('Feed', 'Mail servers stall').filter({ hasText: 'edited' }).click();
+      await ada.webview.getByText(text).waitFor();
+    };
+    await keepEdit('Wait longer.');
+    await ada.webview.getByRole('link', { name: 'Share…' }).click();
+    const question = ada.page.locator('.quick-input-list .focused', {
+      hasText: /Share Your Edit.*everyone on the hub/,
+    });
+    await question.waitFor();
+    await ada.screenshot('share-from-page');
+    await question.click();
+    await until('it is shared', () => /Wait longer/.test(logOf(hub).at(-1)?.content ?? ''), 60_000);
+    await ada.row('Needs you').waitFor({ state: 'detached' });
+    await keepEdit('Then give up.');
+    await ada.page.keyboard.press('Shift+Alt+S');
+    await ada.page.locator('.quick-input-list .focused', { hasText: /This Learning.*Mail servers stall/ }).waitFor();
+    await ada.page.keyboard.press('Enter');
+    await until('it is shared', () => /Then give up/.test(logOf(hub).at(-1)?.content ?? ''), 60_000);
+    await reader.row('Mail servers stall').waitFor();
+    await reader.palette("Show What's New");
+    const card = reader.webview.locator('.item', { hasText: 'Mail servers stall' });
+    await card.getByRole('link', { name: 'Show change' }).waitFor();
+    await reader.screenshot('share-edit-received');
+    await card.getByRole('link', { name: 'Show change' }).click();
+    await reader.page.locator('.monaco-diff-editor:visible').waitFor();
+    await ada.palette('Close All Editors', 'View');
+  });
+
   it('only offers the entry at the cursor, also from a section that was typed into it, and starts an entry about selected code', async () => {
     const count = logOf(hub).length;
     await output(team.ada, 'add', 'learning', 'Bounces arrive late', '-m', 'Some take a day.');

@@ -97,7 +97,7 @@ story('the first share', function () {
     await shop.screenshotThemes('first-share-welcome');
     await shop.clickWelcome('Share a Decision');
     await typeEntry(shop, TITLE, 'It removes the client that our tests use.');
-    await lastPrompt(shop).getByText('shared with your projects on this machine. No code goes with it.').waitFor();
+    await lastPrompt(shop).getByText('shared with your projects on this machine.').waitFor();
     await shop.screenshotThemes('first-share-prompt');
 
     await billing.page.evaluate(COUNT_INPUT);

@@ -116,7 +116,7 @@ story("a reader's window", function () {
   it('starts a replacement in a document without an ID or a neighbor, and asks for its title', async () => {
     await bob.clickRow('Carts expire');
     await bob.webview.getByRole('link', { name: 'Replace…' }).click();
-    await bob.writesIn('New Decision.md');
+    await bob.writesIn('Replace - ');
     await bob.page.locator('.codelens-decoration', { hasText: /Replaces "Carts expire/ }).waitFor();
     assert.equal(
       (await bob.page.locator('.view-lines').innerText()).replaceAll(/\s+/g, ' ').trim(),

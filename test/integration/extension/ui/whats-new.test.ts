@@ -155,7 +155,7 @@ story("What's New", function () {
     assert.match(await items('nightly').first().innerText(), /\sWrite one file for each customer\. Read more$/);
     await items().locator('.hljs-keyword').first().waitFor();
     assert.equal(await items('Undo').count(), 12);
-    assert.equal(await items().locator('button, a[href^="command:ctxHub.markAllRead"]').count(), 0);
+    assert.equal(await items().locator('button:not(.mark), a[href^="command:ctxHub.markAllRead"]').count(), 0);
     await window.screenshotThemes('93-whats-new', async (theme) => {
       await window.webviewHasTheme(theme);
       await group('Today in platform').hover();
@@ -166,6 +166,25 @@ story("What's New", function () {
     await window.webview.getByText("You're all caught up").waitFor();
     await showsUnread(0);
     await window.screenshotThemes('94-caught-up', (theme) => window.webviewHasTheme(theme));
+    assert.equal((await json<{ unread: number }>(shop, 'status')).unread, 0);
+  });
+
+  it('undoes that, also for the terminal, and marks a single entry', async () => {
+    await button('Undo').click();
+    await showsItems(60);
+    await showsUnread(60);
+    assert.equal((await json<{ unread: number }>(shop, 'status')).unread, 60);
+    await items().nth(1).hover();
+    await items().nth(1).getByRole('button', { name: 'Mark as Read' }).click();
+    await showsUnread(59);
+    for (const key of ['j', 'm']) await window.page.keyboard.press(key);
+    await showsUnread(58);
+    await items().nth(3).locator('a:focus').waitFor();
+    await window.screenshotThemes('94-entry-read', (theme) => window.webviewHasTheme(theme));
+    await button('Undo').click();
+    await showsUnread(59);
+    await button('Mark All as Read').click();
+    await showsUnread(0);
     assert.match(await output(shop, 'feed'), /^Nothing new/);
   });
 
@@ -199,6 +218,9 @@ story("What's New", function () {
     await window.page.locator('.tab', { hasText: "What's New" }).click();
     await showsUnread(131);
     await items('Note 129 of').and(window.webview.locator(':not(.unread)')).waitFor();
+    await items('Note 129 of').locator('a:focus').waitFor();
+    await window.page.keyboard.press('j');
+    await items('Note 128 of').locator('a:focus').waitFor();
   });
 
   it('comes back after a reload at the same place, with the same entries', async () => {
@@ -259,7 +281,8 @@ story("What's New", function () {
     await output(shop, 'add', 'task', 'Answer the auditors', '--share');
     const row = window.row('Answer the auditors').and(window.page.locator('[aria-label*="from shop"]'));
     await row.waitFor();
-    await window.contextMenu(row, 'Done');
+    await row.click();
+    await window.webview.getByRole('link', { name: 'Done' }).click();
     await window.row('Done · Answer the auditors').waitFor();
     assert.match(shop.read('TASKS.md'), /- \[x] Answer the auditors/);
     assert.match(
