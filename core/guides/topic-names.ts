@@ -10,10 +10,12 @@ import type { Omission } from './reasons';
 const PAGE_ARCHIVE =
   /^(?:\d+|old|legacy|docs?|documentation|pages?|content|wiki|site|notes|adrs?|rfcs?|blog|news|posts?|meetings?) /;
 
-/** A team keeps its plans and its page templates at the top of a repository or a manual. */
+const SITE_ROOT = /^(?:source|src|content|pages|site|website)$/i;
+
+/** A team keeps its plans and its page templates at the top of a repository, a manual or a site. */
 function isBelowTopic(folder: string): boolean {
-  const parent = getParent(folder);
-  return parent !== '' && !isManualName(getName(parent));
+  const parentName = getName(getParent(folder));
+  return parentName !== '' && !isManualName(parentName) && !SITE_ROOT.test(parentName);
 }
 
 /** @param marks absent until the page has been read */

@@ -939,6 +939,16 @@ export const mutants = [
     edits: [['isLayout', 'LAYOUT_KEY.test(key) && WORD.test(value)', 'LAYOUT_KEY.test(key)']],
   },
   {
+    name: "compares a query with guides that its reader can't read",
+    tests: ['test/unit/hub/semantic/guide-vectors.test.ts'],
+    edits: [['GuideVectors.findSimilar', 'this.listPages(projects)', 'this.listPages([...this.projects.keys()])']],
+  },
+  {
+    name: "keeps the vectors of a redacted guide",
+    tests: ['test/integration/semantic/guides.test.ts'],
+    edits: [['GuideStore.write', 'this.onWrite?.(project)', 'changes.removed.length > 0 || this.onWrite?.(project)']],
+  },
+  {
     name: "dates a shallow clone's guides by its first commit",
     tests: ['test/integration/cli/reading/guides.test.ts'],
     edits: [
