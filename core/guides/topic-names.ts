@@ -26,5 +26,6 @@ export function isOnlyTopic({ leftOut, place }: Omission, page: string, tree: Pa
   const words = toWords(getName(place));
   if (leftOut === 'archive') return /^\w+ archives?$/.test(words) && !PAGE_ARCHIVE.test(words);
   if (leftOut === 'plan') return words === 'plans' && isBelowTopic(place);
-  return leftOut === 'template' && /^templates?$/.test(words) && isBelowTopic(place) && tree.isInManual(place);
+  if (leftOut !== 'template' || toWords(getName(page)).endsWith('template')) return false;
+  return /^templates?$/.test(words) && isBelowTopic(place) && tree.isInManual(place);
 }
