@@ -83,9 +83,7 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
       isOffline: isBackingOff(io.env, access.connection),
     });
   const answer = await catalog.answer(words, query, { rules, hubGuides, meaning: similar && { text, similar } });
-  // The search for guides asks the model again, and may get the answer that came too late before.
-  const isMadeUpFor = similar === undefined && hubGuides?.meaning !== undefined;
-  const meaningNotice = (isMadeUpFor ? undefined : notice) ?? hubGuides?.meaningNotice;
+  const meaningNotice = hubGuides === undefined ? notice : hubGuides.describeMeaning(notice);
   if (meaningNotice !== undefined) io.stderr(`ctx: warning: ${meaningNotice}\n`);
   if (hubGuides?.notice !== undefined) onWarning(hubGuides.notice);
   if (noProjectError !== undefined && (await catalog.countGuides()) === 0) throw noProjectError;

@@ -55,7 +55,7 @@ export async function runSearchTool(
   const notes = [
     describeExpiredDrafts(answer.notices.expiredDrafts),
     pathResult.note + syncNote,
-    hubGuides?.meaningNotice,
+    hubGuides?.describeMeaning(),
   ];
   const note = notes.filter(Boolean).join(' ');
   // An agent may stop reading at the first result, and must know that the best one may be missing.

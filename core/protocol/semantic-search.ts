@@ -55,4 +55,5 @@ export function isSimilarEntries(value: unknown): value is SimilarEntries {
 /** The notices that come with keyword results, if the user expected more. */
 export const STILL_INDEXING_NOTICE =
   'The hub is still indexing for semantic search, so related results may be missing.';
+export const formatGuideKeywordsOnly = (reason: string): string => `Showing keyword matches only for guides. ${reason}`;
 export const formatKeywordsOnly = (reason: string): string => `Showing keyword matches only. ${reason}`;

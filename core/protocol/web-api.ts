@@ -295,7 +295,7 @@ export interface EntryList {
   readonly first?: EntryDetail | undefined;
   /** True while the hub is still reading its log, which means that a search may miss entries. */
   readonly incomplete: boolean;
-  /** Why related entries may be missing, on a hub with semantic search. */
+  /** Why related results may be missing, on a hub with semantic search. */
   readonly notice?: string | undefined;
   /** Set if the results share only a few words with the query. */
   readonly weak_notice?: string | undefined;

@@ -37,10 +37,12 @@ async function askHubs(
       ? []
       : windowSearch.search(query, (project) => ({ hubGuides: guideSearches.get(project) })),
   ]);
-  const notices = [
-    ...[...guideSearches.values(), ...responses.values()].flatMap(({ notice }) => notice ?? []),
-    ...[...guideSearches.values()].flatMap(({ meaningNotice }) => meaningNotice ?? []),
-  ];
+  const notices = windowSearch.projects.flatMap((project) => {
+    const guideSearch = guideSearches.get(project);
+    const entryNotice = responses.get(project)?.notice;
+    const texts = guideSearch === undefined ? [entryNotice] : [guideSearch.notice, guideSearch.describeMeaning(entryNotice)];
+    return texts.filter((notice) => notice !== undefined);
+  });
   if (signal.aborted || ![...responses.values()].some(({ similar }) => similar)) return { hits: keywordHits, notices };
   const hits = await windowSearch.search(query, (project) => {
     const similar = responses.get(project)?.similar;

@@ -1,5 +1,6 @@
 /** Keeps the feed's pages in step with the projects' caches, and tracks which entries the user has read. */
 
+import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
@@ -136,12 +137,13 @@ export class FeedController {
 
   /**
    * Marks entries as read.
-   * @returns a function that makes them unread again
+   * @returns a function that makes them unread again, or undefined if all were read already
    */
-  async makeUndoable(mark: () => Promise<unknown>): Promise<() => Promise<void>> {
+  async makeUndoable(mark: () => Promise<unknown>): Promise<(() => Promise<void>) | undefined> {
     const before = await this.loadMarks();
     await mark();
     const after = await this.loadMarks();
+    if (isDeepStrictEqual(before, after)) return undefined;
     return () =>
       this.saveMarks(before, ({ id, paths }, oldMark) =>
         undoMarking(paths, process.env, oldMark, after.get(id) ?? oldMark),
@@ -163,7 +165,7 @@ export class FeedController {
     const marks = new Map<SourceId, ReadMark>();
     for (const { id, paths } of this.projects.all) {
       const mark = await loadReadMark(paths, process.env);
-      if (mark !== undefined) marks.set(id, mark);
+      if (mark !== undefined) marks.set(id, { upTo: mark.upTo, beyond: mark.beyond });
     }
     return marks;
   }

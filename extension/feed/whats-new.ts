@@ -228,7 +228,8 @@ class WhatsNewPage {
   private async mark(markAsRead: () => Promise<unknown>, clear?: () => () => Promise<void>): Promise<void> {
     const restoreMarks = await this.services.feed.makeUndoable(markAsRead);
     const putBack = clear?.();
-    this.undo = () => restoreMarks().then(putBack);
+    // The second click of a double click marks nothing.
+    if (restoreMarks !== undefined) this.undo = () => restoreMarks().then(putBack);
   }
 
   /** Does what the user has asked for, and reports a failure. */

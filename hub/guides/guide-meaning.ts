@@ -5,7 +5,7 @@ import type { GuideView } from '../../core/guides/guide';
 import type { GuideReadRequest, GuideSearchRequest, PageSimilarity } from '../../core/protocol/guide-search';
 import type { ReadFilter } from '../../core/protocol/read-access';
 import {
-  formatKeywordsOnly,
+  formatGuideKeywordsOnly,
   type SimilarEntries,
   type SimilarFilter,
   STILL_INDEXING_NOTICE,
@@ -58,5 +58,5 @@ export async function addGuideMeaning(
       meaningNotice: pages.indexing ? STILL_INDEXING_NOTICE : undefined,
     };
   };
-  return ask().catch(onHubError(({ message }) => ({ ...found, meaningNotice: formatKeywordsOnly(message) })));
+  return ask().catch(onHubError(({ message }) => ({ ...found, meaningNotice: formatGuideKeywordsOnly(message) })));
 }

@@ -22,6 +22,8 @@ export class GuideStore {
   onChange: ((project: string, publisher: string) => void) | undefined;
   /** Called when a project's file may have been written or deleted. */
   onWrite: ((project: string) => void) | undefined;
+  /** Called before a project's file is deleted only to be built again. */
+  onDiscard: ((project: string) => void) | undefined;
   private readonly folder: string;
   private publishers: ReadonlyMap<string, string> = new Map();
   private readonly queues = new Map<string, SerialQueue>();
@@ -132,7 +134,8 @@ export class GuideStore {
   discard(project: string): Promise<void> {
     return this.enqueue(project, async () => {
       this.indexedProjects.delete(project);
-      await this.remove(project);
+      this.onDiscard?.(project);
+      await this.deleteFile(project);
     });
   }
 
@@ -150,10 +153,14 @@ export class GuideStore {
   }
 
   private async remove(project: string): Promise<void> {
-    this.waitingPaths.delete(project);
-    if (this.worker.isRunning) await this.worker.call('remove', project);
-    else await fs.rm(this.getFile(project), { force: true, recursive: true });
+    await this.deleteFile(project);
     this.onWrite?.(project);
+  }
+
+  private deleteFile(project: string): Promise<void> {
+    this.waitingPaths.delete(project);
+    if (this.worker.isRunning) return this.worker.call('remove', project);
+    return fs.rm(this.getFile(project), { force: true, recursive: true });
   }
 
   private enqueue<T>(project: string, job: () => Promise<T>): Promise<T> {

@@ -53,11 +53,12 @@ export class ReadableGuides {
     return { ...found, unsearched: projects.filter((name) => !here.includes(name) || found.unsearched.includes(name)) };
   }
 
-  /** @returns undefined if the model can't answer. The search for guides says why. */
+  /**
+   * @returns undefined unless the request asks for them, and the hub has a model
+   * @throws HubError with a reason that any reader may see
+   */
   async findSimilarEntries({ query, meaning }: GuideSearchRequest): Promise<SimilarEntries | undefined> {
-    if (meaning?.entries === undefined) return undefined;
-    const finding = this.model?.findSimilarEntries(query, this.getFilter(), meaning.entries);
-    return finding?.catch(onHubError(() => undefined));
+    return meaning?.entries && this.model?.findSimilarEntries(query, this.getFilter(), meaning.entries);
   }
 
   async read({ project, path }: GuideReadRequest): Promise<ReadGuide> {

@@ -193,6 +193,7 @@ export class RunningHub {
     });
     const semantic = (this.semantic = this.startSemanticSearch());
     this.guides.onWrite = (project) => semantic?.updateGuides(project);
+    this.guides.onDiscard = (project) => semantic?.awaitGuides(project);
     const sharedState = new SharedState(context.engine, config.dataDir);
     const organizations = new Organizations(sharedState, () => this.mirrors.listPublishing());
     this.mirrors = new MirrorService(context, organizations, this.guides, sharedState, log);

@@ -23,22 +23,36 @@ interface Page extends GuideReadRequest {
 export class GuideVectors {
   /** Each project's pages, by the hash of their path. */
   private readonly projects = new Map<string, ReadonlyMap<string, Page>>();
+  private readonly awaitedProjects = new Set<string>();
 
   constructor(
     private readonly folder: string,
     private readonly vectors: TextVectors,
   ) {}
 
-  /** Reads a project's file again, and queues the sections that are new. */
-  update(project: string): void {
+  /** Whether some of the stored vectors may belong to a project whose pages aren't known yet. */
+  get isWaiting(): boolean {
+    return this.awaitedProjects.size > 0;
+  }
+
+  /** Keeps what is known of a project until its next {@link update}. */
+  awaitUpdate(project: string): void {
+    if (!this.projects.has(project)) this.awaitedProjects.add(project);
+  }
+
+  /**
+   * Reads a project's file again, and queues the sections that are new.
+   * @returns whether a page was changed or removed
+   */
+  update(project: string): boolean {
+    this.awaitedProjects.delete(project);
     const file = path.join(this.folder, project);
     let guides: GuideFile['guides'];
     try {
       guides = readGuideFile(file).guides;
     } catch {
       // The store may be writing the file, and reports the project again when it has finished, or has deleted it.
-      if (!fs.existsSync(file)) this.projects.delete(project);
-      return;
+      return !fs.existsSync(file) && this.projects.delete(project);
     }
     const knownPages = this.projects.get(project);
     const pages = new Map<string, Page>();
@@ -48,6 +62,7 @@ export class GuideVectors {
       pages.set(key, known?.sourceHash === info.hash ? known : this.addPage(project, decodeGuide(json), info.hash));
     }
     this.projects.set(project, pages);
+    return [...(knownPages ?? [])].some(([key, page]) => pages.get(key) !== page);
   }
 
   listHashes(): string[] {

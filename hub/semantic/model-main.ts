@@ -64,18 +64,28 @@ async function serve(): Promise<never> {
   const entries = new VectorIndex(vectors);
   const guides = new GuideVectors(options.guideFolder, vectors);
   const unsaved = new Map<string, StoredVector>();
-  // An entry or a guide may have been redacted while this process wasn't running.
-  let needsPruning = true;
-  let isLoading = false;
+  let hasWholeLog = false;
+  let hasPruned = false;
+  let hasLostText = false;
 
-  /** Call it only after all guides and the whole log have been added. */
-  const prune = async (): Promise<void> => {
-    needsPruning = false;
+  /** Erases the vectors that nothing uses. An entry or a guide may also have been redacted while this process wasn't running. */
+  const pruneIfNeeded = async (): Promise<void> => {
+    const isFirstDue = !hasPruned && !guides.isWaiting;
+    if (!isFirstDue && !hasLostText) return;
+    hasPruned = true;
+    hasLostText = false;
     const unusedHashes = vectors.keepOnly(new Set([...entries.listHashes(), ...guides.listHashes()]));
     for (const hash of unusedHashes) unsaved.delete(hash);
     await file.erase(unusedHashes);
-    if (!isLoading) void loadModel();
-    isLoading = true;
+  };
+
+  const addLines = async (lines: Uint8Array, isLast: boolean): Promise<void> => {
+    const hasRedaction = entries.addLines(parseLines(lines));
+    if (hasRedaction && hasWholeLog) hasLostText = true;
+    if (!isLast) return;
+    await pruneIfNeeded();
+    if (!hasWholeLog) void loadModel();
+    hasWholeLog = true;
   };
 
   const handle = async (request: ModelRequest): Promise<ModelResult> => {
@@ -87,12 +97,11 @@ async function serve(): Promise<never> {
       case 'guide query':
         return embed ? { pages: guides.findSimilar(await embed(request.text), request.query) } : {};
       case 'guides':
-        guides.update(request.project);
-        needsPruning = true;
+        if (request.isRebuilding) guides.awaitUpdate(request.project);
+        else if (guides.update(request.project)) hasLostText = true;
         return {};
       case 'lines':
-        if (entries.addLines(parseLines(request.lines))) needsPruning = true;
-        if (request.isLast && needsPruning) await prune();
+        await addLines(request.lines, request.isLast);
         return {};
     }
   };

@@ -21,7 +21,7 @@ export type ModelCall =
       readonly filters: readonly SimilarFilter[];
     }
   /** The guide store has written or deleted a project's file. Outdated vectors are erased after the next `isLast`. */
-  | { readonly kind: 'guides'; readonly project: string }
+  | { readonly kind: 'guides'; readonly project: string; readonly isRebuilding: boolean }
   | { readonly kind: 'guide query'; readonly text: string; readonly query: PageQuery };
 
 /** What each query returns. */

@@ -26,6 +26,8 @@ const QUERY_TIMEOUT_MS = 1_000;
 /** A client waits a second for guides, and must get the keyword matches in that time. */
 const GUIDE_QUERY_TIMEOUT_MS = 500;
 const MAX_PENDING_QUERIES = 16;
+/** A guide may have been redacted while its index was gone, so its vectors can't wait for a rebuild that keeps failing. */
+const MAX_REBUILD_MS = 10 * 60_000;
 const FIRST_RESTART_MS = 1_000;
 /** Also how long the process must run before its next exit counts as the first. */
 const MAX_RESTART_MS = 5 * 60_000;
@@ -45,6 +47,8 @@ export class SemanticService implements GuideModel {
   private readonly caughtUpModels = new WeakSet<ModelProcess>();
   /** The projects whose guides the process has yet to read. */
   private readonly changedProjects = new Set<string>();
+  /** The projects whose index is being built again, each with the timer that ends the wait. */
+  private readonly rebuilds = new Map<string, NodeJS.Timeout>();
   private wakeUp = (): void => undefined;
   private readonly closing = new AbortController();
   private readonly unsubscribe: () => void;
@@ -86,6 +90,16 @@ export class SemanticService implements GuideModel {
 
   /** Call it whenever a project's guides have been written or deleted. */
   updateGuides(project: string): void {
+    clearTimeout(this.rebuilds.get(project));
+    this.rebuilds.delete(project);
+    this.changedProjects.add(project);
+    this.wakeUp();
+  }
+
+  /** Keeps a project's vectors while its index is built again, as at every start of a cluster's node. */
+  awaitGuides(project: string): void {
+    if (this.rebuilds.has(project)) return;
+    this.rebuilds.set(project, setTimeout(() => this.updateGuides(project), MAX_REBUILD_MS).unref());
     this.changedProjects.add(project);
     this.wakeUp();
   }
@@ -175,7 +189,7 @@ export class SemanticService implements GuideModel {
       for (let sequence = 0; !this.isClosing() && model === this.model;) {
         for (const project of this.changedProjects) {
           this.changedProjects.delete(project);
-          await raceAbort(signal, model.call({ kind: 'guides', project }));
+          await raceAbort(signal, model.call({ kind: 'guides', project, isRebuilding: this.rebuilds.has(project) }));
         }
         const lines = sequence < log.head().sequence ? await log.readAfter(sequence, PAGE_BYTES) : [];
         sequence = lines.at(-1)?.sequence ?? sequence;

@@ -1,11 +1,13 @@
 /** Answers the requests for guides that programs send with a token (docs/reference/protocol/wire.md#guides). */
 
 import * as z from 'zod';
+import { onHubError } from '../../core/base/errors';
 import type { GuideView } from '../../core/guides/guide';
 import { MAX_GUIDES } from '../../core/guides/limits';
 import {
   type GuideListResponse,
   type GuideReadResponse,
+  type GuideSearchRequest,
   type GuideSearchResponse,
   MAX_GUIDE_QUERY_LENGTH,
   MAX_GUIDE_RESPONSE_BYTES,
@@ -14,7 +16,7 @@ import {
   type WireGuide,
 } from '../../core/protocol/guide-search';
 import { parseWithSchema } from '../../core/protocol/schemas';
-import { STILL_INDEXING_NOTICE } from '../../core/protocol/semantic-search';
+import { formatKeywordsOnly, type SimilarEntries, STILL_INDEXING_NOTICE } from '../../core/protocol/semantic-search';
 import type { ReadableGuides } from '../guides/readable-guides';
 import { SIMILAR_FILTER } from './similar-request';
 
@@ -49,14 +51,24 @@ const toWireGuide = ({ project, path, title, document, lineMap, facts, similar, 
 /** Includes the comma or line end that follows the value. */
 const measureJson = (value: object): number => Buffer.byteLength(JSON.stringify(value)) + 1;
 
+function findSimilarEntries(
+  readable: ReadableGuides,
+  request: GuideSearchRequest,
+): Promise<{ readonly similar?: SimilarEntries | undefined; readonly notice: string | undefined }> {
+  return readable.findSimilarEntries(request).then(
+    (similar) => ({ similar, notice: similar?.indexing === true ? STILL_INDEXING_NOTICE : undefined }),
+    onHubError(({ message }) => ({ notice: formatKeywordsOnly(message) })),
+  );
+}
+
 export async function answerGuideSearch(readable: ReadableGuides, body: unknown): Promise<GuideSearchResponse> {
   const request = parseWithSchema(SEARCH_REQUEST, body, 'invalid', 'Invalid request');
-  const [found, similarEntries] = await Promise.all([readable.search(request), readable.findSimilarEntries(request)]);
+  const [found, entries] = await Promise.all([readable.search(request), findSimilarEntries(readable, request)]);
   const { terms, documentFrequencies: frequencies, entries: total, length, unsearched } = found;
   const meaning = {
     checkout_similar: found.checkoutSimilarities?.map((similar) => similar ?? null),
-    similar_entries: similarEntries,
-    meaning_notice: found.meaningNotice ?? (similarEntries?.indexing === true ? STILL_INDEXING_NOTICE : undefined),
+    similar_entries: entries.similar,
+    meaning_notice: entries.notice ?? found.meaningNotice,
   };
   const response = { terms, guides: [], frequencies, total, length, unsearched, ...meaning };
   const candidates = [...found.termCounts].map(([guide, counts]) => ({

@@ -37,9 +37,10 @@ async function run(setting: string | undefined, flags: JsonFlag, { io }: Command
 }
 
 const HELP = `
-A hub that was started with --semantic-search also finds entries that say the
-same in other words, but it must receive your queries. The setting applies to
-all your projects on that hub, in the terminal and in the editor.
+A hub that was started with --semantic-search also finds entries and guides
+that say the same in other words, but it must receive your queries. The setting
+applies to all your projects on that hub, in the terminal and in the editor.
+Until you choose, the model reads only the queries that you send for guides.
 
 Examples:
   $ ctx connection semantic-search

@@ -175,8 +175,13 @@ export class HubGuideSearch {
     return { text: this.options.text, similar: similar ?? { entries: [], indexing: true } };
   }
 
-  /** After the search, says that the model is still indexing, or why it didn't answer. */
-  get meaningNotice(): string | undefined {
+  /**
+   * After the search, says that the model is still indexing, or why it didn't answer.
+   * @param entryNotice what a separate request for similar entries has said. This search may have made up for its failure.
+   */
+  describeMeaning(entryNotice?: string): string | undefined {
+    const hasEntries = this.responses.some((response) => response.similar_entries !== undefined);
+    if (entryNotice !== undefined && !hasEntries) return entryNotice;
     const notice = this.responses.find((response) => response.meaning_notice)?.meaning_notice;
     return notice && toSingleLine(notice, 200);
   }

@@ -215,7 +215,7 @@ export async function markReadUpTo(readerProject: ProjectPaths, env: Env, sequen
   });
 }
 
-/** Returns to the mark from before a change. The entries that the user has opened since the change stay read. */
+/** Returns to the mark from before a change, but keeps what was added to it since. */
 export async function undoMarking(
   readerProject: ProjectPaths,
   env: Env,
@@ -223,8 +223,8 @@ export async function undoMarking(
   after: ReadMark,
 ): Promise<void> {
   const markedKeys = new Set(after.beyond);
-  await updateReadMark(readerProject, env, ({ beyond }) =>
-    mergeReadMarks(before, { beyond: beyond.filter((key) => !markedKeys.has(key)) }),
+  await updateReadMark(readerProject, env, ({ upTo, beyond }) =>
+    mergeReadMarks(before, { upTo: upTo > after.upTo ? upTo : 0, beyond: beyond.filter((key) => !markedKeys.has(key)) }),
   );
 }
 

@@ -3,7 +3,7 @@ import type { Driver } from './driver';
 
 /** The prompt in which Enter shares an entry. */
 export const lastPrompt = ({ page }: Driver): Locator =>
-  page.locator('.quick-input-widget:visible', { hasText: 'goes with it' });
+  page.locator('.quick-input-widget:visible', { hasText: /It will be shared with|isn't connected yet/ });
 
 async function typeTitle({ page }: Driver, title: string): Promise<void> {
   await page.locator('.quick-input-widget:visible', { hasText: 'Enter a title' }).waitFor();

@@ -18,7 +18,7 @@ function createHub() {
   const store = new GuideIndex(folder);
   const vectors = new TextVectors(new Map());
   const guides = new GuideVectors(folder, vectors);
-  const publish = async (project: string, documents: Record<string, string>): Promise<void> => {
+  const publish = async (project: string, documents: Record<string, string>): Promise<boolean> => {
     const changed = Object.entries(documents).map(([file, document]) => ({
       path: file,
       title: file,
@@ -27,7 +27,7 @@ function createHub() {
       hash: document,
     }));
     await store.apply(project, { changed, removed: [] });
-    guides.update(project);
+    return guides.update(project);
   };
   const embed = (limit = Infinity): void => {
     for (let count = 0; count < limit && vectors.pendingCount > 0; count++) {
@@ -98,6 +98,17 @@ describe("the guides' vectors", () => {
     const { candidates, related } = find(['manual', 'shop'], [{ project: 'shop', path: 'p1' }]);
     assert.deepEqual([candidates[0]?.line, related], [1, []]);
     assert.equal(find(['shop']).related.length, 2);
+  });
+
+  it('are awaited while an unknown index is built again, and outdated only by a changed page', async () => {
+    const { guides, publish } = createHub();
+    guides.awaitUpdate('shop');
+    assert.equal(guides.isWaiting, true);
+    assert.equal(await publish('shop', toPages(1, 2)), false);
+    guides.awaitUpdate('shop');
+    assert.equal(guides.isWaiting, false);
+    assert.equal(await publish('shop', toPages(1, 3)), false);
+    assert.equal(await publish('shop', { p1: 'The other text' }), true);
   });
 
   it('outlast a file that is half written, but not one that is deleted', async () => {
