@@ -162,7 +162,7 @@ export function rankByMeaning<E extends Numbered>(
   }
 
   // The scores stay on the scale of keyword scores, because callers merge result lists by score.
-  const unit = keywordResults.find(({ isNamed }) => isNamed !== true)?.relevance || 1;
+  const unit = keywordResults.find(({ isNamed }) => isNamed !== true)?.relevance ?? 1;
   const scored = movable.map(({ entry, relevance }, entryIndex) => {
     const projectWeight = isFavored(entry, filter) ? OWN_PROJECT_WEIGHT : 0;
     const score = relevance + unit * (SIMILARITY_WEIGHT * similarities.estimate(entry) + projectWeight);

@@ -40,7 +40,8 @@ async function askHubs(
   const notices = windowSearch.projects.flatMap((project) => {
     const guideSearch = guideSearches.get(project);
     const entryNotice = responses.get(project)?.notice;
-    const texts = guideSearch === undefined ? [entryNotice] : [guideSearch.notice, guideSearch.describeMeaning(entryNotice)];
+    const texts =
+      guideSearch === undefined ? [entryNotice] : [guideSearch.notice, guideSearch.describeMeaning(entryNotice)];
     return texts.filter((notice) => notice !== undefined);
   });
   if (signal.aborted || ![...responses.values()].some(({ similar }) => similar)) return { hits: keywordHits, notices };

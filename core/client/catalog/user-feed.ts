@@ -224,7 +224,10 @@ export async function undoMarking(
 ): Promise<void> {
   const markedKeys = new Set(after.beyond);
   await updateReadMark(readerProject, env, ({ upTo, beyond }) =>
-    mergeReadMarks(before, { upTo: upTo > after.upTo ? upTo : 0, beyond: beyond.filter((key) => !markedKeys.has(key)) }),
+    mergeReadMarks(before, {
+      upTo: upTo > after.upTo ? upTo : 0,
+      beyond: beyond.filter((key) => !markedKeys.has(key)),
+    }),
   );
 }
 

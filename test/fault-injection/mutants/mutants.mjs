@@ -944,7 +944,7 @@ export const mutants = [
     edits: [['GuideVectors.findSimilar', 'this.listPages(projects)', 'this.listPages([...this.projects.keys()])']],
   },
   {
-    name: "keeps the vectors of a redacted guide",
+    name: 'keeps the vectors of a redacted guide',
     tests: ['test/integration/semantic/guides.test.ts'],
     edits: [['GuideStore.write', 'this.onWrite?.(project)', 'changes.removed.length > 0 || this.onWrite?.(project)']],
   },

@@ -242,13 +242,13 @@ story("Share and an entry's own document", function () {
     await question.waitFor();
     await ada.screenshot('share-from-page');
     await question.click();
-    await until('it is shared', () => /Wait longer/.test(logOf(hub).at(-1)?.content ?? ''), 60_000);
+    await until('it is shared', () => logOf(hub).at(-1)?.content.includes('Wait longer'), 60_000);
     await ada.row('Needs you').waitFor({ state: 'detached' });
     await keepEdit('Then give up.');
     await ada.page.keyboard.press('Shift+Alt+S');
     await ada.page.locator('.quick-input-list .focused', { hasText: /This Learning.*Mail servers stall/ }).waitFor();
     await ada.page.keyboard.press('Enter');
-    await until('it is shared', () => /Then give up/.test(logOf(hub).at(-1)?.content ?? ''), 60_000);
+    await until('it is shared', () => logOf(hub).at(-1)?.content.includes('Then give up'), 60_000);
     await reader.row('Mail servers stall').waitFor();
     await reader.palette("Show What's New");
     const card = reader.webview.locator('.item', { hasText: 'Mail servers stall' });

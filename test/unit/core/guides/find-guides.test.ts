@@ -89,7 +89,8 @@ describe('finding guides', () => {
       translation: 'docs/setup-de.md docs/setup.fr.md',
       archive: 'docs/2019-archive/x.md docs/wiki-archive/x.md docs/mail-archive/2020-01-05.md',
       plan: 'plans/x.md api/docs/plans/x.md docs/agent/plans/2025-01-05-x.md',
-      template: 'app/mail/templates/welcome.md docs/mail/page-templates/x.md docs/source/templates/x.md docs/design/templates/brief-template.md',
+      template:
+        'app/mail/templates/welcome.md docs/mail/page-templates/x.md docs/source/templates/x.md docs/design/templates/brief-template.md',
     });
     const pages = [...topics, ...originals, ...Object.keys(others)];
     const getText = (path: string) => (path.endsWith('-de.md') ? 'Das ist die Anleitung.' : 'This is the page.');
