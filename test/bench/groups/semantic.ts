@@ -71,14 +71,13 @@ async function measureRecall(
   const dataDir = await createDataDir(bench, entries);
   const rows: Row[] = [];
   for (const args of [[], WITH_MODEL]) {
-    const hub = await startHub({ dataDir, args });
+    const hub = await startHub({ dataDir, args: [...args, '--no-rate-limit'] });
     try {
       if (args.length > 0) await untilModelIs(hub, 'ready');
       const visitor = await visitPage(hub.address, (await registerClient(hub, `reader-${args.length}`)).token);
       for (const [name, queries] of querySets) {
         let foundCount = 0;
         for (const { text, answers } of queries) {
-          // The hub limits the rate of queries.
           const list = await until('the search is complete', async () => {
             const result = (await visitor.get(`/v1/entries?q=${encodeURIComponent(text)}`)).body as EntryList;
             return !result.incomplete && result.notice === undefined && result;
