@@ -1,6 +1,8 @@
 /** Guides read differently than in 0.10.0, whose hashes a hub still has. An upgrade must not publish erased text. */
 
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
 import { hubCommand } from '../support/hub-log';
 import { type HubProcess, startHub } from '../support/hub-process';
 import { freePort } from '../support/ports';
@@ -21,7 +23,7 @@ const SHORT_PAGE = '# Pin\n\nPin 1234.\n\n%%time\n\n%%sh\n';
 describe('mirrored guides and 0.10.0', () => {
   let hub: HubProcess;
 
-  after(async () => {
+  afterEach(async () => {
     await hub.stop();
     removeTempDirs();
   });
@@ -74,5 +76,27 @@ describe('mirrored guides and 0.10.0', () => {
     await runReleased('mirror', '--now');
     assert.doesNotMatch(await listServed(), /copy|debts/);
     assert.match(await listServed(), /owner/);
+  });
+
+  it('keep a line without an index, as after a restore, unless it has left the file and come back', async function () {
+    this.timeout(400_000);
+    const program = unpackReleasedProgram('4a09717');
+    const toPages = (text: string, ...names: string[]) =>
+      Object.fromEntries(names.map((name) => [`docs/${name}.md`, formatGuide(`Page ${name}`, text)]));
+    const shop = newUpstream('shop', toPages(LINE, 'redacted', 'edited', 'reverted'));
+    hub = await startHub({ program });
+    const { dataDir } = hub;
+    const runReleased = async (...words: string[]) =>
+      succeeded(await runCommand(['hub', ...words, '--data-dir', dataDir], { cwd: tempDir(), env: shop.env, program }));
+    await runReleased('mirror', shop.dir, '--guides', '--yes');
+    await runReleased('redact', 'shop/docs/redacted.md');
+    await hub.stop();
+    shop.merge({ ...toPages(`${LINE}\n\nAsk first.`, 'edited'), ...toPages('', 'reverted') });
+    shop.merge(toPages(LINE, 'reverted'));
+    fs.rmSync(path.join(dataDir, 'guides'), { recursive: true });
+
+    hub = await startHub({ dataDir });
+    succeeded(await hubCommand(dataDir, 'mirror', '--now'));
+    assert.match(await listServedGuides(hub), /^shop\/docs\/edited\.md$/);
   });
 });

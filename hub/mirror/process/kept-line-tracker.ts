@@ -10,6 +10,7 @@ import { toFindingKey } from '../../withholding/guide-releases';
 import { toCheckedText } from '../../withholding/guide-text';
 import { formatKeptHashes, hashKeptLine, type KeptLines, readKeptHashes } from '../../withholding/kept-lines';
 import type { GuideRequest, ProjectLog } from '../messages';
+import { listFormerKeptLines } from './former-kept-lines';
 import type { PassFacts } from './guide-sources';
 import { TipFiles } from './tip-files';
 
@@ -47,6 +48,8 @@ export class KeptLineTracker {
   private readonly pages: Map<string, ReadonlySet<string>>;
   private readonly allowed: ReadonlySet<string>;
   private basis: string;
+  /** Whether neither the settings nor an index say what readers had. */
+  private readonly hasNoRecord: boolean;
 
   private constructor(
     private readonly facts: PassFacts,
@@ -55,6 +58,7 @@ export class KeptLineTracker {
     readonly currentPaths: ReadonlySet<string>,
     previous: KeptLines | undefined,
   ) {
+    this.hasNoRecord = previous === undefined && currentPaths.size === 0;
     this.pages = new Map(readKeptHashes(previous));
     this.allowed = new Set(facts.request.allowed);
     this.basis = previous?.basis ?? '';
@@ -69,6 +73,13 @@ export class KeptLineTracker {
     const tracker = new KeptLineTracker(facts, holds, await listCurrentPaths(facts, known), known.keptLines);
     tracker.addMissedErasures(known);
     return tracker;
+  }
+
+  /** Call this before a guide goes through the gate. */
+  async addFormerLines(guide: Guide): Promise<void> {
+    if (!this.hasNoRecord || this.facts.withheld.isEmpty) return;
+    const lines = await listFormerKeptLines(guide, this.facts);
+    this.pages.set(guide.path, new Set(lines.map((line) => hashKeptLine(guide.path, line))));
   }
 
   has(path: string, line: string): boolean {

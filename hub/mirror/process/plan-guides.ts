@@ -83,6 +83,7 @@ async function readChanged(
       () => parseGuide(file, read()),
       (problem) => (message = problem),
     );
+    if (guide !== undefined) await kept.addFormerLines(guide);
     const hold = guide && findGuideHold({ guide, bytes: read(), redactions: holds.get(file) ?? [] }, facts, kept);
     if (guide === undefined) skipped.push({ file, message });
     else if (hold === undefined) guides.push(guide);
