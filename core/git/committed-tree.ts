@@ -108,3 +108,11 @@ export class CommittedTree {
     return file;
   }
 }
+
+/** @returns the blobs that a file has had on the current branch, newest first, with undefined for a deletion */
+export async function listFileBlobs(repository: string, file: string, limit: number): Promise<(string | undefined)[]> {
+  const options = ['--first-parent', '-m', '--raw', '--no-abbrev', '--no-renames', '--format=', `-${limit}`];
+  const changes = await readGit(repository, ['log', ...options, 'HEAD', '--', `:(literal)${file}`]);
+  const blobs = Array.from(changes.matchAll(/^:\d+ \d+ \w+ (\w+) /gm), ([, blob = '']) => blob);
+  return blobs.map((blob) => (/^0+$/.test(blob) ? undefined : blob));
+}

@@ -197,18 +197,18 @@ class WhatsNewPage {
     const { project = '', key = '' } = target;
     switch (action) {
       case 'markAllRead':
-        return this.mark(
+        return this.markWithUndo(
           () => feed.markAllRead(list.lastSequences),
           () => list.clear(),
         );
       case 'markProjectRead':
-        return this.mark(
+        return this.markWithUndo(
           () => feed.markProjectRead(project, list.lastSequences),
           () => list.clear(project),
         );
       case 'markEntryRead': {
         const found = list.findEntry(key);
-        return found && this.mark(() => feed.markRead(found.entry));
+        return found && this.markWithUndo(() => feed.markRead(found.entry));
       }
       case 'undo': {
         const { undo } = this;
@@ -225,7 +225,7 @@ class WhatsNewPage {
   }
 
   /** @param clear takes the marked entries off the page, and returns a function that puts them back */
-  private async mark(markAsRead: () => Promise<unknown>, clear?: () => () => Promise<void>): Promise<void> {
+  private async markWithUndo(markAsRead: () => Promise<unknown>, clear?: () => () => Promise<void>): Promise<void> {
     const restoreMarks = await this.services.feed.makeUndoable(markAsRead);
     const putBack = clear?.();
     // The second click of a double click marks nothing.

@@ -4,7 +4,7 @@
  */
 
 import { readGitBlobs } from '../../../core/git/changes';
-import { readGit } from '../../../core/git/stream';
+import { listFileBlobs } from '../../../core/git/committed-tree';
 import { type Guide, toSearchableText } from '../../../core/guides/guide';
 import { MAX_GUIDE_BYTES } from '../../../core/guides/limits';
 import { parseGuide } from '../../../core/guides/parse-guide';
@@ -17,14 +17,6 @@ const MAX_VERSIONS = 200;
 
 const listLines = (guide: Guide | undefined): readonly string[] =>
   guide === undefined ? [] : listComparableLines(toSearchableText(guide).content);
-
-/** @returns the file's blobs, newest first, with undefined for a deletion */
-async function listVersions(clone: string, file: string): Promise<(string | undefined)[]> {
-  const options = ['--first-parent', '-m', '--raw', '--no-abbrev', '--no-renames', '--format=', `-${MAX_VERSIONS + 1}`];
-  const changes = await readGit(clone, ['log', ...options, 'HEAD', '--', `:(literal)${file}`]);
-  const blobs = Array.from(changes.matchAll(/^:\d+ \d+ \w+ (\w+) /gm), ([, blob = '']) => blob);
-  return blobs.map((blob) => (/^0+$/.test(blob) ? undefined : blob));
-}
 
 async function readLines(clone: string, path: string, blob: string | undefined): Promise<ReadonlySet<string>> {
   if (blob === undefined) return new Set();
@@ -43,7 +35,7 @@ export async function listFormerKeptLines(guide: Guide, { request, prefix, withh
   const { path } = guide;
   const keptLines = new Set(listLines(guide).filter((line) => withheld.erased.has(`kept ${path} ${line}`)));
   if (keptLines.size === 0) return [];
-  const versions = await listVersions(request.clone, prefix + path);
+  const versions = await listFileBlobs(request.clone, prefix + path, MAX_VERSIONS + 1);
   if (versions.length > MAX_VERSIONS) return [];
   const missingLines = new Set<string>();
   for (const blob of versions) {
