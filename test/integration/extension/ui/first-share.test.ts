@@ -291,7 +291,7 @@ story('the first share', function () {
     await shop.newEntry('Learning');
     await shop.answer([
       ['Enter a title', 'Keys leak through logs'],
-      ['goes with it', ''],
+      ['It will be shared with', ''],
       ['Add one sentence', `We found ${secret}`],
     ]);
     await shop.dialog('appears to contain a secret').waitFor();

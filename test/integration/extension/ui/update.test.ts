@@ -116,7 +116,7 @@ story('updating the extension from 0.4.0', function () {
     await window.palette('Share a Decision');
     await window.answer([
       ['Enter a title', 'Use UTC'],
-      ['goes with it', 'Clocks differ.'],
+      ['It will be shared with', 'Clocks differ.'],
     ]);
     await until('the driver is installed', () => readDriver().includes('merge-file'), DEADLINE_MS);
   });
