@@ -244,7 +244,7 @@ story('capturing and sharing entries', () => {
     const uri = entryUri(root, { ...(hit ?? assert.fail()).entry, origin: app.origin });
     const page = await createEntryLoader(projects, uri, () => undefined).load(undefined);
     const { title, actions } = typeof page === 'string' ? assert.fail(page) : page.parts;
-    assert.deepEqual([title, actions.startsWith('[Edit]')], ['Use UTC everywhere', true]);
+    assert.deepEqual([title, /^\[Share.*\[Edit]/.test(actions)], ['Use UTC everywhere', true]);
   });
 
   it('uses shortcuts that no default shortcut uses', async () => {
