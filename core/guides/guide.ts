@@ -26,7 +26,14 @@ export interface Guide {
 }
 
 /** What a link or a tree needs to know about a guide. */
-export type GuideName = Pick<Guide, 'path' | 'title' | 'urls'>;
+export type GuideName = Pick<Guide, 'path' | 'title' | 'urls'> & Pick<GuideFacts, 'deprecated'>;
+
+export const toGuideName = ({ path, title, urls, facts }: Omit<Guide, 'document' | 'lineMap'>): GuideName => ({
+  path,
+  title,
+  urls,
+  deprecated: facts?.deprecated,
+});
 
 /** The pages of one project that a reader can read, other than its shared records. */
 export interface ProjectPages extends Pick<Guide, 'filesUrl'> {
@@ -73,7 +80,7 @@ export const toGuideView = (guide: Guide, project: string, file?: string): Guide
   id: file === undefined ? `${project}/${guide.path}` : guide.path,
 });
 
-/** Lists what stands beside a guide's name, such as `deprecated`, `changed 2026-11-02` and its owner. */
+/** Lists what is shown with a guide's name, such as `deprecated`, `changed 2026-11-02` and its owner. */
 export const listGuideDetails = (
   { changed, facts }: Pick<Guide, 'changed' | 'facts'>,
   formatDay = (day: string): string => day,

@@ -117,7 +117,7 @@ export interface GuideReadResponse extends GuideCoverage {
   readonly held?: true | undefined;
 }
 
-interface ListedGuide extends Pick<WireGuide, 'path' | 'title'> {
+interface ListedGuide extends Pick<WireGuide, 'path' | 'title'>, Pick<GuideFacts, 'deprecated'> {
   /** Its other addresses on its site. */
   readonly urls?: readonly string[] | undefined;
 }
@@ -195,7 +195,7 @@ export const isGuideReadResponse = objectOf<GuideReadResponse>({
 export const isGuideListResponse = objectOf<GuideListResponse>({
   unsearched: arrayOf(isProject),
   counts: arrayOf(objectOf({ project: isProject, count: isCount })),
-  guides: arrayOf(objectOf<ListedGuide>({ path: isString, title: isString, urls: optional(arrayOf(isString)) })),
+  guides: arrayOf(objectOf<ListedGuide>({ path: isString, title: isString, urls: optional(arrayOf(isString)), deprecated: optional(isTrue) })),
   files_url: optional(isFilesUrl),
 });
 

@@ -181,10 +181,12 @@ export interface GuideLink {
   /** Exactly as in the repository, so escape invisible characters before showing it. */
   readonly path: string;
   readonly title: string;
+  /** Only a project's list of guides has this. */
+  readonly deprecated?: GuideFacts['deprecated'];
 }
 
 export interface GuideRow
-  extends Omit<GuideLink, 'title'>, Pick<EntryRow, 'title' | 'passage' | 'corrections' | 'via'> {
+  extends Pick<GuideLink, 'project' | 'path'>, Pick<EntryRow, 'title' | 'passage' | 'corrections' | 'via'> {
   /** The place in the whole list of entries and guides, from 1. */
   readonly position: number;
   /** The passage's line in the file, or 0 without a search. */

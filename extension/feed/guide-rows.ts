@@ -8,6 +8,7 @@ import { listHubGuides } from '../../core/client/catalog/hub-guides';
 import type { QueryAccess } from '../../core/client/catalog/query-access';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import type { GuideName } from '../../core/guides/guide';
+import { DEPRECATED_LABEL } from '../../core/guides/guide-facts';
 import { buildGuideTree, findFrontPage, type GuideFolder, isMainFolder } from '../../core/guides/guide-tree';
 import { toStableCommand } from '../common/stable-command';
 import { setContext } from '../common/vscode-helpers';
@@ -21,7 +22,7 @@ import type { SelectedGuide } from './guide-uri';
 const MAX_AGE_MS = 60_000;
 
 /** Its title may have its folder, unlike that of the guide. */
-interface TreeGuide extends Pick<GuideName, 'path' | 'title'> {
+interface TreeGuide extends Pick<GuideName, 'path' | 'title' | 'deprecated'> {
   readonly guide: SelectedGuide;
 }
 
@@ -65,6 +66,21 @@ export function listFolderRows({ id, folder, total }: FolderRow): (GuideRow | Fo
   return [...folder.indexes.map(toRow), ...folders, ...folder.pages.map(toRow)];
 }
 
+function createPageItem({ key, title, path, deprecated, isFrontPage, guide }: GuideRow): vscode.TreeItem {
+  const label = toSingleLine(title);
+  const details = [...(deprecated ? [DEPRECATED_LABEL] : []), ...(isFrontPage ? [escapeLine(path)] : [])];
+  return {
+    id: key,
+    label,
+    description: details.join(' · '),
+    tooltip: escapeLine(path),
+    iconPath: new vscode.ThemeIcon(deprecated ? 'archive' : 'file-text'),
+    contextValue: 'guide',
+    command: toStableCommand('Open', 'ctxHub.feed.openGuide', guide, 'row'),
+    ...(deprecated && { accessibilityInformation: { label: `${label}, ${DEPRECATED_LABEL}` } }),
+  };
+}
+
 export function createGuideItem(row: GuideRow | FolderRow | GuideNoteRow): vscode.TreeItem {
   if (row.kind === 'guideNote')
     return row.problem === undefined
@@ -74,16 +90,7 @@ export function createGuideItem(row: GuideRow | FolderRow | GuideNoteRow): vscod
           command: { command: 'ctxHub.toggleGuideSearch', title: 'Show Guides' },
         }
       : { label: "Couldn't list the guides", tooltip: row.problem, iconPath: new vscode.ThemeIcon('warning') };
-  if (row.kind === 'guide')
-    return {
-      id: row.key,
-      label: toSingleLine(row.title),
-      description: row.isFrontPage === true && escapeLine(row.path),
-      tooltip: escapeLine(row.path),
-      iconPath: new vscode.ThemeIcon('file-text'),
-      contextValue: 'guide',
-      command: toStableCommand('Open', 'ctxHub.feed.openGuide', row.guide, 'row'),
-    };
+  if (row.kind === 'guide') return createPageItem(row);
   const { id, folder, isOpen } = row;
   const name = folder.path === '' ? 'Guides' : escapeLine(folder.name);
   return {
@@ -168,9 +175,10 @@ export class GuideRows {
   private async load(project: Project, origin: string | undefined): Promise<Listing> {
     const owner = origin === undefined ? undefined : this.projects.findOwner(project.id, origin);
     const address = { source: (owner ?? project).id, project: origin ?? '', isLocal: owner !== undefined };
-    const toTreeGuide = ({ path, title }: GuideName): TreeGuide => ({
+    const toTreeGuide = ({ path, title, deprecated }: GuideName): TreeGuide => ({
       path,
       title,
+      deprecated,
       guide: { ...address, path, title },
     });
     if (owner !== undefined)

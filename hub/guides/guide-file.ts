@@ -5,7 +5,7 @@
 
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
-import type { Guide, GuideName } from '../../core/guides/guide';
+import type { Guide } from '../../core/guides/guide';
 import type { TermTable } from '../../core/search/term-table';
 
 /**
@@ -15,7 +15,7 @@ import type { TermTable } from '../../core/search/term-table';
 const FORMAT = 1;
 const CHECKSUM_BYTES = 32;
 
-export interface GuideInfo extends GuideName, Pick<Guide, 'changed' | 'facts'> {
+export interface GuideInfo extends Pick<Guide, 'path' | 'title' | 'urls' | 'changed' | 'facts'> {
   readonly hash: string;
   /** The length of the searchable text, in characters. */
   readonly length: number;

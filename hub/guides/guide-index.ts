@@ -5,7 +5,7 @@ import path from 'node:path';
 import { setImmediate as yieldToQueries } from 'node:timers/promises';
 import { getErrorMessage, HubError } from '../../core/base/errors';
 import { getAt } from '../../core/base/get-at';
-import { type Guide, type GuideView, type ProjectPages, toGuideView } from '../../core/guides/guide';
+import { type Guide, type GuideView, type ProjectPages, toGuideName, toGuideView } from '../../core/guides/guide';
 import { withOverdue } from '../../core/guides/guide-facts';
 import { hashGuidePath } from '../../core/machine/files/guide-path-hash';
 import { compareStrings } from '../../core/markdown/fields';
@@ -124,7 +124,7 @@ export class GuideIndex {
     const loaded = this.load(project);
     if (loaded === undefined) return undefined;
     const [range] = loaded.ranges;
-    const guides = loaded.guides.map((guide) => ({ path: guide.path, title: guide.title, urls: guide.urls }));
+    const guides = loaded.guides.map(toGuideName);
     // A mirror indexes all guides again when this changes.
     return { guides, filesUrl: range && this.readView(project, range).filesUrl };
   }

@@ -94,7 +94,7 @@ export async function describeListGuides(
 
 const toGuideLinks = (project: string, { guides }: ProjectPages): GuideLink[] =>
   guides
-    .map(({ path, title }) => ({ project, path, title: toTitleLine(title) }))
+    .map(({ path, title, deprecated }) => ({ project, path, title: toTitleLine(title), deprecated }))
     .sort((a, b) => compareStrings(a.path, b.path));
 
 export async function listProjectGuides(

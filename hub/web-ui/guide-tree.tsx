@@ -4,6 +4,7 @@ import { computed, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useLayoutEffect } from 'preact/hooks';
 import { escapeLine } from '../../core/entry/untrusted-text';
+import { DEPRECATED_LABEL } from '../../core/guides/guide-facts';
 import { toGuidePage } from '../../core/guides/guide-link';
 import { buildGuideTree, type GuideFolder, isMainFolder } from '../../core/guides/guide-tree';
 import type { GuideLink } from '../../core/protocol/web-api';
@@ -26,6 +27,7 @@ const renderGuide = (guide: GuideLink): JSX.Element => (
       current={guide.path === state.guideResponse.value?.guide?.path}
     >
       <bdi>{guide.title}</bdi>
+      {guide.deprecated ? <small>{DEPRECATED_LABEL}</small> : null}
     </Link>
   </li>
 );

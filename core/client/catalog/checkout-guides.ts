@@ -39,7 +39,7 @@ export class CheckoutGuides {
   }
 
   get names(): GuideName[] {
-    return this.index.guides.map((guide) => ({ path: guide.path, title: guide.title, urls: guide.urls }));
+    return this.index.guides.map(({ path: file, title, urls, deprecated }) => ({ path: file, title, urls, deprecated }));
   }
 
   selectCandidates(query: Query, limit: number | undefined): GuideCandidates {

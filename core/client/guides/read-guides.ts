@@ -5,7 +5,7 @@ import path from 'node:path';
 import { setImmediate as yieldToEvents } from 'node:timers/promises';
 import { HubError } from '../../base/errors';
 import { findGuides, listPages, type Pages } from '../../guides/find-guides';
-import { toSearchableText } from '../../guides/guide';
+import { toGuideName, toSearchableText } from '../../guides/guide';
 import { MAX_GUIDE_BYTES } from '../../guides/limits';
 import { countOmissions } from '../../guides/page-summary';
 import { parseGuide } from '../../guides/parse-guide';
@@ -111,9 +111,7 @@ export async function readGuides(
       }
       const text = toSearchableText(guide);
       guides.push({
-        path: file,
-        title: guide.title,
-        urls: guide.urls,
+        ...toGuideName(guide),
         length: text.content.length,
         readJson: () => JSON.stringify(guide),
       });

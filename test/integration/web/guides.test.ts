@@ -105,6 +105,8 @@ describe('guides in the web UI', () => {
     await page.locator('.row.past', { hasText: /deprecated guide.*owner: <b>Ops.*overdue since 2020-01-05/ }).waitFor();
     await page.locator('article .notice', { hasText: 'This guide is deprecated' }).waitFor();
     assert.match(await page.locator('article .facts').innerText(), /Owner: <b>Ops[^]*Review overdue since .*2020/);
+    await page.goto(new URL('/g/shop/docs/workers.md', page.url()).href);
+    await page.locator('.tree a', { hasText: /^Tapes\s*deprecated$/ }).waitFor();
   });
 
   it('runs and loads nothing for a hostile guide', async () => {

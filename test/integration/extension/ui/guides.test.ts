@@ -44,7 +44,7 @@ const createPaymentsFiles = (trap: string) => ({
     'See [the refunds](../ops/refunds.html).',
   ).replace('## Context', `${FILLER}## Context`),
   'docs/traps.md': [
-    `# ${HOSTILE_TITLE}`,
+    `---\ndeprecated: true\n---\n# ${HOSTILE_TITLE}`,
     '<script>document.body.dataset.ran = 1</script>',
     `<img src="${trap}" onerror="document.body.dataset.ran = 1"> ![chart](${trap})`,
     `<iframe src="${trap}"></iframe><link rel="stylesheet" href="${trap}"><style>@import "${trap}";</style>`,
@@ -259,6 +259,7 @@ story('guides in the editor', function () {
     await findLink('the refunds').click();
     await shop.webview.locator('.byline', { hasText: /docs\/ops\/refunds\.md · changed \w+ \d+, \d{4}/ }).waitFor();
     await shop.page.locator('.sidebar .monaco-list-row.selected', { hasText: 'Refunds' }).waitFor();
+    await shop.page.locator('.sidebar .monaco-list-row', { hasText: /^Traps.*deprecated$/ }).waitFor();
     await shop.screenshotThemes('guides-tree', (theme) => shop.webviewHasTheme(theme));
     await findLink('the tests').click();
     await waitUntilInView(shop.webview.locator('#text-running-them'));
