@@ -39,7 +39,7 @@ export interface Reading {
 function toMarkdown(path: string, text: string): string {
   const isMdx = /\.mdx$/i.test(path);
   const markup = isTemplatedPage(path) ? removeErb(text, createHelperPrinter(text)) : text;
-  const markdown = isMdx ? markup : convertToMarkdown(path, markup, { showsContents: true }).markdown;
+  const markdown = isMdx ? markup : convertToMarkdown(path, markup, { hasSiteLinks: true }).markdown;
   return expandToctrees(sparePercentSigns(removeDocumentComments(markdown, isMdx), removeSiteComments));
 }
 

@@ -5,7 +5,7 @@ import { PATH_WORD } from '../entry/path-words';
 import { getSourcePath } from '../text/parse';
 import { parseRecordContent } from '../text/record-content';
 import { listAboutItems, LINE_SUFFIX } from './about-paths';
-import { decodeHref, expandTemplateLinks, toWikiHref, WIKI_LINK } from './site-links';
+import { decodeHref, DOC_ROLE, expandTemplateLinks, toWikiHref, WIKI_LINK } from './site-links';
 
 export interface LinkedPath {
   /** Relative to the entry's project, with `/` separators, and without `.` or `..` segments. */
@@ -145,8 +145,10 @@ export function findGuidePaths({ path, document }: PageDocument): ReadonlyMap<st
 
 /** Lists a document's links within its project or site, each with the file that it names if taken literally. */
 export function findDocumentLinks({ path, document }: PageDocument): ReadonlyMap<string, LinkedPath | undefined> {
-  const prose = blankFencedCode(expandTemplateLinks(document.slice(0, MAX_SCANNED_LENGTH))).replaceAll(CODE_SPAN, ' ');
-  const hrefs = listHrefs(prose).filter((href) => !/^(?:#|[a-z][a-z\d+]*:(?!\d))/i.test(href));
+  const markdown = blankFencedCode(expandTemplateLinks(document.slice(0, MAX_SCANNED_LENGTH)));
+  const prose = markdown.replaceAll(CODE_SPAN, ' ');
+  const roleHrefs = Array.from(markdown.matchAll(new RegExp(DOC_ROLE, 'g')), (match) => match[2] ?? match[3] ?? '');
+  const hrefs = [...listHrefs(prose), ...roleHrefs].filter((href) => !/^(?:#|[a-z][a-z\d+]*:(?!\d))/i.test(href));
   const wikiHrefs = Array.from(prose.matchAll(new RegExp(WIKI_LINK, 'g')), ([, target = '']) => toWikiHref(target));
   return new Map(
     [...new Set([...hrefs, ...wikiHrefs])]

@@ -5,6 +5,9 @@ import { blankFencedCode } from '../base/code-fence';
 /** Matches `[[Setup]]`, `[[Setup#Tools]]` and `[[Setup|how to start]]`. A table escapes the bar. */
 export const WIKI_LINK = String.raw`\[\[([^[\]|\\\n]{1,300})(?:\\?\|([^[\]\n]{1,300}))?\]\](?![([])`;
 
+/** Matches MyST's links to a page, `` {doc}`/setup` `` and `` {doc}`how to start <setup>` ``. */
+export const DOC_ROLE = String.raw`\{doc\}\x60(?:([^\x60<>]{1,200})\s<([^\x60<>\s]{1,300})>|([^\x60<>\s]{1,300}))\x60`;
+
 /** Each matches one known form in full, so that no other text can hide in it. */
 const TEMPLATES = [
   // Jekyll and Eleventy

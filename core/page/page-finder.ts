@@ -18,6 +18,7 @@ const PAGE_EXTENSION = /(?:\.html?)?(?:\.(?:mdx?|markdown|rst|adoc|asciidoc)(?:\
 const CONTENT_FOLDER = /^(?:docs?|content|pages|source|src|site|website)$/;
 
 const MAX_ROOT_DEPTH = 8;
+const INDEX = 'index.md';
 
 /** Sites leave out a collection's underscore and a number that only orders pages. */
 const toSiteName = (name: string): string =>
@@ -189,4 +190,19 @@ export class PageFinder {
       this.findNearestOnce(`title ${title}`, from, listTitled)
     );
   }
+}
+
+/** Lists the folders above a page, with a trailing slash. */
+const listFolders = ({ path }: NamedPage): string[] =>
+  Array.from(path.matchAll(/\//g), ({ index }) => path.slice(0, index + 1));
+
+/** Returns a function that finds the folder of pages that a link means, with a trailing slash. */
+export function createFolderFinder(pages: readonly NamedPage[]): (href: string, from: string) => string | undefined {
+  // A folder has the addresses that its index page would have.
+  const folders = new Set(pages.flatMap(listFolders));
+  const finder = new PageFinder(Array.from(folders, (folder) => ({ path: folder + INDEX })));
+  return (href, from) => {
+    const { file, isWikiLink } = splitHref(href);
+    return isWikiLink || isPage(file) ? undefined : finder.find(href, from)?.slice(0, -INDEX.length);
+  };
 }

@@ -9,7 +9,7 @@ import type { SelectedEntry } from '../feed/entry-actions';
 import { showLocalEntry } from '../feed/entry-uri';
 import { SHOW_ALL } from '../feed/feed-filter';
 import type { ImportRow } from '../feed/feed-model';
-import { type SelectedGuide, toGuideAddress } from '../feed/guide-uri';
+import { type GuideAddress, type SelectedGuide, toGuideAddress } from '../feed/guide-uri';
 import type { UnsharedRow } from '../feed/needs-you-items';
 import { type FileAddress, openLinkedFile } from '../feed/page-links';
 import type { RuleAddress } from '../language/rule-links';
@@ -23,7 +23,7 @@ import { compareEntry, showHistory } from './compare-entry';
 import { connectToRemoteHub, connectToLocalHub, ensureConnected, followInvitation, signInAgain } from './connect';
 import { discardDocument, keepDocument, openDocument, shareDocument } from './document-commands';
 import { draftRulesWithAgent } from './draft-rules';
-import { copyGuideLink, copyLink, openGuide } from './entry-links';
+import { copyGuideLink, copyLink, openGuide, openGuideFolder } from './entry-links';
 import * as feed from './feed-commands';
 import { filterFeed, setProjectHidden } from './filter-feed';
 import { finishTask } from './finish-task';
@@ -140,6 +140,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.feed.openLink': withEntry(feed.openLinkedEntry),
     'ctxHub.feed.openGuide': (guide, caller) =>
       guide === undefined ? showInfo(NO_ROW_MESSAGE) : openGuide(guide as SelectedGuide, caller === 'row'),
+    'ctxHub.feed.openGuideFolder': (folder) => openGuideFolder(app, folder as GuideAddress),
     'ctxHub.feed.openFile': (address) => openLinkedFile(app.projects, address as FileAddress),
     'ctxHub.feed.openProject': (row) =>
       row === undefined ? showInfo(NO_ROW_MESSAGE) : app.projectsView.reveal(row as ImportRow),

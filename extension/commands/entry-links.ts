@@ -18,6 +18,7 @@ import {
 import { toMessageText } from '../common/safe-text';
 import { showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
+import { pickGuideInFolder } from '../feed/guide-folder';
 import { findHistory } from '../feed/entry-page';
 import { readEntry, findReader } from '../feed/entry-reader';
 import { entryUri, showEntry } from '../feed/entry-uri';
@@ -57,6 +58,11 @@ export async function copyGuideLink(app: App, address: GuideAddress): Promise<vo
 export async function openGuide(guide: SelectedGuide, isFromRow: boolean): Promise<void> {
   if (!isFromRow) await vscode.commands.executeCommand('workbench.action.keepEditor');
   await showGuide(guide, isFromRow);
+}
+
+export async function openGuideFolder(app: App, folder: GuideAddress): Promise<void> {
+  const guide = await pickGuideInFolder(app.projects, folder);
+  if (guide !== undefined) await openGuide(guide, false);
 }
 
 async function openGuideLink(app: App, link: ParsedGuideLink): Promise<void> {

@@ -7,7 +7,7 @@ import { showInfo } from '../common/vscode-helpers';
 import type { WorkspaceProjects } from '../project/projects';
 import { type SelectedEntry, type SourceId, toSelectedEntry } from './entry-actions';
 import { findReader } from './entry-reader';
-import type { SelectedGuide } from './guide-uri';
+import type { GuideAddress, SelectedGuide } from './guide-uri';
 import { toCommandUri } from './page-html';
 
 export const ACTION_COMMANDS = {
@@ -38,9 +38,10 @@ export const ACTION_TITLES = {
 
 const OPEN_FILE_COMMAND = 'ctxHub.feed.openFile';
 const OPEN_GUIDE_COMMAND = 'ctxHub.feed.openGuide';
+const OPEN_FOLDER_COMMAND = 'ctxHub.feed.openGuideFolder';
 
 /** The only commands that a page can run. Each of them asks before it shares any text. */
-export const PAGE_COMMANDS = [OPEN_FILE_COMMAND, OPEN_GUIDE_COMMAND, ...Object.values(ACTION_COMMANDS)].filter(
+export const PAGE_COMMANDS = [OPEN_FILE_COMMAND, OPEN_GUIDE_COMMAND, OPEN_FOLDER_COMMAND, ...Object.values(ACTION_COMMANDS)].filter(
   (name) => name !== ACTION_COMMANDS.share,
 );
 
@@ -51,6 +52,8 @@ export const buildActionHref = (action: PageAction, selected: SelectedEntry, opt
   toCommandUri(ACTION_COMMANDS[action], toSelectedEntry(selected), option);
 
 export const buildGuideHref = (guide: SelectedGuide): string => toCommandUri(OPEN_GUIDE_COMMAND, guide);
+
+export const buildGuideFolderHref = (folder: GuideAddress): string => toCommandUri(OPEN_FOLDER_COMMAND, folder);
 
 /** Names a file by its project, so that the path is confined again when the link is followed. */
 export interface FileAddress {

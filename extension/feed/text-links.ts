@@ -10,7 +10,7 @@ import type { EntryView } from '../../core/view/entry-view';
 import type { Project } from '../project/project';
 import type { SourceId } from './entry-actions';
 import { createImageReader } from './page-images';
-import { buildActionHref, buildFileHref, buildGuideHref } from './page-links';
+import { buildActionHref, buildFileHref, buildGuideFolderHref, buildGuideHref } from './page-links';
 
 export interface LinkingPage {
   readonly source: SourceId;
@@ -24,10 +24,11 @@ export interface LinkingPage {
 /** A path leads to the page of a record or a guide, or else to the local file, or else to the code host. */
 export function toPathLinks(targets: LocalPathTargets, page: LinkingPage): ReadonlyMap<string, LinkTarget> {
   const { source, origin, owner } = page;
+  const project = { source: owner?.id ?? source, project: origin, isLocal: owner !== undefined };
   const links = new Map<string, LinkTarget>();
   const readImage = createImageReader();
   for (const [text, target] of targets) {
-    const { path, url, file, guide, line, heading } = target;
+    const { path, url, file, guide, guideFolder, line, heading } = target;
     const [own, other] = (owner?.records.all ?? []).filter((candidate) => candidate.path === path);
     const isOtherRecord = own !== undefined && other === undefined && path !== page.path;
     const record = isOtherRecord ? { ...own.entry, origin } : target.record;
@@ -37,9 +38,11 @@ export function toPathLinks(targets: LocalPathTargets, page: LinkingPage): Reado
       const href = buildActionHref('open', { source, entry: { ...record, title } }, heading);
       links.set(text, { href, tooltip: `Open the decision from ${path}`, title: toPlainTitle(title) });
     } else if (guide !== undefined) {
-      const address = { source: owner?.id ?? source, project: origin, path, isLocal: owner !== undefined };
-      const href = buildGuideHref({ ...address, title: guide.title, line, heading });
+      const href = buildGuideHref({ ...project, path, title: guide.title, line, heading });
       links.set(text, { href, tooltip: `Open the guide ${path}` });
+    } else if (guideFolder !== undefined) {
+      const href = buildGuideFolderHref({ ...project, path: guideFolder });
+      links.set(text, { href, tooltip: `List the guides in ${path}` });
     } else if (file !== undefined && fileHref !== undefined) {
       links.set(text, { href: fileHref, tooltip: `Open ${path} in ${origin}`, readImage: () => readImage(file) });
     } else if (url !== undefined) links.set(text, { href: url, tooltip: url, host: new URL(url).host });

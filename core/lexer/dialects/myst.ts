@@ -1,6 +1,7 @@
 /** The directives, roles and targets of MyST, which Sphinx and Jupyter Book read. */
 
 import type { Token } from 'marked';
+import { DOC_ROLE } from '../../markdown/site-links';
 import type { Argument } from '../base/arguments';
 import { type Body, readBody, readFencedBody } from '../base/body';
 import type { Dialect, DialectLexer, Rule } from '../base/dialect';
@@ -65,6 +66,15 @@ const unlabeledLink: Rule = {
   read: ([raw, href = '']) => ({ type: 'link', raw, href, text: href, tokens: [toText(href)] }),
 };
 
+const pageLink: Rule = {
+  pattern: new RegExp(`^${DOC_ROLE}`),
+  read([raw, label, labeledHref, bareHref]) {
+    const href = labeledHref ?? bareHref ?? '';
+    const text = label ?? href;
+    return { type: 'link', raw, href, text, tokens: [toText(text)] };
+  },
+};
+
 const role: Rule = {
   pattern: /^\{([a-z][a-z:+-]{1,30})\}`([^`]{1,500})`/,
   read([raw, name = '', text = '']) {
@@ -75,4 +85,4 @@ const role: Rule = {
   },
 };
 
-export const myst: Dialect = { blocks: [contents, directive, target], inlines: [role, unlabeledLink] };
+export const myst: Dialect = { blocks: [contents, directive, target], inlines: [pageLink, role, unlabeledLink] };

@@ -17,7 +17,7 @@ import {
   toCodeHostUrl,
 } from '../../markdown/linked-paths';
 import { splitHref } from '../../markdown/site-links';
-import { PageFinder } from '../../page/page-finder';
+import { createFolderFinder, PageFinder } from '../../page/page-finder';
 import { SOURCE_MARKER, STATUS_MARKER } from '../../text/markers';
 import { getSourcePath } from '../../text/parse';
 import { parseRecordContent } from '../../text/record-content';
@@ -30,6 +30,8 @@ export interface PathTarget extends LinkedPath {
   /** The newest version of the decision that was imported from this file. */
   readonly record?: StoredEntry | undefined;
   readonly guide?: GuideName | undefined;
+  /** Set if a link leads to a folder that has guides, but no README. It ends with a slash. */
+  readonly guideFolder?: string | undefined;
   /** The file's page on the code host. */
   readonly url?: string | undefined;
 }
@@ -60,6 +62,8 @@ export const describeGuideText = (origin: string, guide: PageDocument): LinkingT
   paths: findGuidePaths(guide),
   page: guide,
 });
+
+type LinkedPlace = Omit<PathTarget, 'record' | 'guide' | 'url'>;
 
 const toJsonText = (text: string): string => JSON.stringify(text).slice(1, -1);
 
@@ -121,13 +125,23 @@ export function resolvePathTargets(
     const records = [...(getSources()?.keys() ?? []), ...recordPaths].filter(isPage).map((path) => ({ path }));
     return new PageFinder([...records, ...guides]);
   });
-  const paths = new Map<string, LinkedPath & Pick<PathTarget, 'heading'>>(text.paths);
-  for (const [href, literal] of listPageLinks(text)) {
-    const path = (IMAGE.test(href) ? undefined : getFinder().find(href, page?.path ?? '')) ?? literal?.path;
+  const getFolderFinder = lazy(() => createFolderFinder(guides));
+  const findPlace = (href: string, literal: LinkedPath | undefined): LinkedPlace | undefined => {
+    if (IMAGE.test(href)) return literal;
+    const from = page?.path ?? '';
+    const pagePath = getFinder().find(href, from);
+    const guideFolder = pagePath === undefined ? getFolderFinder()(href, from) : undefined;
+    if (guideFolder !== undefined) return { path: guideFolder.slice(0, -1), guideFolder };
+    const path = pagePath ?? literal?.path;
     const heading = literal?.line === undefined ? splitHref(href).heading : '';
-    if (path !== undefined) paths.set(href, { path, line: literal?.line, ...(heading !== '' && { heading }) });
+    return path === undefined ? undefined : { path, line: literal?.line, ...(heading !== '' && { heading }) };
+  };
+  const paths = new Map<string, LinkedPlace>(text.paths);
+  for (const [href, literal] of listPageLinks(text)) {
+    const place = findPlace(href, literal);
+    if (place !== undefined) paths.set(href, place);
   }
-  const toTarget = (linked: LinkedPath & Pick<PathTarget, 'heading'>): PathTarget => {
+  const toTarget = (linked: LinkedPlace): PathTarget => {
     const { path, heading, isUncertain } = linked;
     const fragment = heading === undefined ? '' : `#${encodeURIComponent(heading.toWellFormed())}`;
     const url = isUncertain === true ? undefined : filesUrl && toCodeHostUrl(filesUrl, linked) + fragment;

@@ -57,7 +57,8 @@ export class RstInline {
   private readonly unnamedCounts = { reference: 0, note: 0 };
   private readonly limit = createExpansionLimit();
 
-  constructor(lines: readonly string[]) {
+  /** @param hasSiteLinks see `RstOptions` */
+  constructor(lines: readonly string[], private readonly hasSiteLinks: boolean) {
     // A target without a URL stands for whatever follows it.
     let openNames: string[] = [];
     for (let index = 0; index < lines.length; index++) {
@@ -126,8 +127,9 @@ export class RstInline {
     const { label, target } = splitTarget(text);
     const name = target ?? text;
     if (role === 'doc' || role === 'download') {
-      // An absolute name starts at the documentation's root, and a colon marks another project. Neither is known here.
-      if (/^\/|:/.test(name)) return target === undefined ? name : `${label} (${name})`;
+      const isOnOtherSite = name.includes(':');
+      const needsSiteRoot = name.startsWith('/') && !(role === 'doc' && this.hasSiteLinks);
+      if (isOnOtherSite || needsSiteRoot) return target === undefined ? name : `${label} (${name})`;
       return writeLink(label, toUrl(name) + (role === 'doc' && !name.endsWith('.rst') ? '.rst' : ''));
     }
     if (/^(?:pep|rfc)$/.test(role) && /^\d+(?:#\S*)?$/.test(name)) {

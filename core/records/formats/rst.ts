@@ -100,8 +100,11 @@ function splitDirective(lines: Lines) {
 }
 
 export interface RstOptions {
-  /** Whether a `toctree` becomes a list of links. A record's text is stored, so records go without. */
-  readonly showsContents?: boolean;
+  /**
+   * Whether a `toctree` and a `:doc:` from the site's root become links. A record's text is stored, so records go
+   * without.
+   */
+  readonly hasSiteLinks?: boolean;
 }
 
 class RstConverter {
@@ -117,7 +120,7 @@ class RstConverter {
     lines: Lines,
     private readonly options: RstOptions,
   ) {
-    this.inline = new RstInline(lines);
+    this.inline = new RstInline(lines, options.hasSiteLinks === true);
   }
 
   convert(lines: Lines): string {
@@ -288,7 +291,7 @@ class RstConverter {
       return writeCode(skipBlankLines([...argumentLines, ...content]), name.replace('parsed-literal', ''));
     if (ADMONITION.test(name)) return writeAdmonition(name.replace('seealso', 'see also'), convertAll());
     if (VERSION_NOTE.test(name)) return writeAdmonition(name.replace(/^version-?(.*)/, '$1 in version'), convertAll());
-    if (name === 'toctree' && this.options.showsContents === true && !options.has('hidden')) return writeToctree(lines);
+    if (name === 'toctree' && this.options.hasSiteLinks === true && !options.has('hidden')) return writeToctree(lines);
     const isForHtml = /(?<!not )\bhtml|^not (?!html)/.test(argument) && !/\band (?!not |html)/.test(argument);
     const isForOtherOutput = (name === 'raw' || name === 'only') && !isForHtml;
     if (SETTING_DIRECTIVE.test(name) || isForOtherOutput) {

@@ -36,7 +36,7 @@ const createPaymentsFiles = (trap: string) => ({
     '- Book the staging cluster.\n- A failed soak test pages the `payments` team.\n- Save the report.',
     FILLER,
   ].join('\n\n'),
-  'README.md': '# Payments\n\nStart with [the refunds](/ops/refunds/).',
+  'README.md': '# Payments\n\nStart with [the refunds](/ops/refunds/), or see [operations](docs/ops).',
   'docs/ops/refunds.md': `# Refunds\n\n${FILLER}See [[Load tests#Running them|the tests]], and [why](../../adr/0001-ledger/#decision).`,
   'docs/adr/0001-ledger.md': formatAdr(
     '1. Keep a ledger',
@@ -269,6 +269,15 @@ story('guides in the editor', function () {
     await waitUntilInView(shop.webview.locator('#text-decision'));
     await findLink('the refunds').click();
     await findTab('Refunds').waitFor();
+  });
+
+  it('lists the guides of a folder that a page links to', async () => {
+    await shop.clickRow('README.md');
+    await findLink('operations').click();
+    await findTitle('Guides in payments/docs/ops/').waitFor();
+    await shop.screenshot('guides-folder');
+    await shop.page.keyboard.press('Enter');
+    await shop.webview.locator('.byline', { hasText: 'docs/ops/refunds.md' }).waitFor();
   });
 
   it('copies a link to a guide, and opens such a link at its section', async () => {

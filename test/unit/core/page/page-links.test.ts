@@ -26,6 +26,8 @@ const FILES: Record<string, string> = {
   'docs/moved.md': 'permalink: /help/first-day/\nredirect_from:\n  - /old/start',
   'docs/ops/long-name.md': 'slug: short',
   'docs/x.md': 'title: Paging people',
+  'docs/norms/reviews.md': '',
+  'docs/norms/1-Team life/lunch.md': '',
 };
 const guides = Object.entries(FILES).map(
   ([path, fields]) => parseGuide(path, Buffer.from(`---\n${fields || 'layout: page'}\n---\nText`)) ?? assert.fail(),
@@ -37,8 +39,8 @@ function render(document: string, path = 'docs/ops/On call.md'): string {
     filesUrl: HOST,
   });
   const paths = new Map(
-    [...targets].flatMap(([text, { guide, heading, url }]) => {
-      const href = guide ? guide.path + (heading ? `#${heading}` : '') : url;
+    [...targets].flatMap(([text, { guide, guideFolder, heading, url }]) => {
+      const href = guide ? guide.path + (heading ? `#${heading}` : '') : (guideFolder ?? url);
       return href === undefined ? [] : [[text, { href, tooltip: '' }] as const];
     }),
   );
@@ -91,6 +93,15 @@ describe("a page's links", () => {
     ['[a]({{ site.baseurl }}/setup/)', 'docs/setup.md'],
     ["[a]({{ '/setup/' | relative_url }}#tools)", 'docs/setup.md#tools'],
     ['[a]({{< relref "./setup.md" >}})', 'docs/ops/setup.md'],
+    ['{doc}`/setup`', 'docs/setup.md'],
+    ['{doc}`a <../setup>`', 'docs/setup.md'],
+    ['[a](/norms)', 'docs/norms/'],
+    ['[a](../norms/)', 'docs/norms/'],
+    ['[a](docs/norms)', 'docs/norms/', 'README.md'],
+    ['[a](./)', 'docs/norms/', 'docs/norms/reviews.md'],
+    ['[a](/Norms/team-life/#food)', 'docs/norms/1-Team life/'],
+    ['[a](../../src/)', `${HOST}src`],
+    ['[a](../norms.md)', `${HOST}docs/norms.md`],
     // A page that isn't published must not be taken for a namesake that is.
     ['[a](contributing.md)', `${HOST}docs/ops/contributing.md`],
     ['[a](/hr/setup.md)', `${HOST}hr/setup.md`],
@@ -104,6 +115,14 @@ describe("a page's links", () => {
   for (const [markdown, target, from] of cases)
     it(`${JSON.stringify(markdown)}${from ? ` in ${from}` : ''} leads to ${target ?? 'no page'}`, () =>
       assert.equal(follow(markdown, from), target));
+
+  it("follows Sphinx's links from the root of a site, but not those to another site", () => {
+    const followRst = (text: string): string | undefined =>
+      follow(parseGuide('docs/ops/a.rst', Buffer.from(text))?.document ?? '', 'docs/ops/a.rst');
+    assert.equal(followRst('See :doc:`/setup`.'), 'docs/setup.md');
+    assert.equal(followRst('See :doc:`the logs </ops/logs>`.'), 'docs/ops/logs.html.md.erb');
+    assert.equal(followRst('See :doc:`python:setup`.'), undefined);
+  });
 
   it('keeps what only looks like a link as it is written', () => {
     for (const text of [
@@ -149,7 +168,8 @@ describe("a page's links", () => {
     const isSafe = (href: string): boolean =>
       [`[a](<${href}>)`, `[[${href}]]`].every((markdown) => {
         const target = follow(markdown) ?? '#';
-        return target.startsWith('#') || (target.split('#')[0] ?? '') in FILES || new URL(target).href.startsWith(HOST);
+        const [file = ''] = target.split('#');
+        return Object.keys(FILES).some((known) => known.startsWith(file)) || new URL(target).href.startsWith(HOST);
       });
     fc.assert(fc.property(hrefs, isSafe), { seed: 1, numRuns: 500 });
   });

@@ -1,0 +1,51 @@
+/** Lets a reader choose one of the guides in a folder that a page links to. */
+
+import * as vscode from 'vscode';
+import { compareNaturally } from '../../core/base/compare-naturally';
+import { loadCheckoutPages, loadHubPages } from '../../core/client/catalog/guide-pages';
+import { READ_WAIT_MS } from '../../core/client/catalog/hub-guides';
+import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
+import { type GuideName, NO_PAGES, type ProjectPages } from '../../core/guides/guide';
+import { DEPRECATED_LABEL } from '../../core/guides/guide-facts';
+import { toMessageText, withoutIcons } from '../common/safe-text';
+import { showInfo } from '../common/vscode-helpers';
+import type { WorkspaceProjects } from '../project/projects';
+import { readAccess } from '../project/query-access';
+import { findReader } from './entry-reader';
+import type { GuideAddress, SelectedGuide } from './guide-uri';
+
+interface GuideItem extends vscode.QuickPickItem {
+  readonly guide: GuideName;
+}
+
+async function loadPages(projects: WorkspaceProjects, folder: GuideAddress): Promise<ProjectPages> {
+  const reader = await findReader(projects, folder.source);
+  if (reader === undefined) return NO_PAGES;
+  if (folder.isLocal) return loadCheckoutPages(reader.openCatalog());
+  return loadHubPages(await readAccess(reader, 'guide-search'), folder.project, READ_WAIT_MS);
+}
+
+function toItem(guide: GuideName, folder: string): GuideItem {
+  const details = [...(guide.deprecated ? [DEPRECATED_LABEL] : []), escapeLine(guide.path.slice(folder.length))];
+  return { label: withoutIcons(toSingleLine(guide.title)), description: withoutIcons(details.join(' · ')), guide };
+}
+
+/** @param folder its path ends with a slash */
+export async function pickGuideInFolder(
+  projects: WorkspaceProjects,
+  folder: GuideAddress,
+): Promise<SelectedGuide | undefined> {
+  const { guides } = await loadPages(projects, folder);
+  const items = guides
+    .filter(({ path }) => path.startsWith(folder.path))
+    .toSorted((a, b) => compareNaturally(a.path, b.path))
+    .map((guide) => toItem(guide, folder.path));
+  const name = toMessageText(`${folder.project}/${folder.path}`);
+  if (items.length === 0) {
+    void showInfo(`Couldn't list the guides in ${name}. They may have moved, or the hub may be offline.`);
+    return undefined;
+  }
+  const title = `Guides in ${escapeLine(`${folder.project}/${folder.path}`)}`;
+  const item = await vscode.window.showQuickPick(items, { title, matchOnDescription: true });
+  return item && { ...folder, path: item.guide.path, title: item.guide.title };
+}
