@@ -3,6 +3,7 @@
 import path from 'node:path';
 import { MAX_RULE_FOLDER_ENTRIES } from '../rules/base/limits';
 import { readGitBlobs } from './changes';
+import { PLAIN_LOG } from './query';
 import { readGit, splitNul } from './stream';
 
 export interface TreeEntry {
@@ -112,7 +113,7 @@ export class CommittedTree {
 /** @returns the blobs that a file has had on the current branch, newest first, with undefined for a deletion */
 export async function listFileBlobs(repository: string, file: string, limit: number): Promise<(string | undefined)[]> {
   const options = ['--first-parent', '-m', '--raw', '--no-abbrev', '--no-renames', '--format=', `-${limit}`];
-  const changes = await readGit(repository, ['log', ...options, 'HEAD', '--', `:(literal)${file}`]);
+  const changes = await readGit(repository, [...PLAIN_LOG, ...options, 'HEAD', '--', `:(literal)${file}`]);
   const blobs = Array.from(changes.matchAll(/^:\d+ \d+ \w+ (\w+) /gm), ([, blob = '']) => blob);
   return blobs.map((blob) => (/^0+$/.test(blob) ? undefined : blob));
 }

@@ -14,16 +14,19 @@ interface Argument {
 
 const MAX_CODE_LENGTH = 8 * 1024;
 
-const STRING = /"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'|%[qQ]?(?:\((?:[^()]|\([^()]*\))*\)|\{[^{}]*\}|\[[^[\]]*\])/;
+const QUOTED_STRING = /"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'/;
+/** Ruby also has `%(text)`, `%q{text}` and `%Q[text]`. */
+const PERCENT_STRING = /%[qQ]?(?:\((?:[^()]|\([^()]*\))*\)|\{[^{}]*\}|\[[^[\]]*\])/;
+const STRING = `${QUOTED_STRING.source}|${PERCENT_STRING.source}`;
 /** These methods leave a string's words as they are. */
 const PLAIN_METHOD = String.raw`\.(?:html_safe|strip|squish)\b`;
 const JOINING_TOKEN = new RegExp(String.raw`^(?:[+\\]|${PLAIN_METHOD})$`);
 /** A quote that is never closed takes the rest, which keeps the time linear. */
 const TOKEN = new RegExp(
-  String.raw`${STRING.source}|["'][^]*|#.*|\w{1,40}:(?!:)|:\w+ ?=>|${PLAIN_METHOD}|[\w:.]+|\S`,
+  String.raw`${STRING}|["'][^]*|#.*|\w{1,40}:(?!:)|:\w+ ?=>|${PLAIN_METHOD}|[\w:.]+|\S`,
   'g',
 );
-const WHOLE_STRING = new RegExp(`^(?:${STRING.source})$`);
+const WHOLE_STRING = new RegExp(`^(?:${STRING})$`);
 const HEREDOC = /^([^<]{0,200})<<[-~]?["']?([A-Z_]{1,30})\b["']?(.*)\n([^]*)\n[ \t]*\2\b/;
 
 /** What Ruby computes inside a string is code, so an ellipsis stands for it. */

@@ -51,7 +51,7 @@ function isIncidentReport(title: string | undefined, body: string): boolean {
   return INCIDENT_SECTIONS.every((section) => headings.some((heading) => section.test(heading)));
 }
 
-/** The parsers only add marks. To YAML, `draft:true` is no field, but its author means a draft. */
+/** The parsers only add marks. To YAML, `draft:true` isn't a field, but its author means a draft. */
 function isUnpublished(page: string, text: string): boolean {
   const parsed = splitPage(text);
   return (

@@ -48,7 +48,14 @@ export function findLandmarks(document: string): Landmark[] {
 export const listHeadingLines = (document: string): string[] =>
   findLandmarks(document).flatMap((landmark) => (landmark.kind === 'heading' ? landmark.line : []));
 
-const ADDRESS_OR_TAG = /!\[[^[\]]*\](?=[([])|\]\([^()]*\)|<\/?[a-z]\w*(?:\s[\w-]+=[^<>]*)?\/?>|\{[#:%{][^{}]*\}/gi;
+const IMAGE_LABEL = /!\[[^[\]]*\](?=[([])/;
+const LINK_ADDRESS = /\]\([^()]*\)/;
+const HTML_TAG = /<\/?[a-z]\w*(?:\s[\w-]+=[^<>]*)?\/?>/;
+const SITE_TAG = /\{[#:%{][^{}]*\}/;
+const ADDRESS_OR_TAG = new RegExp(
+  [IMAGE_LABEL, LINK_ADDRESS, HTML_TAG, SITE_TAG].map(({ source }) => source).join('|'),
+  'gi',
+);
 
 /** Roughly removes what a page doesn't show as words. */
 export const skimText = (markdown: string): string =>

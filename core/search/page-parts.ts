@@ -246,10 +246,12 @@ function countLinesAbove(source: string, sentences: readonly Sentence[], sentenc
     offset = letters.indexOf(key, end);
     end = offset + key.length;
   }
-  return Math.max(
-    0,
-    lines.findIndex(({ length }) => (offset -= length) < 0),
-  );
+  let lineEnd = 0;
+  for (const [index, line] of lines.entries()) {
+    lineEnd += line.length;
+    if (offset < lineEnd) return index;
+  }
+  return 0;
 }
 
 /**

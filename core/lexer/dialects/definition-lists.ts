@@ -4,7 +4,7 @@ import { dedent } from '../base/body';
 import type { Dialect, Rule } from '../base/dialect';
 import type { NoteToken } from '../base/tokens';
 
-/** A list item, a code fence or a link's definition is no term. */
+/** A list item, a code fence or a link's definition can't be a term. */
 const TERM = String.raw`(?!\* |\d{1,9}[.)] |\x60{3}|\[[^\]\n]{1,200}\]:)[\p{L}\d\x60*_[].{0,200}`;
 const DEFINITION = String.raw`\n\n?: {1,3}\S.*(?:\n{1,3}(?: {2}|\t).*)*`;
 

@@ -12,7 +12,10 @@ import { toCode, toSetting, toSpan, toText } from '../base/tokens';
 const CODE_NAME = /^(?:code(?:-block|-cell)?|sourcecode)$/;
 const VERBATIM_NAME = /^(?:math|mermaid|graphviz|eval-rst|raw|csv-table)$/;
 const PROSE_NAME = /^(?:version(?:added|changed|removed)|epigraph|topic|rubric|only|(?:literal)?include|contents)$/;
-const OPTIONS = /^\n(?:---\n((?:[\w-]{1,30}:.*\n)+)---(?=\n|$)|((?::[\w-]{1,30}:(?: .*)?(?:\n|$))+))/;
+/** A directive's options are `key: value` lines between two rules, or lines such as `:key: value`. */
+const YAML_OPTIONS = /---\n((?:[\w-]{1,30}:.*\n)+)---(?=\n|$)/;
+const FIELD_OPTIONS = /((?::[\w-]{1,30}:(?: .*)?(?:\n|$))+)/;
+const OPTIONS = new RegExp(`^\n(?:${YAML_OPTIONS.source}|${FIELD_OPTIONS.source})`);
 
 function splitOptions(text: string): readonly [options: Argument[], markdown: string] {
   const [{ length } = '', yaml, lines = yaml ?? ''] = OPTIONS.exec(text) ?? [];

@@ -20,9 +20,9 @@ import { registerClient, startHub } from '../../support/hub-process';
 import { ensureModel, MODEL_DIR, untilModelIs } from '../../support/model';
 import { cpuMs, listChildProcesses, peakMib } from '../../support/process-stats';
 import { shared } from '../../support/shared-entry';
+import { alternate } from '../alternate';
 import type { Bench } from '../bench';
 import { atMost, figureRow, missingRow, type Row } from '../report';
-import { median } from '../statistics';
 import { commitGuides } from './guides';
 
 const GROUP = 'guide-meaning';
@@ -75,18 +75,8 @@ async function saveRandomVectors(bench: Bench, dataDir: string): Promise<void> {
   await new VectorFile(path.join(dataDir, 'entries.vectors'), bench.say).save(new Map(vectors));
 }
 
-/** Runs each job once per round, so that a busy machine slows all of them alike, and returns the median times. */
-async function alternate(jobs: readonly (() => Promise<unknown>)[]): Promise<number[]> {
-  const times = jobs.map((): number[] => []);
-  for (let round = 0; round < ROUNDS; round++) {
-    for (const [index, job] of jobs.entries()) {
-      const startedAt = performance.now();
-      await job();
-      getAt(times, index).push(performance.now() - startedAt);
-    }
-  }
-  return times.map(median);
-}
+const timeJobs = async (jobs: readonly (() => Promise<unknown>)[]): Promise<number[]> =>
+  (await alternate(ROUNDS, jobs)).map(({ wallMs }) => wallMs);
 
 async function measure(bench: Bench, count: number): Promise<readonly Row[]> {
   bench.say(`${GROUP}, ${count} guides`);
@@ -114,10 +104,10 @@ async function measure(bench: Bench, count: number): Promise<readonly Row[]> {
     await untilModelIs(hub, 'indexing');
     const [model] = listChildProcesses(hub.process.process.pid ?? 0, 'model.js');
     const loadMs = cpuMs(model) ?? NaN;
-    const [busySearchMs = NaN, busyPublishMs = NaN] = await alternate([() => search({}), publish]);
+    const [busySearchMs = NaN, busyPublishMs = NaN] = await timeJobs([() => search({}), publish]);
     await untilModelIs(hub, 'ready');
     const indexMs = (cpuMs(model) ?? NaN) - loadMs;
-    const [keywordMs = NaN, modelMs = NaN, publishMs = NaN] = await alternate([search, () => search({}), publish]);
+    const [keywordMs = NaN, modelMs = NaN, publishMs = NaN] = await timeJobs([search, () => search({}), publish]);
     await session.close();
     const figures: readonly (readonly [name: string, value: number, unit: string, max?: number])[] = [
       ['search by keywords', keywordMs, 'ms'],

@@ -18,12 +18,11 @@ import { cpuMs, listChildProcesses, peakMib } from '../../support/process-stats'
 import { run, until, userEnv } from '../../support/processes';
 import { shared } from '../../support/shared-entry';
 import { visitPage } from '../../support/web-ui-client';
+import { alternate } from '../alternate';
 import type { Bench } from '../bench';
-import { readChildCpuMs } from '../command-cost';
 import { CTX } from '../hub';
 import { figureRow, missingRow, type Row } from '../report';
 import { getTitleOf, listTitleWords, mistype } from '../short-entries';
-import { median } from '../statistics';
 import { type Known, readDevelopers } from './recall';
 
 const GROUP = 'semantic';
@@ -96,24 +95,6 @@ async function measureRecall(
     }
   }
   return rows;
-}
-
-/**
- * Runs each job once per round, so that a busy machine slows all of them alike.
- * @returns the median times in ms
- */
-async function alternate(rounds: number, jobs: readonly (() => Promise<unknown>)[]) {
-  const samples = jobs.map(() => ({ wall: [] as number[], cpu: [] as number[] }));
-  for (let round = 0; round < rounds; round++) {
-    for (const [index, job] of jobs.entries()) {
-      const startedAt = performance.now();
-      const cpuBefore = readChildCpuMs();
-      await job();
-      samples[index]?.wall.push(performance.now() - startedAt);
-      samples[index]?.cpu.push(readChildCpuMs() - cpuBefore);
-    }
-  }
-  return samples.map(({ wall, cpu }) => ({ wallMs: median(wall), childCpuMs: median(cpu) }));
 }
 
 /** Compares publishing while the model indexes with publishing while its process is suspended. */
