@@ -22,10 +22,7 @@ const STRING = `${QUOTED_STRING.source}|${PERCENT_STRING.source}`;
 const PLAIN_METHOD = String.raw`\.(?:html_safe|strip|squish)\b`;
 const JOINING_TOKEN = new RegExp(String.raw`^(?:[+\\]|${PLAIN_METHOD})$`);
 /** A quote that is never closed takes the rest, which keeps the time linear. */
-const TOKEN = new RegExp(
-  String.raw`${STRING}|["'][^]*|#.*|\w{1,40}:(?!:)|:\w+ ?=>|${PLAIN_METHOD}|[\w:.]+|\S`,
-  'g',
-);
+const TOKEN = new RegExp(String.raw`${STRING}|["'][^]*|#.*|\w{1,40}:(?!:)|:\w+ ?=>|${PLAIN_METHOD}|[\w:.]+|\S`, 'g');
 const WHOLE_STRING = new RegExp(`^(?:${STRING})$`);
 const HEREDOC = /^([^<]{0,200})<<[-~]?["']?([A-Z_]{1,30})\b["']?(.*)\n([^]*)\n[ \t]*\2\b/;
 

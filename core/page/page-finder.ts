@@ -117,10 +117,12 @@ export class PageFinder {
    * @returns the path of the page that it leads to
    */
   find(href: string, from: string): string | undefined {
-    const { file, isWikiLink } = splitHref(href);
+    const { file, heading, isWikiLink } = splitHref(href);
     if (isWikiLink) return file === '' ? from : this.findByName(file, from);
     if (file === '' || file.startsWith('//') || /^[a-z][a-z\d+.-]*:/i.test(file)) return undefined;
     const path = file.replaceAll('\\', '/');
+    // On many sites this is the page itself, but nobody links to that without a heading.
+    if (path === './' && heading === '') return this.findAt(getFolder(from), path);
     const literal = joinPath(path.startsWith('/') ? [] : getFolder(from), path)?.join('/');
     if (literal !== undefined && this.byPath.has(literal)) return literal;
     return path.startsWith('/') ? this.findFromRoot(path, from) : this.findFromPage(path, from);

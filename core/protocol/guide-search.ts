@@ -195,7 +195,14 @@ export const isGuideReadResponse = objectOf<GuideReadResponse>({
 export const isGuideListResponse = objectOf<GuideListResponse>({
   unsearched: arrayOf(isProject),
   counts: arrayOf(objectOf({ project: isProject, count: isCount })),
-  guides: arrayOf(objectOf<ListedGuide>({ path: isString, title: isString, urls: optional(arrayOf(isString)), deprecated: optional(isTrue) })),
+  guides: arrayOf(
+    objectOf<ListedGuide>({
+      path: isString,
+      title: isString,
+      urls: optional(arrayOf(isString)),
+      deprecated: optional(isTrue),
+    }),
+  ),
   files_url: optional(isFilesUrl),
 });
 

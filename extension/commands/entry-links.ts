@@ -18,10 +18,10 @@ import {
 import { toMessageText } from '../common/safe-text';
 import { showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
-import { pickGuideInFolder } from '../feed/guide-folder';
 import { findHistory } from '../feed/entry-page';
 import { readEntry, findReader } from '../feed/entry-reader';
 import { entryUri, showEntry } from '../feed/entry-uri';
+import { pickGuideInFolder } from '../feed/guide-folder';
 import { MISSING_GUIDE_MESSAGE, readGuide } from '../feed/guide-renderer';
 import { type GuideAddress, type SelectedGuide, showGuide } from '../feed/guide-uri';
 import { setPlace } from '../feed/page-places';

@@ -41,9 +41,12 @@ const OPEN_GUIDE_COMMAND = 'ctxHub.feed.openGuide';
 const OPEN_FOLDER_COMMAND = 'ctxHub.feed.openGuideFolder';
 
 /** The only commands that a page can run. Each of them asks before it shares any text. */
-export const PAGE_COMMANDS = [OPEN_FILE_COMMAND, OPEN_GUIDE_COMMAND, OPEN_FOLDER_COMMAND, ...Object.values(ACTION_COMMANDS)].filter(
-  (name) => name !== ACTION_COMMANDS.share,
-);
+export const PAGE_COMMANDS = [
+  OPEN_FILE_COMMAND,
+  OPEN_GUIDE_COMMAND,
+  OPEN_FOLDER_COMMAND,
+  ...Object.values(ACTION_COMMANDS),
+].filter((name) => name !== ACTION_COMMANDS.share);
 
 type PageAction = keyof typeof ACTION_COMMANDS;
 

@@ -39,7 +39,12 @@ export class CheckoutGuides {
   }
 
   get names(): GuideName[] {
-    return this.index.guides.map(({ path: file, title, urls, deprecated }) => ({ path: file, title, urls, deprecated }));
+    return this.index.guides.map(({ path: file, title, urls, deprecated }) => ({
+      path: file,
+      title,
+      urls,
+      deprecated,
+    }));
   }
 
   selectCandidates(query: Query, limit: number | undefined): GuideCandidates {

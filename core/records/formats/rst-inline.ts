@@ -58,7 +58,10 @@ export class RstInline {
   private readonly limit = createExpansionLimit();
 
   /** @param hasSiteLinks see `RstOptions` */
-  constructor(lines: readonly string[], private readonly hasSiteLinks: boolean) {
+  constructor(
+    lines: readonly string[],
+    private readonly hasSiteLinks: boolean,
+  ) {
     // A target without a URL stands for whatever follows it.
     let openNames: string[] = [];
     for (let index = 0; index < lines.length; index++) {

@@ -98,6 +98,8 @@ describe("a page's links", () => {
     ['[a](/norms)', 'docs/norms/'],
     ['[a](../norms/)', 'docs/norms/'],
     ['[a](docs/norms)', 'docs/norms/', 'README.md'],
+    ['[a](./)', 'docs/ops/README.md'],
+    ['[a](./#pay)', 'docs/ops/On call.md#pay'],
     ['[a](./)', 'docs/norms/', 'docs/norms/reviews.md'],
     ['[a](/Norms/team-life/#food)', 'docs/norms/1-Team life/'],
     ['[a](../../src/)', `${HOST}src`],
