@@ -10,7 +10,7 @@ import { type DecisionRecord, getRecordStage } from '../../records/record';
 import { editStatus, type Mention, removeSupersedes } from '../../records/writing/edit-status';
 import { parseName } from '../../records/writing/file-name';
 import { escapeInline, outlineRecord } from '../../records/writing/outline';
-import type { StatusKind } from '../../records/writing/status-style';
+import { locateStatuses, type StatusKind } from '../../records/writing/status-style';
 import { listNeighbors, splitRecordPath } from '../records/numbering';
 import type { ProjectItem } from '../share-states/project-item';
 import type { RecordEdit, Step, Verdict } from './change';
@@ -98,7 +98,7 @@ function toEdit(
   throw createStatusError(
     record,
     'has no status that ctx can change safely',
-    'Edit its status yourself, or give it one line such as "Status: Accepted" below its title.',
+    'Edit its status yourself, or shorten it to one word, such as "Accepted".',
   );
 }
 
@@ -120,6 +120,22 @@ export async function planStatusShare(loaded: LoadedProject, item: ProjectItem, 
   });
 }
 
+const findAgain = (
+  records: readonly DecisionRecord[],
+  { path: file, key }: DecisionRecord,
+): DecisionRecord | undefined => records.find((candidate) => candidate.path === file && candidate.key === key);
+
+/** A team that writes no statuses needs only the successor's "Supersedes". Front matter has a place for a status. */
+function mayStayUnmarked(root: string, { record, kind, reason }: StatusChange): boolean {
+  if (kind !== 'superseded' || record.status !== undefined || reason) return false;
+  if (!isMarkdown(record.path) || record.key !== '') return true;
+  const outline = outlineRecord(readRecordText(root, record.path));
+  return outline.frontMatter === undefined && locateStatuses(outline).length === 0;
+}
+
+const isClaimed = (records: readonly DecisionRecord[], { record, successor }: StatusChange): boolean =>
+  findAgain(records, record)?.replacedBy.some((location) => location.path === successor?.path) === true;
+
 /**
  * @param addition the new record, if the same plan writes one
  * @throws HubError `bad_data` unless readers would understand each change as it is meant
@@ -132,11 +148,19 @@ export async function planStatusChanges(
   if (changes.length === 0) return [];
   const { root } = loaded.paths;
   const items = await loaded.readRecords();
-  const planned = changes.map((change) => ({ ...change, edit: toEdit(root, items.collection.records, change) }));
-  const preview = await previewRecords(loaded, [...planned.map(({ edit }) => edit), ...(addition ? [addition] : [])]);
+  const edits = new Map<StatusChange, RecordEdit>();
+  const previewEdits = (needed: readonly StatusChange[]): Promise<readonly DecisionRecord[]> => {
+    for (const change of needed) edits.set(change, toEdit(root, items.collection.records, change));
+    return previewRecords(loaded, [...edits.values(), ...(addition ? [addition] : [])]);
+  };
+  const optional = changes.filter((change) => mayStayUnmarked(root, change));
+  let preview = await previewEdits(changes.filter((change) => !optional.includes(change)));
+  const unclaimed = optional.filter((change) => !isClaimed(preview, change));
+  if (unclaimed.length > 0) preview = await previewEdits(unclaimed);
   const steps: Step[] = [];
-  for (const { record, kind, successor, edit } of planned) {
-    const after = preview.find((candidate) => candidate.path === record.path);
+  for (const change of changes) {
+    const { record, kind, successor } = change;
+    const after = findAgain(preview, record);
     if (after === undefined || getRecordStage(after) !== (kind === 'accepted' ? 'current' : 'obsolete'))
       throw createStatusError(record, `wouldn't read as ${kind}, because another line or record contradicts that`);
     const item = await loaded.requireItem(items.getId(record));
@@ -149,6 +173,11 @@ export async function planStatusChanges(
     const step = isWaiting
       ? holdRetirement(item, successor?.label ?? awaitedId)
       : await planStatusShare(loaded, item, after);
+    const edit = edits.get(change);
+    if (edit === undefined) {
+      steps.push({ ...step, awaitedId, contents: { before: '', after: '' } });
+      continue;
+    }
     const location = { file: path.join(root, record.path), line: 1, text: edit.text.replace(/^\uFEFF/, '') };
     steps.push({ ...step, edit, location, awaitedId, contents: { before: edit.previousText ?? '', after: edit.text } });
   }

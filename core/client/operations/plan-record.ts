@@ -142,6 +142,12 @@ function listNotes(
   ];
 }
 
+function describeUnmarked({ id, edit }: Step, targets: readonly Target[]): string[] {
+  const { label, path: file } = (edit === undefined ? targets.find((target) => target.id === id) : undefined) ?? {};
+  const name = label ?? file;
+  return name === undefined ? [] : [`${formatPath(name)} is now obsolete. It has no status, so its file is unchanged.`];
+}
+
 const listFormatNotes = ([latest]: readonly DecisionRecord[]): string[] =>
   latest === undefined || isMarkdown(latest.path)
     ? []
@@ -181,7 +187,13 @@ export async function planRecord(loaded: LoadedProject, change: Addition, policy
   const retirements = isCurrent
     ? await planRetirements(loaded, targets, { ...toTarget(record, id, edit.text), id }, edit, policy)
     : [];
-  const notes = [...listNotes(root, change, folder, targets, edit.text), ...listFormatNotes(neighbors)];
+  const notes = [
+    ...retirements
+      .filter((step) => items.find(step.id) !== undefined)
+      .flatMap((step) => describeUnmarked(step, targets)),
+    ...listNotes(root, change, folder, targets, edit.text),
+    ...listFormatNotes(neighbors),
+  ];
   const added = {
     id,
     file,

@@ -2,6 +2,7 @@
 
 import { detectLineEnding } from '../../markdown/insert';
 import { classifyStatusText } from '../../text/status';
+import { classifyFieldName } from '../formats/field-names';
 import {
   decodeValue,
   encodeValue,
@@ -72,15 +73,53 @@ function formatStatus(
   return `${opening}${phrase}${name ? ` ${name}` : ''}${closing}${explanation ? `: ${explanation}` : ''}${keptRemarks}`;
 }
 
-/** In MADR, the status is an optional key of the front matter. */
+/** Returns where a new status line goes, and what stands before and after its value. */
+function placeStatusLine({ text, title, fields }: Outline): readonly [offset: number, before: string, after: string] {
+  const model = fields.find(
+    ({ form, name, line, end }) =>
+      form === 'line' && classifyFieldName(name) === 'date' && text.slice(end, line.end).trim() === '',
+  );
+  const label = model
+    ? `${text.slice(model.line.start, model.start).replace(model.name, 'Status').trim()} `
+    : 'Status: ';
+  if (model !== undefined && /^[-*+]\s/.test(model.line.text)) return [model.line.start, label, '\n'];
+  if (title === undefined) return [Number(text.startsWith('\uFEFF')), label, '\n\n'];
+  return [title.heading.end, `\n\n${label}`, getParagraphEnd(text, title.heading.end)];
+}
+
+/** Returns what keeps a new paragraph apart from the line that follows a heading. */
+const getParagraphEnd = (text: string, offset: number): string =>
+  /^\r?\n[ \t]*\S/.test(text.slice(offset)) ? '\n' : '';
+
+/** Adds one line: to an empty status section, to the front matter as in MADR, or below the title. */
 function addStatus(outline: Outline, status: NewStatus, neighbors: readonly Outline[]): string | undefined {
   const { text, frontMatter, sections } = outline;
-  const line = frontMatter?.at(-1);
-  if (line === undefined || sections.some(({ name, heading }) => heading.level <= 2 && isStatusName(name)))
-    return undefined;
-  const field: Field = { ...line, line, name: 'status', value: 'accepted', form: 'front matter' };
-  const value = encodeValue(field, formatStatus(field, status, neighbors, false));
-  return `${text.slice(0, line.end)}${detectLineEnding(text)}status: ${value}${text.slice(line.end)}`;
+  const insert = (form: Field['form'], offset: number, before: string, after = ''): string => {
+    const line = { start: offset, end: offset, text: '' };
+    const field: Field = {
+      ...line,
+      line,
+      form,
+      name: 'status',
+      value: form === 'front matter' ? 'accepted' : 'Accepted',
+    };
+    const addition = before + encodeValue(field, formatStatus(field, status, neighbors, false)) + after;
+    return text.slice(0, offset) + addition.replaceAll('\n', detectLineEnding(text)) + text.slice(offset);
+  };
+  const section = sections.find(({ name, heading }) => heading.level <= 2 && isStatusName(name));
+  if (section !== undefined) {
+    const { end } = section.heading;
+    const next = sections[sections.indexOf(section) + 1]?.heading;
+    const isEmpty =
+      (next?.level ?? 0) <= section.heading.level && section.lines.every((line) => line.text.trim() === '');
+    return isEmpty ? insert('section', end, '\n\n', getParagraphEnd(text, end)) : undefined;
+  }
+  const key = frontMatter?.at(-1);
+  if (key !== undefined) return insert('front matter', key.end, '\nstatus: ');
+  // Other front matter must stay at the top.
+  return outline.title === undefined && /^\W?(?:---|\+\+\+)/.test(text)
+    ? undefined
+    : insert('line', ...placeStatusLine(outline));
 }
 
 /** @returns undefined if it isn't clear which words are the status */

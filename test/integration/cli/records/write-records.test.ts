@@ -52,6 +52,28 @@ describe('writing ADRs (needs Git)', () => {
   });
   after(removeTempDirs);
 
+  it('replaces a record that has no status without changing it, and retires one with one line', async () => {
+    const shop = createShop();
+    const text = CRON_TEXT.replace('## Status\n\nAccepted\n\n', '');
+    const others = ['docs/adr/0005-logs.md', 'docs/adr/0006-utc.md'] as const;
+    write(shop, CRON, text);
+    for (const file of others) write(shop, file, text.replace('7. Use cron', `${file[12]}. Other`));
+    commit(shop);
+    assert.match(succeeded(await shop.run(...REPLACE)).stderr, /ADR-7 is now obsolete/);
+    assert.equal(listChanges(shop), `?? ${QUEUE}\n`);
+    await shop.print('review', 'retire', 'ADR-5', 'No logs are left');
+    await shop.print('review', 'retire', 'ADR-6', '--by', 'ADR-8');
+    assert.deepEqual(
+      others.map((file) => read(shop, file)),
+      ['Deprecated: No logs are left', 'Superseded by [8. Use a queue](0008-use-a-queue.md)'].map((status, index) =>
+        text.replace('7. Use cron', `${index + 5}. Other\n\nStatus: ${status}`),
+      ),
+    );
+    assert.equal(await listStages(shop), 'ADR-5 obsolete, ADR-6 obsolete, ADR-7 obsolete, ADR-8 current');
+    await shop.print('accept', 'ADR-7');
+    assert.match(await listStages(shop), /ADR-7 current, ADR-8 obsolete/);
+  });
+
   it('proposes, accepts, restores and retires, without any setup', async () => {
     const shop = createShop();
     await shop.print(...ADD, '--replaces', 'adr 007', '--status', 'proposed', '--about', 'src/**');

@@ -50,10 +50,27 @@ describe("changing a record's status", () => {
       );
   });
 
+  const ADDITIONS = [
+    ['# T@', '\n\nStatus: Deprecated'],
+    ['T\n=@\nWe met.', '\n\nStatus: Deprecated\n'],
+    ['# T@\n\n**Date:** 2024-01-05', '\n\n**Status:** Deprecated'],
+    ['# T\n\n@* Date: 2024-01-05', '* Status: Deprecated\n'],
+    ['# T@\n\n```\nStatus: Accepted\n```', '\n\nStatus: Deprecated'],
+    ['# T\n\n## Status@\n\n<!-- Choose one -->', '\n\nDeprecated'],
+    ['@We met.', 'Status: Deprecated\n\n'],
+  ];
+  for (const [layout = '', addition = ''] of ADDITIONS)
+    it(`adds only a status line to ${JSON.stringify(layout)}`, () => {
+      for (const convert of [String, (text: string) => `\uFEFF${text.replaceAll('\n', '\r\n')}`]) {
+        const [before = '', after = ''] = ['', addition].map((text) => convert(layout.replace('@', text) + REST));
+        assert.equal(editStatus(before, { kind: 'deprecated' }, []), after);
+      }
+    });
+
   const UNCLEAR = [
-    '# T',
+    '+++\ntitle = "T"\n+++',
+    '# T\n\n## Status\n\n### In May\n\nAccepted',
     '# T\n\n## Status\n\nPartially superseded by [ADR\n9](0009-a.md)',
-    '# T\n\n```\nStatus: Accepted\n```',
     '# T\n\n## Status\n\nWe talked this over, and most of us liked it.',
     '# T\n\n## Status\n\n- Proposed in May\n- Accepted in June',
     '# T\n\n## Status\n\n- [ ] Proposed\n- [x] Accepted',
