@@ -1,5 +1,6 @@
 /** Reads the ways in which one decision record refers to another: by link, file name, number or title. No I/O. */
 
+import { LEAD_IN } from '../text/replacement-limits';
 import type { LinkResolver } from './formats/rewrite-links';
 import { NUMBER, readLeadingNumber, RECORD_WORD, type RecordNumber, toSeries } from './number';
 
@@ -31,6 +32,7 @@ const AFTER_BARE_NUMBER = /^(?:[ \t*_]*(?:$|[\n.,;:()&|–—-])| (?:and|und|on|
 /** Matches the text between two references, with the title or remark that may follow the first. */
 const SEPARATOR =
   /^[*_]*(?: \([^()]{1,200}\)| "[^"\n]{1,200}"|(?::| [–—-]) [^\n,;.[]{1,120}?(?=\n[ \t]*[-*+] ))?(?:,? ?\n?(?:and|und|et|&)\s|[,;]\s| ?[/+] |[ \t]*\n[ \t]*[-*+] )[ \t*_]*/;
+const LEADING_WORDS = new RegExp(`^${LEAD_IN}`, 'i');
 const MAX_REFERENCES = 50;
 
 interface ReadOptions {
@@ -87,7 +89,7 @@ function readReference(text: string, links: LinkResolver, isExplicit: boolean): 
  */
 export function readReferences(text: string, links: LinkResolver, { isExplicit, allowsTitle }: ReadOptions) {
   const references: RecordReference[] = [];
-  let offset = /^(?:the )?(?:(?:earlier|previous|new|newer|old) )?/i.exec(text)?.[0].length ?? 0;
+  let offset = LEADING_WORDS.exec(text)?.[0].length ?? 0;
   let length = 0;
   while (references.length < MAX_REFERENCES) {
     // "ADRs 3, 4 and 7" continues with plain numbers.

@@ -4,7 +4,7 @@ import { blankFencedCode } from '../base/code-fence';
 import { groupBy } from '../base/group-by';
 import { isPlaceholder } from '../markdown/fields';
 import { isPartialReplacement } from '../text/partial-replacement';
-import { LIMITING_WORDS } from '../text/replacement-limits';
+import { LEAD_IN, LIMITING_WORDS } from '../text/replacement-limits';
 import type { ParsedEntry } from './formats/parsed-entries';
 import type { LinkResolver } from './formats/rewrite-links';
 import { readReferences, type RecordReference } from './record-references';
@@ -46,9 +46,9 @@ const GAP = new RegExp(
   'iu',
 );
 
-const SUBJECT = String.raw`(?:this|it|diese[rs]?|cette|cet|est[ae])(?: (?:adr|rfc|decision(?: record)?|record|document|proposal|one|entscheidung|décision|decisión))?`;
+const SUBJECT = String.raw`(?:this|it|diese[rs]?|cette|cet|est[ae])(?: (?:adr|rfc|(?:architectur(?:e|al) )?decision(?: record)?|record|document|proposal|one|entscheidung|décision|decisión))?`;
 const HELPING_WORDS =
-  '(?:(?:is|was|has|been|now|later|then|also|hereby|therefore|fully|completely|entirely|formally|effectively|wurde|ist) ){0,4}';
+  '(?:(?:is|was|has|been|now|later|since|subsequently|then|also|hereby|therefore|fully|completely|entirely|formally|effectively|wurde|ist) ){0,4}';
 const PARTLY = '(?:part(?:ial)?ly|in part,?|teilweise|partiellement|parcialmente)[ -]';
 /** Matches the start of a sentence whose subject is the record, up to the verb. */
 const SENTENCE_START = new RegExp(
@@ -64,6 +64,8 @@ const PART_OF = /^(?:§|(?:section|some|most)\b|[a-z ]{0,80}\b(?:parts?|sections
 const PART_NAMED_AFTER =
   /^the \p{L}+[- ]\d+ (?!(?:decision|record|and|as|because|by|entirely|from|in|on|since|that|which|with)\b)\p{Ll}/u;
 const ONLY_A_PART = /^[*_]* [–—-] [^,;()]{1,80} only[*_]*(?: \(|[.;]|$)/;
+/** In "the decision in ADR 94 to retry", the record may have other decisions too. */
+const DECISION_IN = /^[a-z ]{1,50} in /i;
 const NOTHING = /^\W*(?:$|(?:none|nothing|no|n\/a|na|null|false|tbd|keine?|this|it)\b|\{)/i;
 /** Fields in which MADR and its relatives list related records. */
 const LINKS_FIELD = /^(?:links?|related.*|relations?(?:hips?)?|references|see also|meta ?data)$/;
@@ -81,7 +83,7 @@ function isClaimField(field: string): boolean {
   const [match] = toWords(field).matchAll(VERB);
   if (match === undefined || !CLAUSE_START.test(toWords(field).slice(0, match.index))) return false;
   const rest = toWords(field).slice(match.index + match[0].length);
-  return new RegExp(`^(?: ${IN_PART})?(?: (?:${PREPOSITION}))?(?: (?:adr|decision|record)s?)?$`).test(rest);
+  return new RegExp(`^(?: ${IN_PART})?(?: (?:${PREPOSITION}))?(?:: | ${LEAD_IN})$`).test(`${rest}: `);
 }
 
 interface Passage {
@@ -133,6 +135,7 @@ function readClaims(
   const isAllPartial =
     (partly ?? inPart ?? amended) !== undefined ||
     ((references.at(-1)?.remark ?? '') === '' && isLimit(remainder)) ||
+    (references[0]?.isText !== true && DECISION_IN.test(rest) && /\p{L}/u.test(remainder)) ||
     (replaces !== undefined && (PART_OF.test(rest) || PART_NAMED_AFTER.test(rest) || ONLY_A_PART.test(remainder)));
   // A limit in parentheses concerns only the reference before it.
   return [...groupBy(references, ({ remark = '' }) => isAllPartial || isLimit(remark))].map(([isPartial, group]) => ({

@@ -55,6 +55,12 @@ export function listOpeningParagraphs(document: string): string[] {
   return paragraphs;
 }
 
+/** Returns the text below a heading such as "Summary" near the start of a record, or an empty string. */
+export const getRecordSummary = (document: string): string =>
+  blankFencedCode(getRecordStart(document))
+    .split(/^#{1,6} \W{0,9}(?:summary|abstract|tl;?dr)\W{0,9}$/im, 2)[1]
+    ?.split(/^#{1,6} /m, 1)[0] ?? '';
+
 /** Whether a line lists the statuses that a template offers, with none of them chosen. */
 export function isStatusMenu(line: string): boolean {
   const menu = line.replace(/^[^:]{0,40}:\**/, '');

@@ -10,6 +10,12 @@ const MAX_SCANNED_LENGTH = 600;
 const LINK = String.raw`\[[^[\]]{1,300}\]\([^()\s]{0,300}\)`;
 const NUMBER = String.raw`(?:[a-z]{2,8}[-_ ]){0,2}#?\d{1,5}(?![\w-]|\.\d)(?:\]\([^()\s]{0,300}\))?`;
 const REFERENCE = String.raw`((?:(?:adr|rfc)[- ]?)?${LINK}|[\w./-]{1,200}\.md\b|${NUMBER})(?:[*_]{0,2}\s{1,9}\(([^()]{1,200})\))?`;
+const RECORD_NOUN = '(?:decision record|decision|record|proposal|adr|rfc)s?';
+const COLON = String.raw`[*_]{0,2}:[*_]{0,2}\s{1,9}(?:[-*+] )?`;
+const RECORDED_IN = ' (?:(?:made|taken|recorded|described|documented) )?in ';
+const BEFORE_LABEL = String.raw` (?=[[(]?(?:adr|rfc)[- #]?\d)`;
+/** Matches the words before a claim's first reference, such as "the earlier decision: " or "the decision made in ". */
+export const LEAD_IN = `(?:(?:the|our) )?(?:(?:earlier|previous|prior|original|following|new|newer|old) )?(?:${RECORD_NOUN}(?:${COLON}|${RECORDED_IN}|${BEFORE_LABEL}))?`;
 const PART_NAME = String.raw`(?:§|(?:option|alternative|section|part|point|clause|item|step|phase|rule|decision|requirement)s? #?(?:\d{1,2}|[a-z]\d{0,2})\b)`;
 const PREPOSITION = '(?:for|in|on|where|when|as|with|regarding|concerning|insofar)';
 
@@ -19,7 +25,7 @@ export const LIMITING_WORDS =
 
 const getPatterns = lazy(() => ({
   claim: new RegExp(
-    String.raw`\b(?:(super[sc]ee?des|replaces|obsoletes)|${REPLACED}[-_ ]?(?:by|durch|par|por|door))([*_:|\s]{1,12}(?:[-+] )?)(?=\S)((?:${REFERENCE}(?:,? and |, )?){1,20})(?<!, | and )`,
+    String.raw`\b(?:(super[sc]ee?des|replaces|obsoletes)|${REPLACED}[-_ ]?(?:by|durch|par|por|door))([*_:|\s]{1,12}(?:[-+] )?${LEAD_IN})(?=\S)((?:${REFERENCE}(?:,? and |, )?){1,20})(?<!, | and )`,
     'gi',
   ),
   reference: new RegExp(REFERENCE, 'gi'),

@@ -8,17 +8,21 @@ import { getField } from './parse';
 import { REPLACED } from './partial-replacement';
 import { splitSentences, toPlainText } from './plain';
 import { parseRecordContent, type RecordContent } from './record-content';
-import { getRecordHead, getRecordStart, isStatusMenu, listOpeningParagraphs } from './record-head';
+import { getRecordHead, getRecordStart, getRecordSummary, isStatusMenu, listOpeningParagraphs } from './record-head';
 import { buildPhrasePattern, foldText, POSTPONED_WORDS, POSTPONED_WORDS_CJK } from './status-words';
 
 const REJECTED =
   'rejected|declined|withdrawn|abandoned|abgelehnt|verworfen|rejetée?|rechazad[oa]|rejeitad[oa]|rifiutat[oa]|afgewezen|odrzucon[aey]|отклон[её]н[ао]?|却下|拒绝|반려';
 const RETIRED = `(?:${REPLACED}|${REJECTED}|retired|outdated|reverted|no longer (?:valid|appl|relevant|current|in (?:force|effect|use))|veraltet|廃止|废弃|폐기)`;
 const SELF = String.raw`this (?:\w+ )?(?:adr|rfc|decision|record|document|proposal|choice|design|approach|one)\b`;
+const HERE = String.raw`(?:here|below|in this \w+)`;
 /** Unlike "this approach", these can't mean something that the record only describes. */
-const WHOLE_RECORD = String.raw`(?:this (?:adr|rfc|[a-z]ep|decision|record|document|proposal)|the (?:approach|design|solution) (?:described|proposed)(?: here| below| in this \w+)?)`;
+const WHOLE_RECORD = String.raw`(?:this (?:adr|rfc|[a-z]ep|decision|record|document|proposal)|the (?:approach|design|solution|plan|proposal|decision) (?:(?:described|proposed|outlined)(?: ${HERE})?|${HERE}))`;
 const HAS_BEEN = String.raw`(?:is|was|ha(?:s|ve) (?:\w+ )??been)(?<!not been|never been) (?:(?!not|never)\w+ ){0,2}`;
 const REFERENCE = String.raw`(?:the )?(?:adr|rfc|[a-z]ep|decision)?[- #]?\d`;
+
+/** A record's name, or a relative link to a numbered file. */
+const OTHER_RECORD = String.raw`(?:\[?\b(?:adr|rfc)[- #]?\d|\[[^[\]\n]{1,200}\]\([^():\s]{0,200}\d\d)`;
 
 const getPatterns = lazy(() => ({
   word: new RegExp(`${RETIRED}|(?:super[sc]edes|replaces) this`, 'i'),
@@ -43,6 +47,12 @@ const getPatterns = lazy(() => ({
       String.raw`^[^a-z]*(?:\w+: )?${WHOLE_RECORD} ${HAS_BEEN}${RETIRED}`,
       String.raw`^[^a-z]*(?:\w+: )?${REPLACED} by ${REFERENCE}`,
     ].join('|'),
+    'i',
+  ),
+  otherRecord: new RegExp(OTHER_RECORD, 'i'),
+  /** A summary is about the record's own decision, whatever it calls that. */
+  summary: new RegExp(
+    String.raw`\b(?:${HAS_BEEN}|(?:now|later|since) )${REPLACED} (?:by|with|in favou?r of) (?:the )?(?:(?:decision|approach|one) in )?$`,
     'i',
   ),
   /** An introduction may first say what the record is about. A number on the way turns to another record. */
@@ -72,6 +82,18 @@ const listSentences = (markdown: string): readonly string[] =>
 
 const isOwnClaim = (sentence: string): boolean => !EMPTY_CLAIM.test(sentence) && !OTHER_SUBJECT.test(sentence);
 
+/** Finds the sentence in which a summary says that the first record it mentions is a successor. */
+function findSuccessorInSummary(document: string): string | undefined {
+  const text = getRecordSummary(document).replaceAll(/(?<=\S)\n(?=\S)/g, ' ');
+  const { otherRecord, summary } = getPatterns();
+  const start = text.search(otherRecord);
+  if (start === -1 || !summary.test(text.slice(0, start))) return undefined;
+  const index = listSentences(text.slice(0, start)).length - 1;
+  return listSentences(text)
+    .slice(index, index + 1)
+    .find(isOwnClaim);
+}
+
 /** Finds the sentence in which a record's head, status or opening says that it is superseded, rejected or deprecated. */
 export function findRetiringSentence({ document }: RecordContent): string | undefined {
   const { word, aboutItself, notice, introduction } = getPatterns();
@@ -84,7 +106,8 @@ export function findRetiringSentence({ document }: RecordContent): string | unde
   const [first] = listSentences(paragraphs[0] ?? '');
   // Even for an empty text, the pattern would take 20 ms to compile.
   if (first !== undefined && introduction.test(first) && isOwnClaim(first)) return first;
-  return paragraphs.flatMap(listSentences).find((sentence) => notice.test(sentence) && isOwnClaim(sentence));
+  const opening = paragraphs.flatMap(listSentences).find((sentence) => notice.test(sentence) && isOwnClaim(sentence));
+  return opening ?? findSuccessorInSummary(document);
 }
 
 /** Whether a record says that it is retired. Some name their successor only among the links at the end. */

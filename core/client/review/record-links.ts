@@ -82,7 +82,9 @@ export function createLinkReporter(root: string, files: readonly string[]): (lin
   const getDigits = (file: string): string | undefined => /^\D*\d[\d-]*\d/.exec(getName(file))?.[0];
   const listIndexes = lazy(() => [getWords, getDigits].map((getKey) => ({ getKey, byKey: groupBy(files, getKey) })));
   return ({ file, line, target }) => {
-    const matches = listIndexes().map(({ getKey, byKey }) => byKey.get(getKey(target)) ?? []);
+    const matches = listIndexes().map(({ getKey, byKey }) =>
+      (byKey.get(getKey(target)) ?? []).filter((match) => match !== file),
+    );
     const findLine = (): number => readLines(root, file).findIndex((text) => text.includes(getName(target))) + 1;
     const suggestion = matches.find(({ length }) => length === 1)?.[0];
     return { kind: 'broken_link', file, line: line ?? Math.max(1, findLine()), target, suggestion };

@@ -146,6 +146,14 @@ describe('a decision log', () => {
     assert.match(await shop.print('review'), /Did you mean docs\/adr\/0002-b\.md\?/);
   });
 
+  it('never suggests the record that has the broken link', async () => {
+    const shop = createRepository({
+      'docs/adr/0001-mail.md': formatAdr('A', 'Accepted', 'See [C](0003-mail.md) and [the draft](0001-draft.md).'),
+      'docs/adr/0003-mial.md': formatAdr('C'),
+    });
+    assert.deepEqual((await shop.print('review')).match(/Did you mean .*/g), ['Did you mean docs/adr/0003-mial.md?']);
+  });
+
   it('reports a link to a record whose folder was renamed', async () => {
     const shop = createRepository({
       'docs/adr/0001-a.md': formatAdr('A', 'Accepted', 'See [B](old/0002-b.md) and [the notes](../notes/0003-c.md).'),

@@ -103,6 +103,36 @@ describe('a record that is easy to misread', () => {
       assert.deepEqual([stage, doubt], ['current', undefined]);
     });
 
+  const withSummary = (text: string): string => withOpening(text).replace('Purpose', 'Summary');
+  const SUMMARIES = [
+    ['', 'The plan below is deprecated, because it has since been replaced by [ADR-2](0002-queue.md).'],
+    ['We run jobs hourly. ', 'That schedule was later replaced by ADR 2.'],
+    ['We run jobs hourly.\n\n', 'The schedule has been superseded by [Queue](0002-queue.md).'],
+    ['We run jobs hourly, as ADR 7 did, which was replaced by ADR 8.'],
+    ['Our scheduler has been replaced by [Quartz](https://example.org/quartz-20).'],
+    ['The schedule has not been replaced by ADR 2.'],
+  ];
+  for (const [text = '', claim] of SUMMARIES)
+    it(`is ${claim === undefined ? 'not ' : ''}in doubt if its summary is ${JSON.stringify(text + (claim ?? ''))}`, async () => {
+      const { stage, doubt } = await read(withSummary(text + (claim ?? '')));
+      assert.deepEqual([stage, doubt], ['current', claim?.replace(/\[(.*)\]\(.*\)/, '$1')]);
+    });
+
+  const CLAIMS = [
+    ['This decision supersedes decision: @', 'obsolete'],
+    ['This ADR replaces the following decision:\n\n- @', 'obsolete'],
+    ['This decision supersedes our previous decision: @.', 'obsolete'],
+    ['This architecture decision record supersedes the decision made in @.', 'obsolete'],
+    ['This decision supersedes the decision in @ to retry twice.', 'current'],
+    ['This decision supersedes decision: @, but only for uploads.', 'current'],
+    ['The queue replaces the decision: @', 'current'],
+  ];
+  for (const [claim = '', stage] of CLAIMS)
+    it(`is ${stage} if another says ${JSON.stringify(claim)}`, async () => {
+      for (const link of ['[0001 Cron](0001-cron.md)', 'ADR-1'])
+        assert.equal((await read(withHead(''), withHead(claim.replace('@', link)))).stage, stage, link);
+    });
+
   const LIMITS = [
     '\n  Option B for receipts only; the shop sends the rest',
     '\n  for uploads only.',
