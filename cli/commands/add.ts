@@ -4,6 +4,7 @@ import path from 'node:path';
 import { Option, type Command } from 'commander';
 import { ERROR_CODE_INFO, getErrorMessage, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
+import { shellCommand } from '../../core/base/shell-quote';
 import {
   type AddedItem,
   type ChangeResult,
@@ -50,7 +51,12 @@ import { SUMMARIES } from './summaries';
  * already saved.
  * @returns the exit code and JSON result
  */
-async function shareNewEntry(id: string, checkout: Checkout, options: AddFlags, io: ProgramIo) {
+/** Returns the command that shares a new entry later. A record's ID is only a hash, and its number may be in several logs. */
+const formatShareCommand = ({ id, record }: AddedItem): string =>
+  sanitizeLine(shellCommand`ctx share --id ${record?.path ?? id}`);
+
+async function shareNewEntry(entry: AddedItem, checkout: Checkout, options: AddFlags, io: ProgramIo) {
+  const { id } = entry;
   try {
     const result = await checkout.change(
       { kind: 'share', ids: [id], isAddition: true },
@@ -68,7 +74,7 @@ async function shareNewEntry(id: string, checkout: Checkout, options: AddFlags, 
     return { exitCode: Math.max(...exitCodes), json: outcome && shareOutcomeToJson(outcome) };
   } catch (error) {
     const reason = getErrorMessage(error);
-    const advice = `Run "ctx share --id ${id}" later.`;
+    const advice = `Run "${formatShareCommand(entry)}" later.`;
     io.stderr(`ctx: warning: saved locally, not shared: ${reason}\n${advice}\n`);
     return { exitCode: ERROR_CODE_INFO.not_shared.exit, json: { id, state: 'not_shared', reason } };
   }
@@ -110,7 +116,7 @@ async function createFromInput(input: NewEntry & EditableEntry, checkout: Checko
   const formatLabel = options.edit === true ? formatTemplateField : formatOption;
   const terminal = createPrompter(options, io);
   const { folder, finish } = await choosePlace(input, checkout, options, io, terminal);
-  if (folder === undefined) requireCurrentProject({ io });
+  if (folder === undefined) requireCurrentProject({ io }, options.share);
   const save = async (text: EditableEntry): Promise<ChangeResult> => {
     // The user may have taken a while.
     checkout.reload();
@@ -138,10 +144,10 @@ async function createFromInput(input: NewEntry & EditableEntry, checkout: Checko
   return { result: await addWithPrompts(input, save, io, prompter), prompter };
 }
 
-async function askToShare(id: string, paths: ProjectPaths, io: ProgramIo, prompter: Prompter): Promise<boolean> {
+async function askToShare(entry: AddedItem, paths: ProjectPaths, io: ProgramIo, prompter: Prompter): Promise<boolean> {
   if ((await readConnection(paths, io.env).catch(() => undefined)) === undefined) return false;
   if (await prompter.confirm('Share it with other projects?')) return true;
-  io.stderr(`Not shared. To share it later: ctx share --id ${id}\n`);
+  io.stderr(`Not shared. To share it later: ${formatShareCommand(entry)}\n`);
   return false;
 }
 
@@ -149,7 +155,7 @@ async function runAdd(type: EntryType, titleArgument: string | undefined, option
   const { io } = context;
   const paths =
     (await findReadableProject(io.cwd, io.env)) ??
-    (asksForAdr(options) ? projectPaths(chooseProjectRoot(io.cwd)) : requireCurrentProject(context));
+    (asksForAdr(options) ? projectPaths(chooseProjectRoot(io.cwd)) : requireCurrentProject(context, options.share));
   const checkout = await openCommandCheckout(paths, io);
   const input = await readEntryInput(type, titleArgument, options, io);
   const replaces: EntryReference[] = [];
@@ -169,8 +175,8 @@ async function runAdd(type: EntryType, titleArgument: string | undefined, option
   await warnIfIgnored(paths, [file], io);
   const similarEntries = isAdded ? await findSimilar(addedEntry, replaces, checkout) : [];
   printText(formatSimilarEntries(similarEntries));
-  const shouldShare = options.share ?? (prompter !== undefined && (await askToShare(id, paths, io, prompter)));
-  const shareResult = shouldShare ? await shareNewEntry(id, checkout, options, io) : undefined;
+  const shouldShare = options.share ?? (prompter !== undefined && (await askToShare(addedEntry, paths, io, prompter)));
+  const shareResult = shouldShare ? await shareNewEntry(addedEntry, checkout, options, io) : undefined;
   if (shareResult === undefined) reportHeld(result, io);
   else context.exit.code = shareResult.exitCode;
   if (options.json !== true) return;

@@ -14,5 +14,6 @@ export interface CommandContext {
   readonly run: Program;
 }
 
-export const requireCurrentProject = ({ io }: Pick<CommandContext, 'io'>): ProjectPaths =>
-  requireProject(io.cwd, userHome(io.env));
+/** See {@link requireProject}. */
+export const requireCurrentProject = ({ io }: Pick<CommandContext, 'io'>, needsHub?: boolean): ProjectPaths =>
+  requireProject(io.cwd, userHome(io.env), needsHub);

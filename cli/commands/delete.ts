@@ -39,7 +39,7 @@ function warnAboutNewerVersion(item: ProjectItem, io: ProgramIo): void {
 
 async function runDelete(reference: string, flags: DeleteFlags, context: CommandContext): Promise<void> {
   const { io } = context;
-  const checkout = await openCurrentCheckout(context);
+  const checkout = await openCurrentCheckout(context, flags.share);
   await checkout.receive();
   const plan = await checkout.plan({ kind: 'delete', id: await requireOwnId(checkout, reference, 'delete', io) });
   const { item, isInGit, isShared, isQueued, canRetire, isDraft, replacementIds } = plan;

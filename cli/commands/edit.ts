@@ -129,7 +129,7 @@ async function editRecord(
 
 async function runEdit(reference: string, flags: EditFlags, context: CommandContext): Promise<void> {
   const { io } = context;
-  const checkout = await openCurrentCheckout(context);
+  const checkout = await openCurrentCheckout(context, flags.share);
   await checkout.receive();
   const item = await checkout.findItemToEdit(await requireOwnId(checkout, reference, 'edit', io));
   const { id } = item;

@@ -93,11 +93,7 @@ function printFeed(page: UserFeed, latestItems: readonly ReceivedView[], filter:
   ];
   io.stdout(sections.filter((section) => section !== '').join('\n'));
   const [firstItem] = shownItems;
-  if (firstItem === undefined) {
-    if (imports.length === 0 && (filter.project ?? filter.kind) !== undefined)
-      io.stderr(`${describeEmptyFilter(filter)}\n`);
-    return;
-  }
+  if (firstItem === undefined) return;
   if (io.stdoutIsTty) io.stderr(`\nTo read an entry: ctx show ${firstItem.number}\n`);
   const canContinue = io.stdoutIsTty && filter.since === undefined;
   if (hasMore)
@@ -151,7 +147,13 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
   } else if (options.markdown !== true) {
     const latestQuery = { ...filter, limit: filter.limit ?? LATEST_ROWS };
     const showsLatest = isEmpty(page) && filter.since === undefined;
-    printFeed(page, showsLatest ? await loadLatestEntries(catalog, latestQuery) : [], filter, io);
+    const latestItems = showsLatest ? await loadLatestEntries(catalog, latestQuery) : [];
+    printFeed(page, latestItems, filter, io);
+    const showsNothing = [items, backfill, latestItems, listSummarizedImports(page)].every(
+      ({ length }) => length === 0,
+    );
+    if (showsNothing && (filter.project ?? filter.kind) !== undefined)
+      io.stderr(`${await describeEmptyFilter(catalog, filter)}\n`);
   } else if (items.length + imports.length > 0) io.stdout(formatFeedDigest(page, filter.since));
   else io.stderr('Nothing new, so the digest is empty.\n');
   if (isForPerson)

@@ -26,7 +26,7 @@ const FOLLOWERS_NOTICE =
   'Projects that follow this rule keep a copy until they run "ctx rules update", and it stays in their Git history.';
 
 async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): Promise<void> {
-  const checkout = await openCurrentCheckout({ io });
+  const checkout = await openCurrentCheckout({ io }, true);
   // The hub may have an entry that this machine can't read.
   const id = (await findOwnId(checkout, idArgument, 'retract')) ?? parseIdentifier(idArgument).id;
   const ruleId = getRuleEntryId(id);
@@ -124,7 +124,7 @@ async function runFlag(
   const kind = kindArgument.toLowerCase();
   const flagChange = kind === 'none' ? 'unflagged' : kind;
   if (flagChange !== 'unflagged' && !isFlagKind(flagChange)) throw createFlagKindError(idArgument, kindArgument);
-  const checkout = await openCurrentCheckout({ io });
+  const checkout = await openCurrentCheckout({ io }, true);
   const { entry } = await resolveEntry(idArgument, { io });
   const { id, type, origin = checkout.project } = entry;
   // The hub may have a followed rule that this project doesn't subscribe to, so only the hub can tell.

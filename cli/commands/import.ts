@@ -290,10 +290,10 @@ async function findOtherFiles(
 }
 
 /** A dry run writes nothing, so it also works before `ctx init`. */
-const findTargetProject = ({ dryRun }: ImportFlags, io: ProgramIo): ProjectPaths =>
+const findTargetProject = ({ dryRun, share }: ImportFlags, io: ProgramIo): ProjectPaths =>
   dryRun === true
     ? (findProject(io.cwd, userHome(io.env)) ?? projectPaths(chooseProjectRoot(io.cwd)))
-    : requireCurrentProject({ io });
+    : requireCurrentProject({ io }, share);
 
 async function runImport(
   pathArguments: readonly string[],

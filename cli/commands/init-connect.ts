@@ -9,7 +9,7 @@ import { projectPaths } from '../../core/client/project/project-directory';
 import { isProjectFileCommitted } from '../../core/client/project/project-file';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { PROJECT_FILE } from '../../core/git/project-settings';
-import { defaultDataDir } from '../../core/machine/local-hub/control-client';
+import { defaultDataDir } from '../../core/machine/local-hub/default-data-dir';
 import { mayInheritHost } from '../../core/machine/local-hub/private-hub';
 import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
 import { isLoopbackHost } from '../../core/protocol/hub-address';

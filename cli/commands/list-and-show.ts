@@ -112,7 +112,7 @@ export async function runList(kind: EntryKind | undefined, options: ListOptions,
   // If there were warnings, some entries may have failed to parse.
   if (options.json === true || total > 0 || warnings.length > 0) return;
   const emptyText = `There are no ${kind === undefined ? 'entries' : `${kind}s`} yet. To add one, see "ctx add --help".`;
-  io.stderr(`${isFiltered ? describeEmptyFilter(query) : emptyText}\n`);
+  io.stderr(`${isFiltered ? await describeEmptyFilter(catalog, query) : emptyText}\n`);
 }
 
 function formatEntry(entry: EntryView, requestedEntry: EntryView, cwd: string): string {

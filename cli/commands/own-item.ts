@@ -16,8 +16,8 @@ import { type CommandContext, requireCurrentProject } from './command-context';
 import { createUnknownIdError } from './entry-lookup';
 
 /** Opens the project, which may be a repository that has only ADRs. */
-export const openCurrentCheckout = async ({ io }: Pick<CommandContext, 'io'>): Promise<Checkout> =>
-  openCommandCheckout((await findReadableProject(io.cwd, io.env)) ?? requireCurrentProject({ io }), io);
+export const openCurrentCheckout = async ({ io }: Pick<CommandContext, 'io'>, needsHub?: boolean): Promise<Checkout> =>
+  openCommandCheckout((await findReadableProject(io.cwd, io.env)) ?? requireCurrentProject({ io }, needsHub), io);
 
 /** The words of the command, before the identifier. */
 type OwnCommand =

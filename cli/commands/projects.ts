@@ -3,40 +3,40 @@
 import type { Command } from 'commander';
 import { onHubError } from '../../core/base/errors';
 import type { ProjectTotals } from '../../core/client/catalog/catalog';
+import { listMirroredGuides } from '../../core/client/catalog/hub-guides';
 import { requireHubProject } from '../../core/client/setup/reader-project';
 import { requireConnection } from '../../core/client/state/connection-file';
-import { openProjectSession } from '../../core/client/transport/address-failover';
-import { withSession } from '../../core/client/transport/hub-session';
 import { describeMirrorState } from '../../core/entry/mirror-notes';
-import { getWaitMs } from '../../core/machine/wait-setting';
 import { formatLocalDate } from '../../core/markdown/draft';
 import type { MirrorInfo } from '../../core/protocol/mirror';
+import { fetchMirrors } from '../common/hub-mirrors';
 import { openCatalog } from '../common/open-catalog';
 import { addCommand, createNoticePrinter, type JsonFlag, printResult, sanitizeLine } from '../common/output';
 import { syncBeforeRead } from '../common/sync-before-read';
 import type { CommandContext } from './command-context';
 
-type ListedProject = ProjectTotals & { readonly mirror: MirrorInfo | undefined };
-
-const MIRRORS_TIMEOUT_MS = 1_000;
+type ListedProject = ProjectTotals & { readonly guides: number | undefined; readonly mirror: MirrorInfo | undefined };
 
 function formatTable(projects: readonly ListedProject[], currentName: string): string {
   const rows = [
-    ['Project', 'Entries', 'Rules', 'Last activity', ''] as const,
+    ['Project', 'Entries', 'Rules', 'Guides', 'Last activity', ''] as const,
     ...projects.map(
-      ({ name, entries, rules, last_activity: time, mirror, archived }) =>
+      ({ name, entries, rules, guides = 0, last_activity: time, mirror, archived }) =>
         [
           `${sanitizeLine(name)}${name === currentName ? ' (this one)' : ''}`,
           String(entries),
           String(rules),
-          time === null ? 'none' : formatLocalDate(new Date(time)).slice(0, 'YYYY-MM-DD'.length),
+          String(guides),
+          // The hub doesn't report when guides last changed.
+          time === null ? (guides > 0 ? '-' : 'none') : formatLocalDate(new Date(time)).slice(0, 'YYYY-MM-DD'.length),
           mirror === undefined ? ((archived && 'archived') ?? '') : describeMirrorState(mirror),
         ] as const,
     ),
   ];
   const width = rows.reduce((maxLength, [name]) => Math.max(maxLength, name.length), 0);
-  const formatRow = ([name, entries, rules, day, note]: (typeof rows)[number]): string =>
-    `${name.padEnd(width)}  ${entries.padStart(7)}  ${rules.padStart(5)}  ${note === '' ? day : `${day.padEnd(13)}  ${note}`}\n`;
+  const hasGuides = projects.some(({ guides = 0 }) => guides > 0);
+  const formatRow = ([name, entries, rules, guides, day, note]: (typeof rows)[number]): string =>
+    `${name.padEnd(width)}  ${entries.padStart(7)}  ${rules.padStart(5)}  ${hasGuides ? `${guides.padStart(6)}  ` : ''}${note === '' ? day : `${day.padEnd(13)}  ${note}`}\n`;
   return rows.map(formatRow).join('');
 }
 
@@ -48,18 +48,16 @@ async function runProjects(flags: JsonFlag, { io }: CommandContext): Promise<voi
     createNoticePrinter(io)(message);
     return [];
   });
-  const totals = await (await openCatalog(paths, io)).listProjects().catch(warn);
-  // A mirror goes stale without any change to the log.
-  const session = openProjectSession(
-    { paths, env: io.env },
-    connection,
-    getWaitMs(io.env, MIRRORS_TIMEOUT_MS),
-    io.signal,
+  const catalog = await openCatalog(paths, io);
+  const totals = await catalog.listProjects().catch(warn);
+  const mirrorList = await fetchMirrors(paths, io.env, io.signal).catch(
+    onHubError(() =>
+      createNoticePrinter(io)("The hub didn't answer, so this list can't show guides or the state of mirrors."),
+    ),
   );
-  const status = await withSession(session, (hub) => hub.status()).catch(
-    onHubError(() => createNoticePrinter(io)("The hub didn't answer, so this list can't show the state of mirrors.")),
-  );
-  const mirrors = new Map(status?.mirrors?.map((mirror) => [mirror.project, mirror]));
+  const mirrors = new Map(mirrorList?.map((mirror) => [mirror.project, mirror]));
+  const guides = mirrors.size === 0 ? undefined : await listMirroredGuides(paths, io.env);
+  if (guides?.notice !== undefined) createNoticePrinter(io)(guides.notice);
   // Outside a connected project, the name is empty.
   const knownNames = new Set(['', ...totals.map(({ name }) => name)]);
   const emptyNames = [...new Set([currentName, ...mirrors.keys()])].filter((name) => !knownNames.has(name));
@@ -72,7 +70,12 @@ async function runProjects(flags: JsonFlag, { io }: CommandContext): Promise<voi
       last_activity: null,
       archived: mirrors.get(name)?.archived,
     })),
-  ].map((project) => ({ ...project, current: project.name === currentName, mirror: mirrors.get(project.name) }));
+  ].map((project) => ({
+    ...project,
+    guides: guides?.counts.get(project.name),
+    current: project.name === currentName,
+    mirror: mirrors.get(project.name),
+  }));
   printResult(flags, io, 'projects', { projects }, projects.length === 0 ? '' : formatTable(projects, currentName));
   if (projects.length === 0) io.stderr('No project that you can read has shared anything yet.\n');
   if ((types ?? origins ?? days) !== undefined)
@@ -81,7 +84,7 @@ async function runProjects(flags: JsonFlag, { io }: CommandContext): Promise<voi
 
 const HELP = `
 Lists each project that has shared something you can read, most recently active
-first. Works in any folder after "ctx join".
+first. Works in any folder, once you have joined or started a hub.
 
 Example:
   $ ctx projects`;

@@ -20,13 +20,13 @@ import { getKindInfo } from '../../core/entry/entry-kind';
 import { getDisplayedBody } from '../../core/entry/entry-tokens';
 import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
 import { getStageLabel } from '../../core/entry/stage';
-import { listCredits } from '../../core/entry/stage-notes';
+import { isDocument, listCredits } from '../../core/entry/stage-notes';
 import { formatAuthor, toPlainTitle } from '../../core/entry/untrusted-text';
 import { type GuideView, listGuideDetails, type ProjectPages } from '../../core/guides/guide';
 import { toPlaceId } from '../../core/guides/guide-link';
 import { printPaged } from '../../core/machine/terminal/pager';
 import { parseRecordContent } from '../../core/text/record-content';
-import { type EntryView, getEntryNumber } from '../../core/view/entry-view';
+import { type EntryView, getEntryNumber, getShortName } from '../../core/view/entry-view';
 import { sanitizeLine } from '../common/output';
 import { indentLines, renderTerminalMarkdown, renderTerminalTitle } from '../common/terminal-markdown';
 import { getTerminalStyle, paint, type TerminalStyle, wrapParts } from '../common/terminal-style';
@@ -151,7 +151,8 @@ export async function showInTerminal(
   const number = getEntryNumber(entry) ?? newerVersion?.sequence;
   const footer = joinDetails([
     source !== 'hub' ? `${path.relative(io.cwd, file)}:${line}` : undefined,
-    `ID ${id}`,
+    // A record's ID is only a hash of its path.
+    isDocument(entry) ? getShortName(entry, catalog.project) : `ID ${id}`,
     number !== undefined && `Link: ctx show ${number} --link`,
   ]);
   const lines = [

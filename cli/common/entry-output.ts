@@ -1,7 +1,10 @@
 /** Formats lists of entries for the terminal. */
 
 import type { ProgramIo } from '../../core/base/program-io';
+import { shellCommand } from '../../core/base/shell-quote';
 import type { Catalog } from '../../core/client/catalog/catalog';
+import { listMirroredGuides } from '../../core/client/catalog/hub-guides';
+import { isProjectName } from '../../core/entry/entry';
 import { formatWarning, getWarnings, listLabels } from '../../core/entry/entry-warnings';
 import { isDocument } from '../../core/entry/stage-notes';
 import { toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
@@ -9,6 +12,7 @@ import { formatLocalDay } from '../../core/markdown/draft';
 import { getStaleNote } from '../../core/text/parse';
 import type { EntryQuery } from '../../core/view/entry-query';
 import type { EntryView } from '../../core/view/entry-view';
+import { pluralize, sanitizeLine } from './output';
 import { formatRow, getTerminalStyle, PIPED_STYLE, type RowPart } from './terminal-style';
 
 const TASK_CHECKBOXES = { open: '[ ] ', done: '[x] ', skipped: '[-] ' } as const;
@@ -73,11 +77,23 @@ export async function formatEntryRows(
   return formatEntryLines(entries, showsType, getTerminalStyle(io), ids);
 }
 
+async function describeProject({ reader, options }: Catalog, project: string): Promise<string> {
+  const { guides = [] } =
+    (isProjectName(project) ? await listMirroredGuides(reader, options.env, project) : undefined) ?? {};
+  const first = guides.find(({ path }) => /^(?:readme|index)\.\w+$/i.test(path)) ?? guides[0];
+  if (first === undefined) return 'Run "ctx projects" to see the project names.';
+  const command = shellCommand`ctx show ${`${project}/${first.path}`}`;
+  return `It has ${pluralize(guides.length, 'guide')}, which "ctx search" finds. To read one: ${sanitizeLine(command)}`;
+}
+
 /** Explains a result that the filters have left empty. */
-export function describeEmptyFilter({ kind, project, since, stage, author }: EntryQuery): string {
+export async function describeEmptyFilter(
+  catalog: Catalog,
+  { kind, project, since, stage, author }: EntryQuery,
+): Promise<string> {
   const projectText = project === undefined ? '' : ` from the project "${project}"`;
   const authorText = author === undefined ? '' : ` by "${toSingleLine(author)}"`;
   const sinceText = since === undefined ? '' : ` since ${formatLocalDay(since)}`;
-  const advice = project === undefined ? '' : ' Run "ctx projects" to see the project names.';
+  const advice = project === undefined ? '' : ` ${await describeProject(catalog, project)}`;
   return `There are no ${stage === undefined ? '' : `${stage} `}${kind === undefined ? 'entries' : `${kind}s`}${authorText}${projectText}${sinceText}.${advice}`;
 }

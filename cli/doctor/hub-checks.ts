@@ -23,7 +23,8 @@ import { openWithRenewal } from '../../core/client/transport/sign-in-renewal';
 import { isClockSkewed } from '../../core/entry/clock-skew';
 import { describeMirrorState } from '../../core/entry/mirror-notes';
 import { escapeLine } from '../../core/entry/untrusted-text';
-import { findLocalHub, defaultDataDir, localAddress } from '../../core/machine/local-hub/control-client';
+import { findLocalHub, localAddress } from '../../core/machine/local-hub/control-client';
+import { defaultDataDir } from '../../core/machine/local-hub/default-data-dir';
 import { LOCKOUT_ALERT, readLocalStatus } from '../../core/machine/local-hub/private-hub';
 import type { Cursor } from '../../core/protocol/log-line';
 import type { PublicAddress } from '../../core/protocol/public-address';
@@ -57,7 +58,7 @@ export async function checkConnection(
     const advice = `${LOST_KEY_ADVICE}. Register again: ctx connection register`;
     return warningResult(`not connected to a hub. ${LOST_KEY_REASON}`, advice);
   }
-  if (previousFolder === undefined) return skippedResult('not connected to a hub', 'Connect: ctx connection register');
+  if (previousFolder === undefined) return skippedResult('not connected to a hub', 'Connect: ctx init --share');
   const moveNote = `since it was moved or copied from ${sanitizeLine(previousFolder.realRoot)}`;
   return skippedResult(`not connected to a hub ${moveNote}`, 'Restore the connection: ctx connection move');
 }

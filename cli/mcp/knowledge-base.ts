@@ -52,11 +52,11 @@ export class KnowledgeBase {
    * Returns the project to write to.
    * @param directory the project's folder, needed if this process was started outside a project
    */
-  requireWritableProject(directory = this.options.cwd): ProjectPaths {
-    return requireProject(directory, userHome(this.options.env));
+  requireWritableProject(directory = this.options.cwd, needsHub = false): ProjectPaths {
+    return requireProject(directory, userHome(this.options.env), needsHub);
   }
 
-  /** Unlike {@link requireWritableProject}, this also works for a user who has only joined a hub. */
+  /** Unlike {@link requireWritableProject}, this also works for a user who has only joined or started a hub. */
   async open(directory = this.options.cwd): Promise<SyncedCatalog> {
     return this.openProject(await requireReadableProject(directory, this.options.env, this.warnOnce), directory);
   }

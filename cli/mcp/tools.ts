@@ -174,7 +174,7 @@ async function runAddTool(
   for (const id of args.replaces) replaces.push(requireMatch(await checkout.findReference(id)));
   const entry = { type, title, body, section, questions, about, fields, replaces };
   const { folder, hint = [] } = await choosePlace(checkout, entry, args);
-  if (folder === undefined) knowledgeBase.requireWritableProject(args.folder);
+  if (folder === undefined) knowledgeBase.requireWritableProject(args.folder, args.share);
   const result = await (folder === undefined
     ? checkout.change({ kind: 'add', entry })
     : checkout.change({

@@ -139,13 +139,19 @@ export const findUntitledReferences = (content: string): readonly EntryReference
     .flatMap((text) => parseReferences(text, BARE_REFERENCE))
     .slice(0, MAX_RESOLVED_REFERENCES);
 
+export interface ReferenceTitle {
+  readonly title: string;
+  /** What people call a record, such as `shop/ADR-57`. It takes the place of the ID, which is only a hash. */
+  readonly name?: string | undefined;
+}
+
 /**
  * Adds titles to the references, for display only.
  * @param findTitle returns `undefined` for an entry that the reader may not see
  */
 export function insertReferenceTitles(
   content: string,
-  findTitle: (reference: EntryReference) => string | undefined,
+  findTitle: (reference: EntryReference) => ReferenceTitle | undefined,
 ): string {
   const titlesByReference = new Map(
     findUntitledReferences(content).map((reference) => [formatReference(reference), findTitle(reference)]),
@@ -153,8 +159,9 @@ export function insertReferenceTitles(
   if (titlesByReference.size === 0) return content;
   const addTitles = (text: string): string =>
     text.replaceAll(BARE_REFERENCE, (reference) => {
-      const title = titlesByReference.get(reference);
-      return title === undefined ? reference : `${toSingleLine(title)} ${reference}`;
+      const { title, name } = titlesByReference.get(reference) ?? {};
+      if (title === undefined) return reference;
+      return `${toSingleLine(title)} ${name === undefined ? reference : `(${name})`}`;
     });
   const values = new RegExp(
     String.raw`(?<=^[ \t]*${buildLabelPattern('Replaces')} |${getStatusPrefix(content)}).+`,

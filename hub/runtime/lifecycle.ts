@@ -115,6 +115,7 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
 
   const nonce = randomBytes(16).toString('hex');
   const controlToken = mintToken('ctl');
+  const readerToken = mintToken('mac');
   const stopController = new AbortController();
   const stop = (): void => stopController.abort();
   const saveEndpoint = (endpoint: Pick<HubFile, 'address' | 'port' | 'waiting' | 'only_here'>): Promise<void> =>
@@ -126,6 +127,7 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
       started_at: new Date().toISOString(),
       process_start: processStartTime(process.pid),
       control_token: controlToken.text(),
+      reader_token: readerToken.text(),
       trust: key.trust,
     });
   const sharedDeps = { config, nonce, controlToken, audit, log, crash, stop };
@@ -151,7 +153,15 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
     audit: accessRecorder.audit,
     openedEngine: { ...openedEngine, engine: accessRecorder.engine },
   };
-  const deps: RunningHubDeps = { ...sharedDeps, ...recordingDeps, version, alerts, key, adminToken: storedAdminToken };
+  const deps: RunningHubDeps = {
+    ...sharedDeps,
+    ...recordingDeps,
+    version,
+    alerts,
+    key,
+    adminToken: storedAdminToken,
+    readerToken,
+  };
   return { deps, reserve, adminToken, stopSignal: stopController.signal, saveEndpoint };
 }
 

@@ -81,6 +81,7 @@ export interface RunningHubDeps {
   readonly key: HubKey;
   readonly adminToken: StoredToken;
   readonly controlToken: StoredToken;
+  readonly readerToken: StoredToken;
   readonly audit: AuditLog;
   readonly log: Logger;
   readonly stop: () => void;
@@ -155,6 +156,7 @@ export class RunningHub {
       () => this.adminToken,
       deps.controlToken,
       () => deriveNodeToken(this.getSigningKey()),
+      deps.readerToken,
     );
     this.feed = new Feed(engine, hiddenEntries);
     const sessions = (this.sessions = new SessionTable(log, () => this.feed.sendCursors()));
@@ -491,7 +493,8 @@ export class RunningHub {
         batch_entries: MAX_BATCH_ENTRIES,
         heartbeat_ms: HEARTBEAT_INTERVAL_MS,
       },
-      cluster: engine.addresses(),
+      // No other node knows this one's reader token.
+      cluster: identity.credential === 'host' ? [] : engine.addresses(),
       web_address: this.getWebAddress(),
       ...(isLeaderless === true && { leaderless: true }),
       ...(gaps.length > 0 && { gaps }),

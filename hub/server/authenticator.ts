@@ -50,7 +50,8 @@ export interface ClientIdentity extends Owner {
 
 export interface MachineIdentity extends Owner {
   readonly kind: 'machine';
-  readonly credential: 'machine' | 'agent' | 'page';
+  /** `host` is whoever can read hub.json. No user or machine is stored for it. */
+  readonly credential: 'machine' | 'agent' | 'page' | 'host';
   /** Set for a browser that signed in without ctx. It only reads, whatever its user's role. */
   readonly isBrowser?: true;
   readonly person: string;
@@ -97,6 +98,15 @@ export const LOCAL_OPERATOR: ControlIdentity = {
   role: 'operator',
 };
 
+/** No user can have this name, so no user's role or read limits apply. */
+const HOST_READER = {
+  kind: 'machine',
+  credential: 'host',
+  person: 'operator',
+  client: 'operator',
+  role: 'reader',
+} as const;
+
 /**
  * Returns the name to record in the audit log. This is the user's name or, for an unnamed operator, the type of
  * credential.
@@ -130,6 +140,7 @@ export class Authenticator {
     private readonly getAdminToken: () => StoredToken | undefined,
     private readonly controlToken: StoredToken,
     private readonly getNodeToken?: () => StoredToken,
+    private readonly readerToken?: StoredToken,
   ) {}
 
   /**
@@ -229,6 +240,7 @@ export class Authenticator {
         };
       }
       case 'mac': {
+        if (id === this.readerToken?.id) return { ...HOST_READER, id, digest: this.readerToken.digest };
         const machine = this.clients.machine(id);
         if (machine === undefined) return this.findJobIdentity(kind, id);
         const { name: person, role } = machine.person;

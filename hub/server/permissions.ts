@@ -10,26 +10,24 @@ import type { Credential, Identity, SessionIdentity } from './authenticator';
 type HttpAction = 'page_entries' | 'page_hub' | 'mcp' | 'similar' | 'guides' | 'figures';
 type Action = RequestKind | HttpAction;
 
+const READERS = { client: 'reader', machine: 'reader', agent: 'reader', host: 'reader' } as const;
+
 const ACCESS_RULES: Readonly<Record<Action, AccessRule>> = {
   ...ADMIN_REQUESTS,
   publish: { permissions: { client: 'writer', repository: 'writer' } },
   // Operators get live updates in the web UI, even though the admin token by itself doesn't allow reading entries.
-  listen: {
-    permissions: { client: 'reader', machine: 'reader', agent: 'reader', page: 'reader', repository: 'reader' },
-  },
-  sync: { permissions: { client: 'reader', machine: 'reader', agent: 'reader', repository: 'reader' } },
-  status: {
-    permissions: { client: 'reader', machine: 'reader', agent: 'reader', admin: 'reader', repository: 'reader' },
-  },
-  page_code: { permissions: { client: 'reader', machine: 'reader' }, cost: 50 },
+  listen: { permissions: { ...READERS, page: 'reader', repository: 'reader' } },
+  sync: { permissions: { ...READERS, repository: 'reader' } },
+  status: { permissions: { ...READERS, admin: 'reader', repository: 'reader' } },
+  page_code: { permissions: { client: 'reader', machine: 'reader', host: 'reader' }, cost: 50 },
   register: { permissions: { machine: 'reader', admin: 'reader' }, cost: 100 },
   page_entries: { permissions: { page: 'reader' } },
   page_hub: { permissions: { page: 'operator' } },
   // The web UI cookie isn't accepted, because other programs can make a browser send it.
   mcp: { permissions: { client: 'reader', machine: 'reader', agent: 'reader' } },
-  similar: { permissions: { client: 'reader', machine: 'reader', agent: 'reader' } },
-  guides: { permissions: { client: 'reader', machine: 'reader', agent: 'reader' } },
-  figures: { permissions: { client: 'reader', machine: 'reader', agent: 'reader', admin: 'reader', page: 'reader' } },
+  similar: { permissions: READERS },
+  guides: { permissions: READERS },
+  figures: { permissions: { ...READERS, admin: 'reader', page: 'reader' } },
 };
 
 const CREDENTIAL_DESCRIPTIONS: Readonly<Record<Credential, string>> = {
@@ -39,6 +37,7 @@ const CREDENTIAL_DESCRIPTIONS: Readonly<Record<Credential, string>> = {
   admin: 'the admin token',
   page: 'a web UI session',
   repository: 'a repository token (ctx hub invite --repository)',
+  host: 'the reader token in hub.json',
   agent: 'an agent token (ctx hub invite --agent)',
 };
 

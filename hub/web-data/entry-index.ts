@@ -446,7 +446,11 @@ export class EntryIndex {
       const entries = matchesById.flatMap((versions, index) =>
         versions.map((version) => {
           const entry = toAgentEntry(view, this.projectIndex.markForgotten(view, toShownEntry(view, version)));
-          return { ...entry, content: addReferenceTitles(sql, entry, reader), heading: references[index]?.heading };
+          return {
+            ...entry,
+            content: addReferenceTitles(sql, entry, reader, true),
+            heading: references[index]?.heading,
+          };
         }),
       );
       const otherLookups = lookups.filter((_, index) => matchesById[index]?.length === 0);

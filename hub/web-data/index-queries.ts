@@ -369,15 +369,22 @@ export function selectReferencedEntry(
   return referencedEntry && (selectNewestVersion(sql, referencedEntry, reader) ?? referencedEntry);
 }
 
-/** Returns the content for display, adding the title of each referenced entry that is visible to the reader. */
+/**
+ * Returns the content for display, adding the title of each referenced entry that is visible to the reader.
+ * @param namesRecords whether a record's name replaces its ID, which JSON keeps
+ */
 export const addReferenceTitles = (
   sql: Sqlite,
   entry: Pick<StoredEntry, 'origin' | 'content'>,
   reader: ReadFilter,
+  namesRecords = false,
 ): string =>
   insertReferenceTitles(entry.content, ({ origin = entry.origin, id }) => {
     const referencedEntry = selectReferencedEntry(sql, { origin, id }, reader);
-    return referencedEntry && getTitle(referencedEntry.content);
+    if (referencedEntry === undefined) return undefined;
+    const { content } = referencedEntry;
+    const label = namesRecords ? parseRecordContent(content)?.label : undefined;
+    return { title: getTitle(content), name: label && `${origin}/${label}` };
   });
 
 /** Describes the older entry that the given entry replaces. Returns undefined if both have the same title. */

@@ -26,7 +26,8 @@ import { findMainProject } from '../../../core/client/state/worktree-link';
 import { isClientName } from '../../../core/entry/entry';
 import type { Env } from '../../../core/machine/files/platform';
 import { readSmallFile } from '../../../core/machine/files/regular-file';
-import { findLocalHub, localAddress, defaultDataDir } from '../../../core/machine/local-hub/control-client';
+import { findLocalHub, localAddress } from '../../../core/machine/local-hub/control-client';
+import { defaultDataDir } from '../../../core/machine/local-hub/default-data-dir';
 import { promptSecret } from '../../../core/machine/terminal/process-io';
 import { isLoopbackHost, parseHubAddress } from '../../../core/protocol/hub-address';
 import { requireToken } from '../../../core/protocol/token';
@@ -144,7 +145,7 @@ async function runRegister(
 ) {
   const { io } = context;
   const { env, signal } = io;
-  const paths = requireCurrentProject(context);
+  const paths = requireCurrentProject(context, true);
   if (stdinArgument !== undefined && stdinArgument !== '-') {
     const advice = 'Use --token-file, "-" or CTX_ADMIN_TOKEN.';
     throw new HubError('usage', `Don't pass the token as an argument, because other users could see it. ${advice}`);

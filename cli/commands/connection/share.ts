@@ -101,7 +101,7 @@ export async function runShare(
   const { io } = commandContext;
   checkFlags(type, flags);
   const { id, from: sourceFile, changed, rules, merged } = flags;
-  const checkout = await openCurrentCheckout({ io });
+  const checkout = await openCurrentCheckout({ io }, true);
   const context = { checkout, folder: ensureHubFolder(checkout.paths, io.env), flags, io };
   if ((type ?? id ?? sourceFile ?? changed ?? rules ?? merged ?? flags.type) === undefined) return shareQueued(context);
   await requireConnection(checkout.paths, io.env);

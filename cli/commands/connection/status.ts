@@ -53,6 +53,7 @@ import {
   leftOutSectionsToJson,
   statesToJson,
 } from './change-report';
+import { describeClone } from './clone-status';
 import { warnAboutNestedProjects } from './nested-projects';
 import { showRecordStatus } from './record-status';
 import { collectNews, formatNews, newsToJson } from './status-news';
@@ -244,19 +245,22 @@ const formatMirrorLines = (mirror: MirrorInfo, heldCount: number): string[] => [
 /**
  * Formats a summary in the style of `git status`: the client, the connection state and the entries that need attention.
  */
-function formatSummary({
-  heldCount,
-  mirror,
-  drafts,
-  connection,
-  states,
-  staleImports,
-  pendingEntries,
-  rejections,
-  hub,
-  isSyncIncomplete,
-  news,
-}: ProjectStatus): string[] {
+function formatSummary(
+  {
+    heldCount,
+    mirror,
+    drafts,
+    connection,
+    states,
+    staleImports,
+    pendingEntries,
+    rejections,
+    hub,
+    isSyncIncomplete,
+    news,
+  }: ProjectStatus,
+  cloneLines: readonly string[] | undefined,
+): string[] {
   const { project, client, hub_addr } = connection;
   const isOffline = hub instanceof HubError;
   const unsettledItems = states.items.filter(
@@ -287,9 +291,11 @@ function formatSummary({
       ? ['The hub was restored. Run "ctx sync".']
       : [];
   const pendingRows = pendingEntries.map(({ type, id, content }) => ({ type, id, title: getTitle(content) }));
+  const readerLabel = cloneLines === undefined ? 'Outside a project, reading the hub' : 'Reading the hub';
   return [
-    `${project || 'Outside a project, reading the hub'} at ${isOffline ? hub_addr : hub.address}, as ${client}: ${connectionLabel}`,
+    `${project || readerLabel} at ${isOffline ? hub_addr : hub.address}, as ${client}: ${connectionLabel}`,
     ...explanationLines,
+    ...(cloneLines ?? []),
     ...(mirror === undefined ? [] : formatMirrorLines(mirror, heldCount)),
     ...(isLeaderless ? [LEADERLESS_WARNING] : []),
     ...formatStaleImports(staleImports),
@@ -307,18 +313,22 @@ async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?
   if (isBrief === true && (await showRecordStatus(json === true, context.io))) return;
   const paths = await requireHubProject(context.io.cwd, context.io.env);
   const staleImports = await findStaleSources(paths, context.io.signal);
+  const cloneLines = isBrief === true && json !== true ? await describeClone(paths, context.io) : undefined;
   const status = await collectStatus(context, isBrief === true, staleImports).catch((error: unknown) => {
+    for (const line of cloneLines ?? []) printLines([line]);
     // Imports don't need a hub, so report them even if the project isn't connected.
     if (json !== true && staleImports.length > 0) printLines(formatStaleImports(staleImports).slice(1));
     throw error;
   });
   const displayState = { ...status, states: await omitStaleImports(paths, status.states, staleImports) };
   if (json === true) context.io.stdout(formatJsonOutput('connection_status', statusToJson(status)));
-  else if (isBrief === true) printLines(formatSummary(displayState));
+  else if (isBrief === true) printLines(formatSummary(displayState, cloneLines));
   else printLines(formatDetails(displayState));
   const branchProblem =
     status.drafts.length > 0 && status.mirror === undefined ? await findBranchProblem(paths.root) : undefined;
   if (branchProblem !== undefined) createNoticePrinter(context.io)(formatBranchProblem(branchProblem));
+  // A repository that was never connected doesn't depend on the hub that its user happens to run.
+  if (status.connection.own_hub === true && cloneLines !== undefined) return;
   context.exit.code = status.hub instanceof HubError ? status.hub.codeInfo.exit : 0;
 }
 

@@ -60,7 +60,7 @@ async function changeSubscription(
   context: CommandContext,
 ) {
   const { io } = context;
-  const paths = requireCurrentProject(context);
+  const paths = requireCurrentProject(context, true);
   const connection = await requireConnection(paths, io.env);
   const filters = parseSubscriptionFlags(flags);
   if (typeArgs.length === 0 && Object.keys(filters).length === 0) {

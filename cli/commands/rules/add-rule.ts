@@ -169,7 +169,7 @@ export async function addRule(
   context: CommandContext,
 ): Promise<void> {
   const { io } = context;
-  const paths = requireCurrentProject(context);
+  const paths = requireCurrentProject(context, options.share);
   const { root } = paths;
   validateArguments(name, title, options);
   const { rule, text, warnings } = buildRuleFile(name, toDefinition(title, options));

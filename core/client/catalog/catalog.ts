@@ -12,6 +12,7 @@ import { HubError, onHubError } from '../../base/errors';
 import { type StoredEntry, entryKey } from '../../entry/entry';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry-types';
 import { isWrittenBy, type ArrivedEntry } from '../../entry/read-mark';
+import { isDocument } from '../../entry/stage-notes';
 import { type GuideView, parseGuideReference } from '../../guides/guide';
 import { isPage } from '../../guides/page-names';
 import type { VersionName, Lifecycle } from '../../lifecycle/lifecycle';
@@ -36,7 +37,13 @@ import type { Query } from '../../search/query';
 import type { Hit } from '../../search/rank';
 import { describeUnknownProject } from '../../search/unknown-project';
 import type { EntryQuery, MixedQuery } from '../../view/entry-query';
-import type { FlaggedView, EntryView, FileEntry, ReceivedView } from '../../view/entry-view';
+import {
+  type FlaggedView,
+  type EntryView,
+  type FileEntry,
+  getShortName,
+  type ReceivedView,
+} from '../../view/entry-view';
 import { createProjectCache } from '../cache/project-cache';
 import type { ProgressListener } from '../guides/indexed-guide';
 import { toFileEntry } from '../local-index/indexed-entry';
@@ -61,7 +68,7 @@ import {
   loadSharedEntries,
 } from './feed';
 import { markForgotten } from './forgotten-proposals';
-import { readHubGuide } from './hub-guides';
+import { listMirroredGuides, readHubGuide } from './hub-guides';
 import { type Listing, sortInFileOrder, listEntries } from './list-entries';
 import { loadByReferences, toEntrySource } from './lookup-source';
 import { type ProjectContents, loadProjectContents, type Category } from './project-contents';
@@ -220,10 +227,13 @@ export class Catalog {
     for (const entry of entries) {
       const { content, origin = this.project } = entry;
       const findEntry = await this.loadReferenced(findUntitledReferences(content), origin);
-      titledEntries.push({
-        ...entry,
-        content: insertReferenceTitles(content, (reference) => findEntry(reference)?.title),
+      const titledContent = insertReferenceTitles(content, (reference) => {
+        const target = findEntry(reference);
+        return (
+          target && { title: target.title, name: isDocument(target) ? getShortName(target, this.project) : undefined }
+        );
       });
+      titledEntries.push({ ...entry, content: titledContent });
     }
     return titledEntries;
   }
@@ -468,10 +478,13 @@ export interface CacheSummary {
   readonly lastSequence: number;
 }
 
-/** Returns a warning if a filter names neither this project nor one whose entries it has received. */
+/** Returns a warning if a filter names neither this project nor one that has entries or guides. */
 export async function checkProjectName(catalog: Catalog, name: string): Promise<string | undefined> {
   const summary = await catalog.readSummary().catch(onHubError(() => undefined));
-  return describeUnknownProject(name, [catalog.project, ...(summary?.counts.keys() ?? [])]);
+  const names = [catalog.project, ...(summary?.counts.keys() ?? [])];
+  if (names.includes(name)) return undefined;
+  const guides = await listMirroredGuides(catalog.reader, catalog.options.env);
+  return describeUnknownProject(name, [...names, ...(guides?.counts.keys() ?? [])]);
 }
 
 /** A long-running process calls this while it is idle, so that its first query is quick. */

@@ -5,6 +5,7 @@ import { isProjectName } from '../../entry/entry';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { type GuideView, type ProjectPages, toGuideView } from '../../guides/guide';
 import { hashGuidePath } from '../../machine/files/guide-path-hash';
+import type { Env } from '../../machine/files/platform';
 import {
   GUIDE_LIST_PATH,
   GUIDE_READ_PATH,
@@ -28,10 +29,11 @@ import { isSemanticQuery, type Meaning } from '../../search/meaning';
 import type { Query } from '../../search/query';
 import { toSubscribedFilter } from '../../search/search-filter';
 import type { MixedQuery } from '../../view/entry-query';
+import type { ProjectPaths } from '../project/project-directory';
 import { CONSENT_COMMANDS } from '../state/query-consent';
 import type { CheckoutGuides } from './checkout-guides';
 import type { GuideRequest, GuideResponses } from './guide-requests';
-import type { QueryAccess } from './query-access';
+import { type QueryAccess, readQueryAccess } from './query-access';
 
 /** How long to wait for the hub when there is something else to show. */
 export const SIDE_WAIT_MS = 1_000;
@@ -228,7 +230,7 @@ export async function readHubGuide(
 
 const LIST_FAILURE = "The hub can't be reached, or runs a version of ctx that doesn't list guides.";
 
-export interface HubGuideList extends ProjectPages {
+interface HubGuideList extends ProjectPages {
   /** By project. */
   readonly counts: ReadonlyMap<string, number>;
   /** Set if the list may be incomplete. */
@@ -249,4 +251,19 @@ export async function listHubGuides(
   const { guides = [], files_url: filesUrl } = responses.find((response) => response.guides.length > 0) ?? {};
   const counts = responses.flatMap((response) => response.counts).map((row) => [row.project, row.count] as const);
   return { guides, filesUrl, counts: new Map(counts), notice: responses.length === 0 ? LIST_FAILURE : notice };
+}
+
+/**
+ * Like {@link listHubGuides}, but without asking for consent, because the request has no query.
+ * @returns undefined if the hub offers no guides
+ */
+export async function listMirroredGuides(
+  reader: ProjectPaths,
+  env: Env,
+  project?: string,
+): Promise<HubGuideList | undefined> {
+  const access = await readQueryAccess(reader, env, 'guide-search');
+  if (access === undefined || access.state === 'not_offered') return undefined;
+  const { hub_addr, peers = [] } = access.connection;
+  return listHubGuides({ ...access, addresses: [hub_addr, ...peers] }, project, SIDE_WAIT_MS);
 }

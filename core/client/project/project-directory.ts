@@ -47,12 +47,13 @@ export function findProject(cwd: string, home: string): ProjectPaths | undefined
   return undefined;
 }
 
-export function requireProject(cwd: string, home: string): ProjectPaths {
+/** @param needsHub whether the user wants to share, which takes a connection too */
+export function requireProject(cwd: string, home: string, needsHub = false): ProjectPaths {
   const project = findProject(cwd, home);
   if (project !== undefined) return project;
   throw new HubError(
     'config',
-    `No ${CONTEXT_DIR} folder in ${cwd} or its parents. Run "ctx init" in the project first.`,
+    `No ${CONTEXT_DIR} folder in ${cwd} or its parents. Run "ctx init${needsHub ? ' --share' : ''}" in the project first.`,
   );
 }
 

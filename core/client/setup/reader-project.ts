@@ -1,11 +1,14 @@
-/** Lets a user who has joined a hub read its entries from any folder, through a read-only project in `~/.ctx`. */
+/** Lets a user who has joined or started a hub read its entries from any folder, through a read-only project in `~/.ctx`. */
 
 import fs from 'node:fs';
-import { HubError } from '../../base/errors';
+import { HubError, onHubError } from '../../base/errors';
+import { lazy } from '../../base/lazy';
 import { ctxHome, type Env, PRIVATE_DIR_MODE, userHome } from '../../machine/files/platform';
+import { defaultDataDir } from '../../machine/local-hub/default-data-dir';
 import { findProject, projectPaths, type ProjectPaths } from '../project/project-directory';
 import { findReadableProject, findRepository } from '../records/find-project';
 import {
+  type Connection,
   createNotConnectedError,
   readConnection,
   usesRepositoryToken,
@@ -17,17 +20,27 @@ const getReadOnlyRoot = (env: Env): string => ctxHome(env, 'anywhere');
 
 export const isReadOnlyProject = ({ root }: ProjectPaths, env: Env): boolean => root === getReadOnlyRoot(env);
 
-export async function ensureReadOnlyProject(env: Env): Promise<ProjectPaths | undefined> {
-  // Ignore errors here, because commands that need the list of joined hubs report any problems with that file.
+async function findReaderConnection(env: Env, readSaved: () => Promise<Connection | undefined>) {
+  // Ignore errors here, because commands that need these files report any problems with them.
   const hub = (await readJoinedHubs(env).catch(() => [])).at(-1);
-  if (hub === undefined) return undefined;
+  if (hub === undefined) {
+    if (!fs.existsSync(defaultDataDir(env))) return undefined;
+    const { findOwnHubConnection } = await import('./own-hub');
+    return findOwnHubConnection(env, await readSaved()).catch(onHubError(() => undefined));
+  }
   const { addresses, token, client, hub_id, trust } = hub;
   const [hub_addr = '', ...peers] = addresses;
+  return { hub_addr, peers, token, project: '', client, hub_id, trust };
+}
+
+export async function ensureReadOnlyProject(env: Env): Promise<ProjectPaths | undefined> {
   const paths = projectPaths(getReadOnlyRoot(env));
-  const savedConnection = await readConnection(paths, env).catch(() => undefined);
-  if (savedConnection?.token !== token) {
+  const readSaved = lazy(() => readConnection(paths, env).catch(() => undefined));
+  const connection = await findReaderConnection(env, readSaved);
+  if (connection === undefined) return undefined;
+  if ((await readSaved())?.token !== connection.token) {
     fs.mkdirSync(paths.contextDir, { recursive: true, mode: PRIVATE_DIR_MODE });
-    await writeConnection(paths, env, { hub_addr, peers, token, project: '', client, hub_id, trust });
+    await writeConnection(paths, env, connection);
   }
   return paths;
 }
@@ -68,7 +81,9 @@ export async function requireHubProject(cwd: string, env: Env): Promise<ProjectP
   if ((await findReadableProject(cwd, env)) !== undefined) throw new HubError('config', NO_HUB_MESSAGE);
   const advice =
     'Run "ctx init" in your project, or join a hub to read its entries from any folder: ctx join <invitation>';
-  throw new HubError('config', `No .context folder in ${cwd} or its parents. ${advice}`);
+  const hasStoppedHub = await (await import('./own-hub')).isOwnHubStopped(env);
+  const startAdvice = 'To read the hub on this machine from any folder, start it: ctx hub start --daemon';
+  throw new HubError('config', `No .context folder in ${cwd} or its parents. ${hasStoppedHub ? startAdvice : advice}`);
 }
 
 /** Like {@link requireHubProject}, but for commands that read entries, which a repository's decision records are too. */

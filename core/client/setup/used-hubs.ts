@@ -44,6 +44,7 @@ export async function listUsedHubs(env: Env): Promise<readonly UsedHub[]> {
   for (const join of await readJoinedHubs(env)) add(join.hub_id, join, { joins: [join], projects: [] });
   for (const project of await listConnectedProjects(env)) {
     const { connection } = project;
+    if (connection.own_hub === true) continue;
     const route = { trust: connection.trust, addresses: listAddresses(connection), token: connection.token };
     add(connection.hub_id, route, { joins: [], projects: [project] });
   }

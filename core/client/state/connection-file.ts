@@ -61,6 +61,8 @@ export interface Connection extends Subscription {
   readonly drafts?: true | undefined;
   /** Set if the hub last reported that the project is mirrored, so that everything shared from here is a draft. */
   readonly mirrored?: true | undefined;
+  /** Set if the token is the `reader_token` of the hub on this machine, which no other process accepts. */
+  readonly own_hub?: true | undefined;
   /** Set if a linked worktree uses its main checkout's connection: the two projects' paths. Never stored. */
   readonly borrowed?: { readonly by: string; readonly from: string } | undefined;
 }
@@ -233,7 +235,7 @@ export async function createNotConnectedError(paths: ProjectPaths, env: Env): Pr
         'config',
         `${problem}. CTX_HOME is a relative path, so the key may be in another folder. ${ABSOLUTE_HOME_ADVICE}`,
       );
-    const canInit = wasNeverConnected && !isKeyLost && (await readJoinedHubs(env).catch(() => [])).length > 0;
+    const canInit = wasNeverConnected && !isKeyLost;
     return new HubError(
       'config',
       `${problem}. ${advice}: ${canInit || !fs.existsSync(paths.contextDir) ? 'ctx init --share' : 'ctx connection register'}.`,

@@ -9,7 +9,8 @@ import { deriveInstanceId, readHubFile } from '../../machine/local-hub/hub-file'
 import { splitTrust, withTrust } from '../../protocol/token';
 import { isMoveOf, readHubMoves, saveHubMove } from './hub-moves';
 
-function readDataFile(dataDir: string, name: string): string {
+/** @returns an empty string if the file is missing, or belongs to another user */
+export function readDataFile(dataDir: string, name: string): string {
   const file = path.join(dataDir, name);
   try {
     return readChecked(file).bytes.toString('utf8').trim();

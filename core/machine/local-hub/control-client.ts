@@ -17,13 +17,10 @@ import type { Trust } from '../../protocol/token';
 import { raceAbort, withTimeout } from '../deadline';
 import { getErrno } from '../files/file-errors';
 import { findOriginalLockPath } from '../files/file-lock';
-import { ctxHome, type Env, isProcessAlive, processStartTime } from '../files/platform';
+import { isProcessAlive, processStartTime } from '../files/platform';
 import { exchangeHttp, type HttpResponse } from '../http-exchange';
 import { openTls } from '../tls-pinning';
 import { type HubFile, hubLockPath, deriveInstanceId, readHubFile } from './hub-file';
-
-/** Returns the default data directory for this user's hub. */
-export const defaultDataDir = (env: Env): string => env['CTX_HUB_DATA_DIR'] ?? ctxHome(env, 'hub-data');
 
 export type LocalHub =
   | { readonly kind: 'running'; readonly file: HubFile; readonly degraded: boolean }

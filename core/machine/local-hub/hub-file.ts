@@ -20,6 +20,8 @@ const hubFileSchema = z.object({
   address: z.string(),
   port: z.int().min(1).max(65_535),
   control_token: z.string(),
+  /** Only reads, and only until the hub stops. Versions before 0.11.0 don't write this field. */
+  reader_token: z.string().optional(),
   version: z.string(),
   trust: z.string().refine(isTrust),
   /** A human-readable reason why the node can't serve requests yet. */

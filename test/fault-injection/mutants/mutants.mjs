@@ -27,6 +27,12 @@ export const mutants = [
   ...mirrorPassMutants,
   ...teamMutants,
   {
+    name: "host: the reader token has a joined machine's permissions",
+    tests: ['test/integration/cli/setup/first-hour.test.ts'],
+    grep: 'nothing else',
+    edits: [['Authenticator.findIdentity', '...HOST_READER,', "...HOST_READER, credential: 'machine',"]],
+  },
+  {
     name: "records: a document isn't quoted",
     tests: ['test/unit/core/records/content.test.ts'],
     edits: [['formatRecordContent', '...quotedLines', 'record.document']],

@@ -66,6 +66,17 @@ describe('the clones of a mirrored project', () => {
     assert.match(await ada.print('status'), /: up to date\nThis project is mirrored from main at \w{7}\.\n(?!\nYour)/);
   });
 
+  it('says that it is mirrored before it is connected, with or without .context', async () => {
+    const { repository } = await mirror('plain');
+    const clone = repository.clone(bobHome, { name: 'renamed' });
+    const line = /^This repository is the project plain, mirrored from main at \w{7}\.$/m;
+    assert.match((await clone.run('status')).stdout, line);
+    fs.rmSync(path.join(clone.cwd, '.context'), { recursive: true });
+    const status = await clone.print('status');
+    assert.match(status, line);
+    assert.match(status, /^Reading the hub at /);
+  });
+
   it('accepts a proposal in its file, and shares that as a draft', async () => {
     const { repository, ada } = await mirror('proposals');
     replaceText(ada, DECISIONS, '**Status**: Accepted\n', '**Status**: Proposed\n');

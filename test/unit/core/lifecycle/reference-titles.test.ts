@@ -95,7 +95,7 @@ describe('titles in references', () => {
   it('give way to the current title, if an earlier version has shared them', () => {
     const content = 'T\n\n**Status**: Superseded by (a) "Old" on 2026-03-20\n\n**Replaces**: (b) "Old"; (c) "Old"';
     assert.equal(
-      insertReferenceTitles(content, ({ id }) => (id === 'c' ? undefined : 'New')),
+      insertReferenceTitles(content, ({ id }) => (id === 'c' ? undefined : { title: 'New' })),
       'T\n\n**Status**: Superseded by New (a) on 2026-03-20\n\n**Replaces**: New (b); (c)',
     );
     const entry = { title: 'New' };

@@ -57,7 +57,7 @@ describe("a record's content", () => {
       const entry = receive(isRetired ? setStatusField(published, REMOVED_STATUS) : published);
       assert.equal(entry.stage, isRetired ? 'obsolete' : 'current');
       assert.equal((toEntryJson(entry) as { document: string }).document, document);
-      const content = removeQuestions(insertReferenceTitles(entry.content, () => 'A title'));
+      const content = removeQuestions(insertReferenceTitles(entry.content, () => ({ title: 'A title' })));
       assert.ok(renderSharedEntry({ ...entry, content, timestamp: NOW }).includes(escapeInvisible(document.trimEnd())));
       assert.ok(getDisplayedBody(content, entry.title).endsWith(document));
       assert.equal(parseEntryFields(content).fields[0]?.text, document);

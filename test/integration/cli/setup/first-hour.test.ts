@@ -1,0 +1,128 @@
+/** Whoever starts a hub can use it at once, without joining it or connecting a project. */
+
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { openSession } from '../../../../core/client/transport/hub-session';
+import { readHubFile } from '../../../../core/machine/local-hub/hub-file';
+import { findAdvice, followAdvice } from '../../../support/advice';
+import { startAgent } from '../../../support/agent-client';
+import { commit, git } from '../../../support/git';
+import { type HubProcess, startHub } from '../../../support/hub-process';
+import { invited } from '../../../support/people';
+import { freePort } from '../../../support/ports';
+import { removeTempDirs, tempDir, until, userEnv } from '../../../support/processes';
+import { createRepository, formatAdr } from '../../../support/record-repository';
+import { story } from '../../../support/story';
+import { type Folder, joinTeam, openFolder } from '../../../support/team';
+
+story("a hub's host", () => {
+  let hub: HubProcess;
+  let home: Folder;
+  let shop: Folder;
+  let start: () => Promise<HubProcess>;
+
+  before(async () => {
+    const folder = tempDir();
+    home = openFolder(folder, userEnv(folder, { CTX_WAIT_SECONDS: '30' }));
+    const args = ['--port', String(await freePort())];
+    start = () => startHub({ dataDir: path.join(folder, '.ctx', 'hub-data'), args });
+    fs.mkdirSync(path.join(folder, '.ctx'), { mode: 0o700 });
+    hub = await start();
+    shop = createRepository(
+      {
+        'docs/adr/0001-cron.md': formatAdr('Use cron'),
+        'docs/adr/0002-queue.md': formatAdr('Use a queue', 'Accepted. Supersedes ADR-1.'),
+      },
+      home.env,
+    );
+    const handbook = createRepository({
+      'README.md': '# Welcome\n\nAsk us.',
+      'docs/keys.md': '# Keys\n\nRotate them.',
+    });
+    await home.print('hub', 'mirror', shop.cwd, '--yes');
+    await home.print('hub', 'mirror', handbook.cwd, '--project', 'handbook', '--guides', '--yes');
+  });
+  after(async () => {
+    await hub.stop();
+    removeTempDirs();
+  });
+
+  it('reads from any folder, and leaves no user, client or file behind', async () => {
+    const listMembers = () => Promise.all([home.print('hub', 'people'), home.print('hub', 'client', 'list')]);
+    const members = await listMembers();
+    assert.match(await home.print('search', 'queue'), /shop\/ADR-2/);
+    await until('the guides are indexed', async () => /Keys/.test(await shop.print('search', 'rotate')));
+    assert.match(await shop.print('status'), /^Reading the hub .*\nThis repository is the project shop, mirrored/m);
+    assert.deepEqual((await shop.json<{ records: number }>('status')).records, 2);
+    assert.match(await home.print('open', '--no-browser'), /http/);
+    assert.deepEqual(await listMembers(), members);
+    assert.equal(git(shop, 'status', '--porcelain', '--ignored'), '');
+  });
+
+  it('can do nothing else with the token that it reads with', async () => {
+    const { reader_token: token = '', trust = '' } = readHubFile(hub.dataDir) ?? {};
+    const session = await openSession({ address: hub.address, token, trust });
+    await assert.rejects(session.register('shop', {}), { code: 'forbidden' });
+    await assert.rejects(session.listClients(), { code: 'forbidden' });
+    await session.close();
+  });
+
+  it('sees a record by its name, as its agents do, while JSON keeps the ID', async () => {
+    assert.match(await home.print('show', 'shop/ADR-1'), /Superseded by Use a queue \(shop\/ADR-2\)/);
+    assert.match(await shop.print('show', 'ADR-2'), /Replaces\*\*: Use cron \(ADR-1\)/);
+    assert.match(await home.print('show', 'shop/ADR-1', '--json'), /Superseded by \(h1-/);
+    const agent = await startAgent({ dir: home.cwd, env: home.env });
+    const text = await agent.call('get_team_entries', { ids: ['shop/ADR-1'] }).finally(() => agent.close());
+    assert.match(text, /Superseded by Use a queue \(shop\/ADR-2\)/);
+  });
+
+  it('is led to the guides of a project that has no entries, like a teammate who has allowed no queries', async () => {
+    for (const reader of [home, await joinTeam(hub, 'bob')]) {
+      assert.match(await reader.print('projects'), /Guides.*\nshop .*\nhandbook +0 +0 +2 /);
+      for (const command of ['list', 'feed']) {
+        const { stderr } = await reader.run(command, '--project', 'handbook');
+        assert.match(stderr, /It has 2 guides/);
+        assert.match((await followAdvice(stderr, 'ctx show', reader)).stdout, /Ask us/);
+      }
+      const { stderr } = await reader.run('search', 'keys', '--type', 'decision', '--project', 'handbook');
+      assert.doesNotMatch(stderr, /project named/);
+    }
+  });
+
+  it('reads what it has received while the hub is stopped, and the rest after a restart', async () => {
+    await hub.stop();
+    const { stdout, stderr } = await home.run('search', 'queue');
+    assert.match(stdout, /shop\/ADR-2/);
+    assert.match(stderr, /ctx hub start/);
+    assert.equal((await shop.run('status')).code, 0);
+    hub = await start();
+    fs.writeFileSync(path.join(shop.cwd, 'docs/adr/0003-logs.md'), formatAdr('Keep logs'));
+    commit(shop);
+    await home.print('hub', 'mirror', '--now');
+    assert.match(await home.print('search', 'logs'), /shop\/ADR-3/);
+  });
+
+  it('is told to connect a project where it asks to share', async () => {
+    for (const command of [
+      'add learning Jitter -m Add --share',
+      'add rule tests Test --share',
+      'share',
+      'import --share',
+    ])
+      assert.equal(findAdvice((await home.run(...command.split(' '))).stderr, 'ctx init'), 'ctx init --share');
+    const { stderr } = await shop.run('add', 'decision', 'Use UTC', '-m', 'Clocks differ.', '--share');
+    await followAdvice(stderr, 'ctx init', shop);
+    assert.match((await followAdvice(stderr, 'ctx share', shop)).stdout, /as a draft/);
+  });
+
+  it('reads the hub that it has joined instead', async () => {
+    const otherHub = await startHub();
+    try {
+      await home.print('join', await invited(otherHub, 'ada'));
+      assert.equal(await home.print('search', 'queue'), '');
+    } finally {
+      await otherHub.stop();
+    }
+  });
+});
