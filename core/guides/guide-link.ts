@@ -14,6 +14,15 @@ const encodeName = ({ project, path }: GuideReadRequest): string =>
 export const toGuidePage = (guide: GuideReadRequest): string => `/g/${encodeName(guide)}`;
 
 /**
+ * Returns the path of the web UI's page that lists a folder's guides. For the top folder, that is the project's page.
+ * @param path the folder in the repository, with or without a trailing slash
+ */
+export function toFolderPage({ project, path }: GuideReadRequest): string {
+  const folder = path.replace(/\/$/, '');
+  return folder === '' ? `/projects/${project}` : toGuidePage({ project, path: `${folder}/` });
+}
+
+/**
  * Returns what `ctx show` takes.
  * @param id see `GuideView`
  */

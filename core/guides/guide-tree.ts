@@ -3,6 +3,7 @@
 import { compareNaturally } from '../base/compare-naturally';
 import { groupBy } from '../base/group-by';
 import { isIndexPage } from '../base/index-page';
+import { findWrapper, groupBySubfolder } from './guide-folders';
 
 interface TitledPage {
   readonly path: string;
@@ -44,11 +45,11 @@ function withDistinctTitles<G extends TitledPage>(guides: readonly G[]): G[] {
 }
 
 function buildFolder<G extends TitledPage>(guides: readonly G[], path: string, name: string): GuideFolder<G> {
-  const children = groupBy(guides, (guide) => /^[^/]*\//.exec(guide.path.slice(path.length))?.[0] ?? '');
+  const children = groupBySubfolder(guides, path);
   const own = children.get('') ?? [];
   const subfolders = [...children].filter(([child]) => child !== '').sort(([a], [b]) => compareNaturally(a, b));
   const onlyChild = subfolders[0]?.[0] ?? '';
-  if (path !== '' && own.length === 0 && subfolders.length === 1)
+  if (name !== '' && own.length === 0 && subfolders.length === 1)
     return buildFolder(guides, path + onlyChild, `${name}/${onlyChild.slice(0, -1)}`);
   const folders = subfolders.map(([child, pages]) => buildFolder(pages, path + child, child.slice(0, -1)));
   // Many sites give each page a folder of its own.
@@ -70,8 +71,37 @@ function buildFolder<G extends TitledPage>(guides: readonly G[], path: string, n
   };
 }
 
-export const buildGuideTree = <G extends TitledPage>(guides: readonly G[]): GuideFolder<G> =>
-  buildFolder(withDistinctTitles(guides), '', '');
+/** @param root a folder that has all of the guides */
+export const buildGuideTree = <G extends TitledPage>(guides: readonly G[], root = ''): GuideFolder<G> =>
+  buildFolder(withDistinctTitles(guides), root, '');
+
+/**
+ * Builds a tree without the folder that wraps the guides.
+ * @returns the README with the wrapper's contents, and then the rest of the repository if there is any
+ */
+export function buildSiteTree<G extends TitledPage>(guides: readonly G[]): GuideFolder<G>[] {
+  const wrapper = findWrapper(guides);
+  const isWrapped = ({ path }: G): boolean => path.startsWith(wrapper);
+  const titled = withDistinctTitles(guides);
+  const site = buildFolder(titled.filter(isWrapped), wrapper, '');
+  const rest = buildFolder(
+    titled.filter((guide) => !isWrapped(guide)),
+    '',
+    '',
+  );
+  const parts = [
+    { ...site, indexes: [...rest.indexes, ...site.indexes], count: site.count + rest.indexes.length },
+    { ...rest, indexes: [], count: rest.count - rest.indexes.length },
+  ];
+  return parts.filter(({ count }) => count > 0);
+}
+
+/** Lists a folder's guides from the top of its tree to the bottom. */
+export const listInOrder = <G>({ indexes, folders, pages }: GuideFolder<G>): G[] => [
+  ...indexes,
+  ...folders.flatMap(listInOrder),
+  ...pages,
+];
 
 /** Whether a folder starts out open, because it has most of the project's guides, as `docs` often does. */
 export const isMainFolder = (folder: GuideFolder<unknown>, total: number): boolean => 2 * folder.count > total;

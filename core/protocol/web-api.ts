@@ -194,6 +194,8 @@ export interface GuideRow
   /** The day of its last commit, as `YYYY-MM-DD`. */
   readonly changed?: string | undefined;
   readonly facts?: GuideFacts | undefined;
+  /** The paths of the folders above it in its project's tree, outermost first. */
+  readonly folders?: readonly string[] | undefined;
 }
 
 /**
@@ -201,7 +203,7 @@ export interface GuideRow
  * see it, then with `held: true` if it awaits an operator, and 503 with a message if this node doesn't have the project's guides.
  */
 export interface GuideDetail
-  extends GuideLink, TextTargets, Pick<GuideRow, 'changed' | 'facts'>, Pick<ProjectRow, 'mirror'> {
+  extends GuideLink, TextTargets, Pick<GuideRow, 'changed' | 'facts' | 'folders'>, Pick<ProjectRow, 'mirror'> {
   /** Untrusted Markdown without the title. Invisible characters are escaped. */
   readonly document: string;
   /** Where the document's lines are in the file. See `core/guides/line-map.ts`. */

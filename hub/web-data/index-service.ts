@@ -38,7 +38,7 @@ import type { AlertCause } from '../monitoring/alerts';
 import { concatLines, type LogLine, type LogReader } from '../store/log-reader';
 import { IndexWorker } from '../worker/worker-client';
 import type { AgentResult, EntryIndex, IndexReader } from './entry-index';
-import { describeListGuides, lookUpGuide, findGuides } from './query-guides';
+import { addFolders, describeListGuides, lookUpGuide, findGuides } from './query-guides';
 import { findMeaning } from './query-meaning';
 import { listLinks } from './text-details';
 import { toEntryQuery, withAnyKind, withAnyProject } from './web-query';
@@ -131,9 +131,11 @@ export class IndexService {
       const showsGuides = guides !== undefined && allowsGuides(filters);
       const first = list.first && (await this.addGuideLinks(list.first, reader, readable));
       const guideFields = await describeListGuides(query, list, readable);
+      const guideRows = guideFields.guides ?? list.guides;
       return {
         ...list,
         ...guideFields,
+        guides: guideRows && (await addFolders(guideRows, readable)),
         first,
         notice: notice ?? (showsGuides ? guides.meaningNotice : undefined),
         guide_notice: showsGuides ? describeGaps(guides) : guideFields.guide_notice,

@@ -4,6 +4,7 @@ import { HubError, onHubError } from '../../core/base/errors';
 import { escapeInvisible, toTitleLine } from '../../core/entry/untrusted-text';
 import { type GuideView, type ProjectPages, NO_PAGES } from '../../core/guides/guide';
 import { withOverdue } from '../../core/guides/guide-facts';
+import { findWrapper, listFoldersAbove } from '../../core/guides/guide-folders';
 import { compareStrings } from '../../core/markdown/fields';
 import { toCodeHostUrl } from '../../core/markdown/linked-paths';
 import { parseGuideId } from '../../core/page/section-reference';
@@ -12,6 +13,7 @@ import {
   type EntryList,
   type GuideDetail,
   type GuideLink,
+  type GuideRow,
   MAX_SEARCH_RESULTS,
   type ProjectHome,
   type TextTargets,
@@ -92,6 +94,21 @@ export async function describeListGuides(
   return { ...all, guide_projects: [...(list.guide_projects ?? []), ...others] };
 }
 
+/** Adds each guide's place in its project's tree. */
+export async function addFolders(rows: readonly GuideRow[], readable: ReadableGuides): Promise<GuideRow[]> {
+  const readTree = async (project: string) => {
+    // Without the list, a result still has the folders in its own path.
+    const { guides } = await readable.list(project).catch(onHubError(() => NO_PAGES));
+    return [project, { guides, wrapper: findWrapper(guides) }] as const;
+  };
+  const projects = new Set(rows.map(({ project }) => project));
+  const trees = new Map(await Promise.all(Array.from(projects, readTree)));
+  return rows.map((row) => {
+    const { guides = [], wrapper } = trees.get(row.project) ?? {};
+    return { ...row, folders: listFoldersAbove(row.path, guides, wrapper) };
+  });
+}
+
 const toGuideLinks = (project: string, { guides }: ProjectPages): GuideLink[] =>
   guides
     .map(({ path, title, deprecated }) => ({ project, path, title: toTitleLine(title), deprecated }))
@@ -135,6 +152,7 @@ export async function findGuideDetail(
     line_map: lineMap,
     changed,
     facts,
+    folders: listFoldersAbove(path, pages.guides),
     source_url: filesUrl && toCodeHostUrl(filesUrl, { path }),
     ...targets,
     guides: hasList ? toGuideLinks(project, pages) : undefined,

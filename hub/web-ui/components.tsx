@@ -18,13 +18,13 @@ const ICONS = {
   rule: SHIELD,
   guide: 'M3 1.5h6.5L13 5v9.5H3ZM9.5 1.5V5H13M5.5 8.5h5M5.5 11.3h5',
   entries: 'M2 3.5h12M2 8h12M2 12.5h8',
-  overview: 'M2 13.5V9M6 13.5V5M10 13.5v-6M14 13.5v-11',
   projects: 'M2.5 2.5h4.5v4.5H2.5ZM9 2.5h4.5v4.5H9ZM2.5 9h4.5v4.5H2.5ZM9 9h4.5v4.5H9Z',
   rules: SHIELD,
   hub: 'M2.5 2.5h11v4.5h-11ZM2.5 9h11v4.5h-11ZM5 4.8h.1M5 11.3h.1',
   search: 'M7 12A5 5 0 1 0 7 2a5 5 0 0 0 0 10Zm3.6-1.4L14.5 14.5',
   link: 'M6.5 9.5a2.8 2.8 0 0 0 4 0l2.7-2.7a2.8 2.8 0 0 0-4-4L8 4M9.5 6.5a2.8 2.8 0 0 0-4 0L2.8 9.2a2.8 2.8 0 0 0 4 4L8 12',
   copy: 'M5.5 5.5h8v8h-8ZM10.5 5.5v-3h-8v8h3',
+  close: 'm4 4 8 8M12 4l-8 8',
   back: 'M10 3 5 8l5 5',
   hide: 'M1.5 8S4 3.8 8 3.8 14.5 8 14.5 8 12 12.2 8 12.2 1.5 8 1.5 8ZM3 13.5l10-11',
   warning: 'M8 2.2 1.5 13.5h13ZM8 6.5v3.2M8 11.6v.1',
@@ -48,7 +48,7 @@ export const Highlighted = ({ text }: { readonly text: HighlightedText }): JSX.E
 );
 
 /** Shortens a long text before the first match. Its start stays, because that names the section, such as "Rejected". */
-const shortenLead = (lead: string): string => lead.replace(/^(.{20,44}) .{12,}? (.{0,30})$/u, '$1 … $2');
+const shortenLead = (lead: string): string => lead.replace(/^(.{14,32}) .{12,}? (.{0,20})$/u, '$1 … $2');
 
 /** A search result's passage, with its first match in the two lines that are shown. */
 export const Passage = ({ text: [lead = '', ...rest] }: { readonly text: HighlightedText }): JSX.Element => (

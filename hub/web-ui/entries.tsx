@@ -32,6 +32,7 @@ import { OperatorActions } from './dialogs';
 import { EntryBody } from './entry-body';
 import { Row } from './entry-row';
 import { FacetMenu } from './facets';
+import { FolderPane } from './guide-folder';
 import { GuidePane, GuideResult } from './guides';
 import { History } from './history';
 import { PagePane, PageTitle } from './page-pane';
@@ -55,7 +56,7 @@ function SearchField(): JSX.Element {
   }, [isStart]);
   // Back returns to the page from which the user has started to type.
   const search = (q: string): void =>
-    state.navigate(state.listHref({ q }), state.filters.value.q !== '' || !(project ?? state.isPageOpen.value));
+    state.navigate(state.searchHref(q), state.filters.value.q !== '' || !(project ?? state.isPageOpen.value));
   return (
     <div class="search" role="search">
       <Icon name="search" />
@@ -141,7 +142,7 @@ function Results(): JSX.Element {
   const listSummary = isSearch ? (
     <>
       <span role="status">{isLoading ? 'Searching…' : resultCount + notice}</span>
-      <Link href={state.listHref({ q: '' })}>Clear</Link>
+      <Link href={state.searchHref('')}>Clear</Link>
     </>
   ) : newCount === 0 ? null : (
     <span class="accent">
@@ -230,11 +231,17 @@ function List(): JSX.Element {
     >
       {state.openProject.value === undefined ? <h1 class="unseen">Entries</h1> : null}
       <SearchField />
-      <FacetMenu />
-      <ProjectFilter />
-      <DateRange />
-      {state.isStart.value ? <StartSections /> : null}
-      {project === undefined ? <Results /> : <IndexBesidePage />}
+      {project === undefined ? (
+        <>
+          <FacetMenu />
+          <ProjectFilter />
+          <DateRange />
+          {state.isStart.value ? <StartSections /> : null}
+          <Results />
+        </>
+      ) : (
+        <IndexBesidePage project={project} />
+      )}
     </section>
   );
 }
@@ -434,14 +441,19 @@ function EntryPane(): JSX.Element {
   );
 }
 
+function OpenPage(): JSX.Element {
+  const folder = state.openFolder.value;
+  if (folder !== undefined) return <FolderPane path={folder} />;
+  return state.openGuidePage.value === undefined ? <EntryPane /> : <GuidePane />;
+}
+
 /** A project with guides has its home page here too, so that its tree stays in place when a page opens. */
 export function EntriesScreen(): JSX.Element {
   const project = state.openProject.value;
-  const page = state.openGuidePage.value === undefined ? <EntryPane /> : <GuidePane />;
   return (
     <main class="reading">
       <List />
-      {project === undefined ? page : <ProjectHomePane key={project} project={project} />}
+      {project === undefined ? <OpenPage /> : <ProjectHomePane key={project} project={project} />}
     </main>
   );
 }

@@ -33,7 +33,7 @@ export function MarkdownText({
       : text.slice(0, MAX_COLLAPSED_LENGTH);
   return (
     <div class={isRecord ? 'text record' : 'text'}>
-      {View === undefined ? <p>{visibleText}</p> : <View text={visibleText} source={source} />}
+      {View === undefined ? <p class="unformatted">{visibleText}</p> : <View text={visibleText} source={source} />}
       {visibleText.length < text.length ? (
         <button type="button" onClick={() => (isExpanded.value = true)}>
           Show all ({Math.ceil(text.length / 1024)} KiB)

@@ -5,7 +5,7 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { omitImageData } from '../../core/entry/embedded-images';
 import { buildPage } from '../../core/page/build-page';
-import { element } from '../../core/page/tree';
+import { Outline } from './outline';
 import { printPage } from './print-page';
 import { pageHref } from './state';
 import { useSectionScrolling } from './text-anchors';
@@ -45,10 +45,10 @@ export function RecordText({ text, source }: TextProps): JSX.Element {
     // Links keep the list's filters, which are in the page's address.
   }, [text, wholeText, passageLine, source.paths, source.citations, pageHref(page)]);
   useSectionScrolling(page, passageLine);
-  const outline = element('nav', { class: 'outline', 'aria-label': 'Outline' }, element('ul', {}, tree.outline));
   return (
     <>
-      {printPage([tree.frontMatter, tree.outline.length === 0 ? [] : outline, tree.body], page)}
+      {tree.outline.length === 0 ? null : <Outline>{printPage(tree.outline, page)}</Outline>}
+      {printPage([tree.frontMatter, tree.body], page)}
       <MarkdownSource text={wholeText} />
     </>
   );

@@ -1,30 +1,38 @@
 /** A project's guides by folder. A closed folder costs nothing, so thousands of guides open quickly. */
 
-import { computed, useSignal } from '@preact/signals';
+import { computed, signal, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { useLayoutEffect } from 'preact/hooks';
+import { useMemo } from 'preact/hooks';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import { DEPRECATED_LABEL } from '../../core/guides/guide-facts';
+import { toFolderTitle } from '../../core/guides/guide-folders';
 import { toGuidePage } from '../../core/guides/guide-link';
-import { buildGuideTree, type GuideFolder, isMainFolder } from '../../core/guides/guide-tree';
+import { buildSiteTree, type GuideFolder, listInOrder } from '../../core/guides/guide-tree';
 import type { GuideLink } from '../../core/protocol/web-api';
-import { formatCount, formatNumber, Link } from './components';
+import { formatCount, Link } from './components';
 import * as state from './state';
 
 interface FolderProps {
   readonly folder: GuideFolder<GuideLink>;
 }
 
-const tree = computed(() => buildGuideTree(state.projectHome.value?.guides ?? []));
-/** Whether each folder is open, by project and path. It outlasts a search. */
-const openFolders = new Map<string, boolean>();
+export const projectGuides = computed(() => state.projectHome.value?.guides ?? []);
+const parts = computed(() => buildSiteTree(projectGuides.value));
+const readingOrder = computed(() => parts.value.flatMap(listInOrder));
 
-const renderGuide = (guide: GuideLink): JSX.Element => (
+/** A folder that has only another folder shares its row. */
+export const formatFolderName = ({ name }: FolderProps['folder']): string =>
+  name
+    .split('/')
+    .map((part) => escapeLine(toFolderTitle(`${part}/`)))
+    .join(' / ');
+
+export const renderGuide = (guide: GuideLink): JSX.Element => (
   <li key={guide.path}>
     <Link
       href={state.pageHref(toGuidePage(guide))}
       title={escapeLine(guide.path)}
-      current={guide.path === state.guideResponse.value?.guide?.path}
+      current={guide.path === state.guidePath.value}
     >
       <bdi>{guide.title}</bdi>
       {guide.deprecated ? <small>{DEPRECATED_LABEL}</small> : null}
@@ -42,20 +50,15 @@ const Contents = ({ folder }: FolderProps): JSX.Element => (
   </ul>
 );
 
+/** It is open if it has the open page. A reader's own choice lasts until another page opens. */
 function Folder({ folder }: FolderProps): JSX.Element {
-  const key = `${state.indexedProject.value ?? ''}/${folder.path}`;
-  const openPath = state.guideResponse.value?.guide?.path ?? '';
+  const openPath = state.guidePath.value;
   const hasOpenPage = openPath.startsWith(folder.path);
-  const isOpen = useSignal(hasOpenPage || (openFolders.get(key) ?? isMainFolder(folder, tree.value.count)));
-  const setOpen = (value: boolean): void => void openFolders.set(key, (isOpen.value = value));
-  useLayoutEffect(() => {
-    if (hasOpenPage) setOpen(true);
-  }, [openPath]);
+  const isOpen = useMemo(() => signal(hasOpenPage), [openPath]);
   return (
     <li>
-      <button type="button" aria-expanded={isOpen.value} onClick={() => setOpen(!isOpen.value)}>
-        <bdi>{escapeLine(folder.name)}</bdi>
-        <small>{formatNumber(folder.count)}</small>
+      <button type="button" aria-expanded={isOpen.value} onClick={() => (isOpen.value = !isOpen.value)}>
+        <bdi>{formatFolderName(folder)}</bdi>
       </button>
       {isOpen.value ? <Contents folder={folder} /> : null}
     </li>
@@ -63,18 +66,20 @@ function Folder({ folder }: FolderProps): JSX.Element {
 }
 
 export const GuideTree = (): JSX.Element =>
-  tree.value.count === 0 ? (
+  parts.value.length === 0 ? (
     <></>
   ) : (
     <nav class="tree" aria-label="Guides" key={state.indexedProject.value}>
-      <Contents folder={tree.value} />
+      {parts.value.map((part) => (
+        <Contents key={part.path} folder={part} />
+      ))}
     </nav>
   );
 
 /** A small screen has no room beside the page. */
 export function GuideMenu(): JSX.Element {
   const isOpen = useSignal(false);
-  const { count } = tree.value;
+  const count = projectGuides.value.length;
   if (count === 0) return <></>;
   return (
     <details class="guide-menu" onToggle={({ currentTarget }) => (isOpen.value = currentTarget.open)}>
@@ -83,5 +88,24 @@ export function GuideMenu(): JSX.Element {
       </summary>
       {isOpen.value ? <GuideTree /> : null}
     </details>
+  );
+}
+
+/** Links to the guides before and after one in the tree. */
+export function NeighborLinks({ path }: { readonly path: string }): JSX.Element {
+  const guides = readingOrder.value;
+  const index = guides.findIndex((guide) => guide.path === path);
+  if (index === -1 || guides.length === 1) return <></>;
+  const renderLink = (label: string, guide: GuideLink | undefined): JSX.Element | undefined =>
+    guide && (
+      <Link href={state.pageHref(toGuidePage(guide))} class={label.toLowerCase()}>
+        <small>{label}</small> <bdi>{guide.title}</bdi>
+      </Link>
+    );
+  return (
+    <nav class="neighbors" aria-label="Previous and next guide">
+      {renderLink('Previous', guides[index - 1])}
+      {renderLink('Next', guides[index + 1])}
+    </nav>
   );
 }

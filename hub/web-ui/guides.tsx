@@ -10,12 +10,19 @@ import type { GuideDetail, GuideRow } from '../../core/protocol/web-api';
 import { formatFullDay, formatShortDate, Highlighted, Icon, Link, Passage } from './components';
 import { CopyLinkButton } from './copy-link';
 import { MarkdownText } from './entry-body';
-import { GuideMenu } from './guide-tree';
+import { formatFolder, Trail } from './guide-folder';
+import { GuideMenu, NeighborLinks } from './guide-tree';
 import { PagePane, PageTitle } from './page-pane';
 import * as state from './state';
 
 interface GuideProps {
   readonly guide: GuideDetail;
+}
+
+/** The dates of reviews would crowd a result, unless one is overdue. */
+function describeRowFacts({ facts = {} }: GuideRow): string[] {
+  const { status, owner, review_due, review_overdue } = facts;
+  return describeFacts({ status, owner, ...(review_overdue && { review_due, review_overdue }) });
 }
 
 export const GuideResult = ({ row }: { readonly row: GuideRow }): JSX.Element => (
@@ -25,7 +32,7 @@ export const GuideResult = ({ row }: { readonly row: GuideRow }): JSX.Element =>
       class={row.facts?.deprecated ? 'row hit past' : 'row hit'}
       current={state.isSelected(row)}
     >
-      <span class="type">
+      <span class="type" role="img" aria-label="Guide">
         <Icon name="guide" />
       </span>
       <span class="title">
@@ -33,10 +40,17 @@ export const GuideResult = ({ row }: { readonly row: GuideRow }): JSX.Element =>
       </span>
       {row.changed === undefined ? null : <time dateTime={row.changed}>{formatShortDate(row.changed)}</time>}
       <span class="passage">
-        <b>{row.project}</b> <i>{row.facts?.deprecated ? `${DEPRECATED_LABEL} guide` : 'guide'}</i>{' '}
-        {row.via === 'meaning' ? <i>related</i> : null}{' '}
-        <bdi>{escapeLine(row.path) + (row.line > 0 ? `:${row.line}` : '')}</bdi>
-        {describeFacts(row.facts).map((text) => (
+        <span class="place" title={escapeLine(row.path)}>
+          <b>{row.project}</b>
+          {row.folders?.map((folder) => (
+            <span key={folder}>
+              {' › '}
+              <bdi>{formatFolder(folder)}</bdi>
+            </span>
+          ))}
+        </span>{' '}
+        {row.facts?.deprecated ? <i>{DEPRECATED_LABEL}</i> : null} {row.via === 'meaning' ? <i>related</i> : null}
+        {describeRowFacts(row).map((text) => (
           <bdi key={text}> · {text}</bdi>
         ))}
       </span>
@@ -61,25 +75,23 @@ const DeprecationNotice = ({ guide }: GuideProps): JSX.Element | null =>
   guide.facts?.deprecated ? <p class="notice warning">{DEPRECATED_NOTICE}</p> : null;
 
 function GuideArticle({ guide }: GuideProps): JSX.Element {
-  const { project, path, title, changed, source_url: sourceUrl, mirror } = guide;
+  const { path, title, changed, source_url: sourceUrl, mirror } = guide;
   return (
     <article>
       <PageTitle>{title}</PageTitle>
       <p class="facts">
-        <Link href={state.projectHref(project)}>{project}</Link>
-        <span>
-          <bdi>{escapeLine(path)}</bdi>
-        </span>
         {changed && <time dateTime={changed}>Changed {formatFullDay(changed)}</time>}
         {describeFacts(guide.facts, formatFullDay).map((text) => (
           <span key={text}>
             <bdi>{text.charAt(0).toUpperCase() + text.slice(1)}</bdi>
           </span>
         ))}
-        {sourceUrl && (
-          <a href={sourceUrl} target="_blank" rel="noopener noreferrer">
+        {sourceUrl ? (
+          <a href={sourceUrl} title={escapeLine(path)} target="_blank" rel="noopener noreferrer">
             Source on {new URL(sourceUrl).host}
           </a>
+        ) : (
+          <bdi>{escapeLine(path)}</bdi>
         )}
         {mirror?.stale && <span class="stale">{describeMirrorState(mirror)}</span>}
       </p>
@@ -87,6 +99,7 @@ function GuideArticle({ guide }: GuideProps): JSX.Element {
       <div class="fields">
         <GuideText guide={guide} />
       </div>
+      <NeighborLinks path={path} />
     </article>
   );
 }
@@ -101,13 +114,10 @@ export function GuidePane(): JSX.Element {
   const response = state.guideResponse.value;
   if (!response) return <section class="entry" aria-label="Guide" />;
   const { guide, problem } = response;
-  const actions = (
+  const actions = guide && (
     <>
-      <span class="kind">
-        <Icon name="guide" />
-        Guide
-      </span>
-      {guide && <CopyLinkButton />}
+      <Trail project={guide.project} folders={guide.folders ?? []} />
+      <CopyLinkButton />
     </>
   );
   return (

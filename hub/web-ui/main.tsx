@@ -12,8 +12,8 @@ import { copyLink } from './copy-link';
 import { CloseButton, Dialog } from './dialogs';
 import { EntriesScreen } from './entries';
 import { Facets } from './facets';
+import { formatFolder } from './guide-folder';
 import { HubScreen } from './hub-dashboard';
-import { OverviewScreen } from './overview';
 import { ProjectHomePane } from './project-home';
 import { ProjectsScreen } from './projects';
 import { RulesScreen } from './rules';
@@ -26,7 +26,6 @@ import { openFragment } from './text-anchors';
 /** Each screen's shortcut is `g` followed by the first letter of its name. */
 const SCREENS = [
   { name: 'Entries', href: '/', screen: 'entries', View: EntriesScreen },
-  { name: 'Overview', href: '/overview', screen: 'overview', View: OverviewScreen },
   { name: 'Projects', href: '/projects', screen: 'projects', View: ProjectsScreen },
   { name: 'Rules', href: '/rules', screen: 'rules', View: RulesScreen },
   { name: 'Hub', href: '/hub', screen: 'hub', View: HubScreen },
@@ -41,8 +40,10 @@ const isListed = ({ screen }: (typeof SCREENS)[number]): boolean =>
 function Sidebar(): JSX.Element {
   const user = state.currentUser.value;
   const offlineSince = state.offlineSince.value;
+  const isInProject = state.indexedProject.value !== undefined;
+  const currentScreen = isInProject ? 'projects' : state.screen.value;
   return (
-    <nav class="side" aria-label="Screens">
+    <nav class={isInProject ? 'side rail' : 'side'} aria-label="Screens">
       <p class="hub">
         <img src={document.querySelector<HTMLLinkElement>('link[rel=icon]')?.href} alt="" />
         <strong>{location.hostname}</strong>
@@ -52,7 +53,7 @@ function Sidebar(): JSX.Element {
           .filter(isListed)
           .map(({ name, href, screen }) => (
             <li key={name}>
-              <Link href={href} current={state.screen.value === screen}>
+              <Link href={href} current={screen === currentScreen}>
                 <Icon name={screen} />
                 {name}
                 {screen === 'hub' && state.hasProblems.value ? (
@@ -62,7 +63,7 @@ function Sidebar(): JSX.Element {
             </li>
           ))}
       </ul>
-      <Facets />
+      {isInProject ? null : <Facets />}
       <div class="state">
         <span role="status" class={offlineSince === undefined ? 'live' : 'offline'}>
           {offlineSince === undefined ? 'Live' : `Offline since ${formatTime(offlineSince.getTime())}`}
@@ -89,7 +90,8 @@ const SHORTCUTS = [
   ['Enter', 'Open the entry'],
   ['Esc', 'Back'],
   ['c', 'Copy the link'],
-  ['g e, g o, g p', 'Entries, overview, projects'],
+  ['g e', 'Entries'],
+  ['g p', 'Projects'],
   ['g r', 'Rules'],
   ['g h', 'Hub'],
   ['?', 'Show keyboard shortcuts'],
@@ -171,7 +173,9 @@ function openSelectedEntry(): void {
 let isAfterGoKey = false;
 
 function runShortcut(key: string): boolean {
-  const screen = isAfterGoKey ? listScreens().find(({ name }) => name.toLowerCase().startsWith(key)) : undefined;
+  // `g o` opened the Overview screen, which is now part of the first one.
+  const initial = key === 'o' ? 'e' : key;
+  const screen = isAfterGoKey ? listScreens().find(({ name }) => name.toLowerCase().startsWith(initial)) : undefined;
   const actions: Readonly<Record<string, () => void>> = {
     j: () => moveSelection(1),
     k: () => moveSelection(-1),
@@ -211,7 +215,7 @@ addEventListener('keydown', (event) => {
       // A project's index focuses the row that was open.
       if (!isBesideIndex) requestAnimationFrame(() => focusOn('#search'));
     } else if (target.value === '' || state.screen.peek() !== 'entries') target.blur();
-    else state.navigate(state.listHref({ q: '' }), true);
+    else state.navigate(state.searchHref(''), true);
   } else isHandled = !inField && !areShortcutsOff.peek() && runShortcut(key);
   if (isHandled) event.preventDefault();
 });
@@ -265,8 +269,9 @@ function Page(): JSX.Element {
   const currentScreen = SCREENS.find(({ screen }) => screen === state.screen.value);
   const project = state.openProject.value;
   const openPage = state.selectedEntry.value ?? state.guideResponse.value?.guide;
+  const folder = state.openFolder.value;
   useEffect(() => {
-    const title = currentScreen?.screen === 'entries' ? openPage?.title : project;
+    const title = currentScreen?.screen === 'entries' ? (openPage?.title ?? (folder && formatFolder(folder))) : project;
     document.title = `${title ?? currentScreen?.name ?? 'Sign in'} · ctx Hub`;
   });
   if (invitation !== undefined) return <InvitationScreen line={invitation} />;

@@ -3,7 +3,7 @@
 import type { ComponentChildren, JSX, RenderableProps } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { Icon, Link } from './components';
-import { copiedButtonId } from './copy-link';
+import { CopyStatus } from './copy-link';
 import * as state from './state';
 
 interface PaneProps {
@@ -20,9 +20,7 @@ export const PagePane = ({ label, actions, children }: RenderableProps<PaneProps
         <span class="unseen">Back to the list</span>
       </Link>
       {actions}
-      <span class="unseen" role="status">
-        {copiedButtonId.value === '' ? '' : 'Copied'}
-      </span>
+      <CopyStatus />
     </header>
     {children}
   </section>

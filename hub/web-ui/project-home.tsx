@@ -114,16 +114,19 @@ const findLastOpenedLink = (): HTMLElement | undefined =>
   );
 
 /** The project's guides, and beside an open page its index too. */
-export function IndexBesidePage(): JSX.Element {
+export function IndexBesidePage({ project }: { readonly project: string }): JSX.Element {
   const home = state.projectHome.value;
   const isPageOpen = state.isPageOpen.value;
   useEffect(() => {
     if (!isPageOpen) return;
     lastOpenedPath = location.pathname;
     if (!isReturning()) findLastOpenedLink()?.scrollIntoView({ block: 'nearest' });
-  }, [Boolean(home), state.selectedSequence.value, state.guideResponse.value?.page, isPageOpen]);
+  }, [Boolean(home), state.selectedSequence.value, state.guidePath.value, isPageOpen]);
   return (
     <>
+      <Link href={state.projectHref(project)} class="project-name" current={!isPageOpen}>
+        {project}
+      </Link>
       <GuideTree />
       {home && isPageOpen ? <Sections home={home} openNumber={state.selectedEntry.value?.number} /> : null}
     </>

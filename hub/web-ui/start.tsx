@@ -1,9 +1,10 @@
-/** What the first screen has besides the search: the projects and the recent decisions. */
+/** What the first screen has besides the search: the projects, the recent decisions and the open items. */
 
 import type { JSX } from 'preact';
 import { formatContents, Link } from './components';
 import { Row } from './entry-row';
 import { countByProject } from './facets';
+import { OpenItems } from './open-items';
 import * as state from './state';
 
 const MAX_PROJECTS = 12;
@@ -31,27 +32,30 @@ export function StartSections(): JSX.Element {
           ))}
         </ul>
       </section>
-      {decisions.length === 0 ? null : (
-        <section class="decided" aria-label="Recent decisions">
-          <div class="above">
-            <h2>Recent decisions</h2>
-            <span>
-              <Link href={state.listHref({ type: 'decision' })}>All decisions</Link>
-              <Link href={state.TIMELINE_HREF}>
-                All activity
-                {newCount === 0
-                  ? ''
-                  : ` (${newCount}${newCount === list?.rows.length && newCount < list.total ? '+' : ''} new)`}
-              </Link>
-            </span>
-          </div>
-          <ul>
-            {decisions.map((row) => (
-              <Row key={row.sequence} row={row} isSearch={false} />
-            ))}
-          </ul>
-        </section>
-      )}
+      <div class="columns">
+        {decisions.length === 0 ? null : (
+          <section class="decided" aria-label="Recent decisions">
+            <div class="above">
+              <h2>Recent decisions</h2>
+              <span>
+                <Link href={state.listHref({ type: 'decision' })}>All decisions</Link>
+                <Link href={state.TIMELINE_HREF}>
+                  All activity
+                  {newCount === 0
+                    ? ''
+                    : ` (${newCount}${newCount === list?.rows.length && newCount < list.total ? '+' : ''} new)`}
+                </Link>
+              </span>
+            </div>
+            <ul>
+              {decisions.map((row) => (
+                <Row key={row.sequence} row={row} isSearch={false} />
+              ))}
+            </ul>
+          </section>
+        )}
+        <OpenItems />
+      </div>
     </>
   );
 }

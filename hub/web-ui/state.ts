@@ -5,6 +5,7 @@ import type { JSX } from 'preact';
 import { ENTRY_KINDS, type EntryKind } from '../../core/entry/entry-kind';
 import { toGuidePage } from '../../core/guides/guide-link';
 import { findFrontPage } from '../../core/guides/guide-tree';
+import { decodeHref } from '../../core/markdown/site-links';
 import type { AdoptionReport, SourceAdoption } from '../../core/protocol/adoption-api';
 import { SIGN_IN_OPTIONS_PATH, type SignedOut, type SignInOptions } from '../../core/protocol/browser-sign-in';
 import { ID_PARAM, LATEST_PARAM, SECTION_PARAM } from '../../core/protocol/entry-link';
@@ -15,6 +16,9 @@ import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/we
 import { savePlace, stopReturning } from './place';
 
 /* Routing. Every UI state has its own URL. */
+
+// The first screen has taken the place of the Overview screen.
+if (location.pathname === '/overview') history.replaceState(null, '', `/${location.hash}`);
 
 const currentUrl = signal(new URL(location.href));
 /** Whether the page that is opening takes the focus. One that only follows a list's selection doesn't. */
@@ -35,7 +39,7 @@ addEventListener('popstate', () => {
   currentUrl.value = new URL(location.href);
 });
 
-const SCREENS = ['entries', 'overview', 'projects', 'rules', 'hub', 'join'] as const;
+const SCREENS = ['entries', 'projects', 'rules', 'hub', 'join'] as const;
 export const screen = computed(
   () => SCREENS.find((name) => name === currentUrl.value.pathname.split('/')[1]) ?? 'entries',
 );
@@ -52,10 +56,15 @@ export const projectHref = (project: string, stage?: string): string =>
 type Filters = Omit<page.WebQuery, 'after' | 'type' | 'kind' | 'guides'> & { readonly type?: ResultKind | undefined };
 export type ResultKind = EntryKind | 'guide';
 
+/** The path in its repository of the guide or folder in the URL, or '' if there is none. */
+export const guidePath = computed(() => decodeHref(/^\/g\/[^/]+\/(.+)/.exec(currentUrl.value.pathname)?.[1] ?? ''));
+export const openFolder = computed(() => (guidePath.value.endsWith('/') ? guidePath.value : undefined));
+
 /** The open guide's project, unless the guide was opened from a search or a filtered list. */
 const guideProject = computed(() => {
   const { pathname, searchParams } = currentUrl.value;
-  const isFromList = ['q', 'type', 'from', 'to'].some((name) => searchParams.has(name));
+  const isFromList =
+    openFolder.value === undefined && ['q', 'type', 'from', 'to'].some((name) => searchParams.has(name));
   return isFromList ? undefined : /^\/g\/([^/]+)\//.exec(pathname)?.[1]?.toLowerCase();
 });
 export const openSection = computed(() => currentUrl.value.searchParams.get(SECTION_PARAM) ?? undefined);
@@ -77,9 +86,17 @@ const toApiQuery = ({ type: kind, ...otherFilters }: Filters): string =>
 
 export const listHref = (changes: Partial<Filters> = {}): string =>
   `/${toQueryString({ ...filters.value, ...changes })}`;
+/** Clearing a search of a project's guides leads back to their tree. */
+export function searchHref(q: string): string {
+  const { project, ...otherFilters } = { ...filters.value, q };
+  const home = responses.value.get(getProjectPath(project)) as page.ProjectHome | null | undefined;
+  const isBackInTree = project !== undefined && home?.guides !== undefined && toQueryString(otherFilters) === '';
+  return isBackInTree ? projectHref(project) : listHref({ q });
+}
 export function pageHref(path: string, line = 0): string {
-  // A guide has its project's index beside it anyway.
-  const isImplied = path.startsWith(`/g/${indexedProject.value ?? ''}/`);
+  // A guide or a folder has its project's index beside it anyway.
+  const isImplied =
+    path.endsWith('/') || path.startsWith('/projects/') || path.startsWith(`/g/${indexedProject.value ?? ''}/`);
   const list = isImplied ? {} : { ...filters.value, ...indexParams.value };
   return path + toQueryString({ ...list, line: line > 0 ? String(line) : undefined });
 }
@@ -91,7 +108,11 @@ export const isPageOpen = computed(() => selectedSequence.value > 0 || currentUr
 export const TIMELINE_HREF = '/?list=all';
 /** Whether this is the first screen, which has no search, no filter and nothing open. */
 export const isStart = computed(
-  () => !isPageOpen.value && toQueryString(filters.value) === '' && currentUrl.value.searchParams.get('list') !== 'all',
+  () =>
+    screen.value === 'entries' &&
+    !isPageOpen.value &&
+    toQueryString(filters.value) === '' &&
+    currentUrl.value.searchParams.get('list') !== 'all',
 );
 
 /** The project whose index is on screen: on its home page, or beside a page that was opened from there. */
@@ -151,7 +172,8 @@ const getProjectPath = (project = ''): string => `/v1/projects/${project}`;
 export const projectHome = computed(
   () => responses.value.get(getProjectPath(indexedProject.value)) as page.ProjectHome | null | undefined,
 );
-export const overview = responseFor<page.Overview>('/v1/overview');
+const OVERVIEW_PATH = '/v1/overview';
+export const overview = responseFor<page.Overview>(OVERVIEW_PATH);
 export const hubOverview = responseFor<page.HubOverview>('/v1/hub');
 const RULES_PATH = '/v1/rules';
 const RULES_EXIST_PATH = `${RULES_PATH}?exist`;
@@ -181,6 +203,7 @@ const topGuide = computed(() => {
 });
 /** The open guide: the one in the URL, the top search result, or the open project's front page. */
 export const openGuidePage = computed(() => {
+  if (openFolder.value !== undefined) return undefined;
   const guide = openProject.value === undefined ? topGuide.value : findFrontPage(projectHome.value?.guides ?? []);
   return guide ? toGuidePage(guide) : /^\/g\/.+/.exec(currentUrl.value.pathname)?.[0];
 });
@@ -201,7 +224,8 @@ export const guideResponse = computed(() =>
 
 /** The open entry: the one in the URL, or the top search result. */
 const requestedEntry = computed(() => {
-  if (isStart.value || (openGuidePage.value ?? openProject.value) !== undefined) return undefined;
+  if (screen.value !== 'entries' || isStart.value) return undefined;
+  if ((openGuidePage.value ?? openFolder.value) !== undefined) return undefined;
   const sequence = selectedSequence.value || (entryList.value?.first?.sequence ?? 0);
   return responses.value.get(getEntryPath(sequence)) as page.EntryDetail | null | undefined;
 });
@@ -419,7 +443,18 @@ export async function fetchRuleAdoption(
   return report?.sources.find(({ kind }) => kind === 'hub');
 }
 
+/** Only the first screen keeps the overview, because an old copy could show an entry that has since been retracted. */
+function loadOverview(): void {
+  if (isStart.peek()) void loadResource(OVERVIEW_PATH);
+  else storeResponse(OVERVIEW_PATH, undefined);
+}
+
 export function refresh(): void {
+  loadScreen();
+  loadOverview();
+}
+
+function loadScreen(): void {
   if (indexedProject.peek() !== undefined) void loadIndexList(() => getProjectPath(indexedProject.peek()));
   if (screen.peek() === 'rules') void loadAdoption();
   else if (screen.peek() !== 'join' && openProject.peek() === undefined)
@@ -431,7 +466,8 @@ export async function startApp(): Promise<void> {
     screen.value === 'entries'
       ? toQueryString({ ...filters.value, ...indexParams.value })
       : `${screen.value}/${openProject.value ?? adoptionQuery.value}`,
-  ).subscribe(refresh);
+  ).subscribe(loadScreen);
+  isStart.subscribe(loadOverview);
   selectedSequence.subscribe((sequence) => {
     if (sequence > 0 && !responses.peek().has(getEntryPath(sequence))) void loadResource(getEntryPath(sequence));
   });

@@ -141,7 +141,16 @@ describe('links to and in an entry', () => {
       ]);
       await page.getByRole('button', { name: 'Copy link' }).click();
       await page.getByRole('button', { name: 'Copied' }).waitFor();
+      const id = /id=[\w-]+/.exec(message)?.[0] ?? '';
+      assert.equal(
+        await page.evaluate('navigator.clipboard.readText()'),
+        new URL(`/e/2?latest&${id}`, page.url()).href,
+      );
+      const notice = page.getByRole('status').filter({ hasText: 'This link works only on this computer.' });
+      await notice.getByRole('button', { name: 'a teammate’s editor' }).click();
+      await notice.getByRole('button', { name: 'Copied' }).waitFor();
       assert.equal(await page.evaluate('navigator.clipboard.readText()'), message.trim());
+      await notice.getByRole('button', { name: 'Close' }).click();
       await page.getByText('History', { exact: true }).click();
       await page.locator('.history pre', { hasText: /- .*four times.*\n\+ .*five times/ }).waitFor();
       await page.getByRole('link', { name: 'Previous version' }).click();
@@ -187,7 +196,10 @@ describe('links to and in an entry', () => {
         const link = (await output(owner, 'show', '1', '--link')).trim();
         assert.ok(link.startsWith(`https://hub.test:${team.port}/e/1?latest&id=`), link);
         await shareEdit(owner, 'Every day', 'Every week');
-        const context = await chrome.newContext({ ignoreHTTPSErrors: true });
+        const context = await chrome.newContext({
+          ignoreHTTPSErrors: true,
+          permissions: ['clipboard-read', 'clipboard-write'],
+        });
         await context.route('https://chat.test/', (route) =>
           route.fulfill({ contentType: 'text/html', body: `<a href="${link}">Read this</a>` }),
         );
@@ -200,6 +212,10 @@ describe('links to and in an entry', () => {
         const page = await followLink();
         await signIn(page, teammate);
         await page.locator('article', { hasText: 'Every week' }).waitFor();
+        await page.getByRole('button', { name: 'Copy link' }).click();
+        await page.getByRole('button', { name: 'Copied' }).waitFor();
+        assert.equal(await page.evaluate('navigator.clipboard.readText()'), link);
+        assert.equal(await page.getByText('only on this computer').count(), 0);
         await shareEdit(owner, 'Every week', 'Every month');
         await (await followLink()).locator('article', { hasText: 'Every month' }).waitFor();
         assert.match(await output(teammate, 'show', link), /Every month/);

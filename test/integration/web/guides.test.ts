@@ -79,10 +79,7 @@ describe('guides in the web UI', () => {
     await page.locator('.record .passage', { hasText: ANSWER }).waitFor();
     await page.waitForFunction(() => (document.querySelector('.entry')?.scrollTop ?? 0) > 0);
     assert.deepEqual(await page.locator('.row .title').allTextContents(), ['Workers', 'Use a queue']);
-    assert.match(
-      await page.locator('.row[aria-current]').innerText(),
-      /shop guide docs\/workers\.md:85\s+Retries: A failed/,
-    );
+    assert.match(await page.locator('.row[aria-current]').innerText(), /\nshop\s+Retries: A failed/);
     await page.keyboard.press('ArrowDown');
     await waitForTitle(page, 'Use a queue');
     await page.keyboard.press('ArrowUp');
@@ -102,7 +99,7 @@ describe('guides in the web UI', () => {
 
   it('says that a guide is deprecated, who owns it and when its review was due', async () => {
     const page = await open('/?q=tapes');
-    await page.locator('.row.past', { hasText: /deprecated guide.*owner: <b>Ops.*overdue since 2020-01-05/ }).waitFor();
+    await page.locator('.row.past', { hasText: /deprecated.*owner: <b>Ops.*overdue since 2020-01-05/ }).waitFor();
     await page.locator('article .notice', { hasText: 'This guide is deprecated' }).waitFor();
     assert.match(await page.locator('article .facts').innerText(), /Owner: <b>Ops[^]*Review overdue since .*2020/);
     await page.goto(new URL('/g/shop/docs/workers.md', page.url()).href);

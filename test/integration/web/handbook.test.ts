@@ -2,11 +2,18 @@
 
 import assert from 'node:assert/strict';
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
+import { listAccessibilityViolations } from '../../support/accessibility';
 import { CHROME, launchChrome } from '../../support/chrome';
 import { HANDBOOK_FILES, startHandbookHub } from '../../support/handbook';
 import type { HubProcess } from '../../support/hub-process';
 import { operate } from '../../support/people';
 import { removeTempDirs, until } from '../../support/processes';
+
+const STEPS = ['Prepare', 'Deploy', 'Verify'].map((step) => `## ${step}\n\n${'Watch the graphs.\n\n'.repeat(60)}`);
+const MORE_GUIDES = {
+  'docs/release-steps/deploy.md': `# Deploying\n\n${STEPS.join('')}## Celebrate\n\nHave cake.`,
+  'docs/release-steps/mobile/stores.md': '# App stores\n\nUpload the bundle.',
+};
 
 describe('a handbook in the web UI', () => {
   let hub: HubProcess;
@@ -32,7 +39,7 @@ describe('a handbook in the web UI', () => {
 
   before(async function () {
     if (CHROME === undefined) return this.skip();
-    [{ hub }, browser] = await Promise.all([startHandbookHub(), launchChrome()]);
+    [{ hub }, browser] = await Promise.all([startHandbookHub(MORE_GUIDES), launchChrome()]);
   });
   afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
   after(async () => {
@@ -44,13 +51,13 @@ describe('a handbook in the web UI', () => {
 
   it('counts guides on the first screen, lists them by a filter, and has no Rules without rules', async () => {
     const page = await open('/');
-    await page.getByRole('link', { name: 'shop 1 entry and 5 guides' }).waitFor();
-    await page.locator('#search:focus[placeholder="Search 1 entry and 5 guides"]').waitFor();
-    assert.deepEqual(await page.locator('.screens a').allInnerTexts(), ['Entries', 'Overview', 'Projects']);
+    await page.getByRole('link', { name: 'shop 1 entry and 7 guides' }).waitFor();
+    await page.locator('#search:focus[placeholder="Search 1 entry and 7 guides"]').waitFor();
+    assert.deepEqual(await page.locator('.screens a').allInnerTexts(), ['Entries', 'Projects']);
     assert.deepEqual(await page.locator('.list section h2').allInnerTexts(), ['Projects', 'Recent decisions']);
-    await page.locator('.side').getByRole('link', { name: 'Guides 5' }).click();
+    await page.locator('.side').getByRole('link', { name: 'Guides 7' }).click();
     await page.getByText('Guides, last changed first').waitFor();
-    assert.equal(await page.locator('.row').count(), 5);
+    assert.equal(await page.locator('.row').count(), 7);
     await page.goto(new URL('/rules', page.url()).href);
     await page.getByRole('heading', { name: 'Rules', exact: true }).waitFor();
   });
@@ -84,7 +91,64 @@ describe('a handbook in the web UI', () => {
     assert.equal(await findLink(page, 'Image: Chart').getAttribute('href'), `${HANDBOOK_FILES}docs/ops/chart.png`);
     await page.locator('.heading', { hasText: 'Write it down' }).getByRole('button').click();
     const copied = await until('the link is copied', () => page.evaluate(() => navigator.clipboard.readText()));
-    assert.match(copied, /\/shop\/docs\/ops\/incidents\.md\?section=write-it-down\n/);
+    assert.equal(copied, new URL('/g/shop/docs/ops/incidents.md?section=write-it-down', page.url()).href);
+    assert.equal(page.url(), copied);
+    await page.getByText('This link works only on this computer.').waitFor();
+  });
+
+  it('shows the link if the browser refuses to copy it', async () => {
+    const page = await open('/g/shop/docs/index.md');
+    await page.evaluate(() => void (navigator.clipboard.writeText = () => Promise.reject(new Error('Denied'))));
+    await page.getByRole('button', { name: 'Copy link' }).click();
+    await page.getByRole('status').getByText(page.url()).waitFor();
+  });
+
+  it('stays on the project, and opens only the folders above the current page', async () => {
+    const page = await open('/g/shop/docs/ops/on-call.md');
+    const listOpenFolders = () => page.locator('.tree [aria-expanded=true]').allInnerTexts();
+    await page.locator('.tree [aria-current]').waitFor();
+    assert.deepEqual(await page.locator('.tree button').allInnerTexts(), ['Ops', 'Release steps']);
+    assert.deepEqual(await listOpenFolders(), ['Ops']);
+    await page.getByRole('link', { name: 'Next App stores' }).click();
+    await waitForFocus(page, 'App stores');
+    assert.deepEqual(await listOpenFolders(), ['Release steps', 'Mobile']);
+    assert.deepEqual(await page.locator('.side [aria-current]').allInnerTexts(), ['Projects']);
+    await page.locator('#search').fill('upload bundle');
+    await page.locator('.row', { hasText: 'shop › Release steps › Mobile' }).waitFor();
+    await page.keyboard.press('Escape');
+    await page.waitForURL('**/projects/shop');
+    await page.locator('#search:focus').waitFor();
+  });
+
+  it("lists a folder's guides at its own address, which the trail above a search result leads to", async () => {
+    const page = await open('/?q=upload+bundle');
+    await page.getByRole('navigation', { name: 'Breadcrumb' }).getByRole('link', { name: 'Release steps' }).click();
+    await page.waitForURL('**/g/shop/docs/release-steps/');
+    await page.reload();
+    await waitForFocus(page, 'Release steps');
+    assert.deepEqual(await page.locator('article a').allTextContents(), ['Mobile 1 guide', 'Deploying']);
+    await page.locator('article').getByRole('link', { name: 'Mobile' }).click();
+    await page.locator('article').getByRole('link', { name: 'App stores' }).waitFor();
+    await page.goto(new URL('/g/shop/hr/', page.url()).href);
+    await page.getByText('This folder has no guides').waitFor();
+  });
+
+  it("keeps a long page's outline in view, and marks the section that is being read", async () => {
+    const page = await open('/g/shop/docs/release-steps/deploy.md');
+    const outline = page.getByRole('navigation', { name: 'Outline' });
+    const waitForMark = (text: string) => outline.locator('[aria-current]', { hasText: text }).waitFor();
+    await page.getByRole('heading', { name: 'Verify' }).evaluate((heading) => heading.scrollIntoView());
+    await waitForMark('Verify');
+    await waitUntilInView(outline.getByRole('link', { name: 'Prepare' }));
+    await outline.getByRole('link', { name: 'Celebrate' }).click();
+    await waitForMark('Celebrate');
+    await page.waitForURL('**/deploy.md?section=celebrate');
+    assert.deepEqual(await listAccessibilityViolations(page), []);
+    await page.setViewportSize({ width: 390, height: 720 });
+    await outline.getByRole('button', { name: 'On this page' }).click();
+    await outline.getByRole('link', { name: 'Deploy' }).click();
+    await waitForFocus(page, 'Deploy');
+    await waitUntilInView(outline.getByRole('button', { name: 'On this page Deploy', expanded: false }));
   });
 
   it('follows links to the headings of guides and records, and returns to each place', async () => {
@@ -109,7 +173,8 @@ describe('a handbook in the web UI', () => {
 
   it('has the tree in a menu on a phone', async () => {
     const page = await open('/projects/shop', { viewport: { width: 390, height: 720 } });
-    await page.getByText('5 guides in shop').click();
+    await page.getByText('7 guides in shop').click();
+    await page.getByRole('button', { name: 'Ops' }).click();
     await page.getByRole('link', { name: 'On call' }).click();
     await waitForFocus(page, 'On call');
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);

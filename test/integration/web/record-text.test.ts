@@ -131,7 +131,12 @@ ${filler}
     await record.getByRole('row', { name: 'deciders Ada, Bob' }).waitFor();
     const sections = ['Context', 'Decision', "What's left?"];
     assert.deepEqual(await record.getByRole('heading', { level: 2 }).allTextContents(), sections);
-    assert.deepEqual(await record.getByRole('navigation').getByRole('link').allTextContents(), sections);
+    await record.getByRole('button', { name: 'On this page' }).click();
+    assert.deepEqual(
+      await record.getByRole('navigation').getByRole('link').allTextContents(),
+      sections.toSpliced(1, 0, 'Load'),
+    );
+    await page.keyboard.press('Escape');
     assert.deepEqual(await record.getByRole('cell').allInnerTexts(), ['Ada, Bob', 'Mon\nTue', '12 — 14']);
     assert.match(await record.getByRole('note').innerText(), /^Warning\s+Orders get lost\.1 See the options\.$/);
     assert.equal(await record.getByRole('checkbox', { checked: true }).count(), 1);

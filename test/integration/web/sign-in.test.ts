@@ -89,7 +89,7 @@ describe('signing in with a browser', () => {
     await session.close();
     const page = await browser.newPage();
     await page.goto(`http://ctx-hub.localhost:${hub.port}/join#${code}`);
-    await page.getByRole('link', { name: 'Overview' }).waitFor();
+    await page.getByRole('link', { name: 'Projects', exact: true }).waitFor();
     await clock.move(hub, 8 * DAY_MS);
     await page
       .getByRole('status')

@@ -567,7 +567,7 @@ describe('the web UI', () => {
     const outlineOf = (name: string): Promise<string> =>
       page.getByRole('link', { name }).evaluate((element) => getComputedStyle(element).outlineStyle);
     await page.locator('body').click();
-    assert.deepEqual([await outlineOf('Overview'), await outlineOf('Projects')], ['none', 'solid']);
+    assert.deepEqual([await outlineOf('Entries'), await outlineOf('Projects')], ['none', 'solid']);
   });
 
   it("shows a flag's author and reason in the list and on an edited entry, which doesn't replace itself", async () => {
@@ -628,7 +628,7 @@ describe('the web UI', () => {
     assert.match(await page.locator('.entry > header').innerText(), new RegExp(`#${number}\\b`));
   });
 
-  it('shows an overview of recent decisions and of entries that need review', async () => {
+  it('shows recent decisions and entries that need review on the first screen, also at the Overview’s address', async () => {
     const now = new Date().toISOString();
     const task = { type: 'task', timestamp: new Date(Date.now() - 400 * 24 * 60 * 60 * 1_000).toISOString() } as const;
     await share('warehouse', [
@@ -638,16 +638,16 @@ describe('the web UI', () => {
       shared('rotated', { ...task, content: 'Rotate the other key\n\n**Status**: Done' }),
     ]);
     const { page, token } = await signedIn('shop');
-    await page.getByRole('link', { name: 'Overview' }).click();
-    const decided = page.getByRole('link', { name: /Primary keys are ULIDs.*replaces “Primary keys are integers”/ });
+    await page.goto(`${home}/overview`);
+    const decided = page.getByRole('region', { name: 'Recent decisions' }).getByRole('link', { name: /are ULIDs/ });
     await decided.waitFor();
+    assert.equal(page.url(), `${home}/`);
     const session = await openSession({ address: hub.address, token });
     const of = { origin: 'warehouse', type: 'decision', id: 'ulids' } as const;
     await session.request({ kind: 'mark', mark: 'outdated', reason: 'use UUIDs', of }, 'marked');
     await session.close();
-    await page.reload();
     await page.getByRole('link', { name: /ULIDs.*use UUIDs/ }).waitFor();
-    assert.equal(await decided.count(), 0);
+    await decided.waitFor({ state: 'detached' });
     const look = page.locator('.look');
     assert.match(
       await look.innerText(),
@@ -729,7 +729,6 @@ describe('the web UI', () => {
       ['/', '.row:not(.hit)'],
       ['/?q=store+timestamps', '.hit'],
       [`/e/${entry?.sequence}`, 'article table'],
-      ['/overview', '.halves'],
       ['/projects/billing', '.index'],
       ['/projects', '.weeks'],
       ['/hub', '.charts'],

@@ -1,7 +1,8 @@
 /** A project's tree of guides. */
 
 import assert from 'node:assert/strict';
-import { buildGuideTree, findFrontPage, type GuideFolder } from '../../../../core/guides/guide-tree';
+import { findWrapper, listFoldersAbove, toFolderTitle } from '../../../../core/guides/guide-folders';
+import { buildGuideTree, buildSiteTree, findFrontPage, type GuideFolder } from '../../../../core/guides/guide-tree';
 
 const toGuides = (titles: Record<string, string>) => Object.entries(titles).map(([path, title]) => ({ path, title }));
 
@@ -34,6 +35,47 @@ describe('a tree of guides', () => {
       'Overview (db/1.md)',
       'Overview (db/2.md)',
       'Overview',
+    ]);
+  });
+
+  it('skips a folder that only wraps the guides, and lists the rest of the repository apart', () => {
+    const guides = toGuides({
+      'README.md': 'Shop',
+      'source/a.md': 'A',
+      'source/ops/b.md': 'B',
+      'source/ops/c.md': 'C',
+      'tools/d.md': 'D',
+    });
+    assert.deepEqual(buildSiteTree(guides).map(print), [
+      ['Shop', { 'ops 2': ['B', 'C'] }, 'A'],
+      [{ 'tools 1': ['D'] }],
+    ]);
+    const find = (...paths: string[]) => findWrapper(paths.map((path) => ({ path })));
+    assert.equal(find('README.md', 'src/content/docs/a.md', 'src/content/docs/b.md'), 'src/content/docs/');
+    assert.equal(find('README.md', 'runbooks/db/a.md', 'runbooks/db/b.md'), 'runbooks/');
+    assert.equal(find('ops/a.md', 'ops/b.md', 'api/c.md'), '');
+    assert.equal(find('a.md', 'b.md', 'docs/c.md'), '');
+    assert.equal(find(), '');
+  });
+
+  it("finds a page's place in that tree", () => {
+    const paths = ['docs/a.md', 'docs/ops/index.md', 'docs/ops/db/index.md', 'tools/b.md', 'README.md'];
+    const guides = paths.map((path) => ({ path }));
+    assert.deepEqual(
+      [...paths, 'docs/ops/db/'].map((path) => listFoldersAbove(path, guides)),
+      [[], ['docs/ops/'], ['docs/ops/'], ['tools/'], [], ['docs/ops/']],
+    );
+  });
+
+  it('names a folder in words, and keeps its capitals and dates', () => {
+    const folders = ['a/02-getting-started/', 'on_call/', 'iOS-Apps/', '2024-01-05/', '2024-plans/', '_/'];
+    assert.deepEqual(folders.map(toFolderTitle), [
+      'Getting started',
+      'On call',
+      'iOS Apps',
+      '2024-01-05',
+      '2024 plans',
+      '_',
     ]);
   });
 
