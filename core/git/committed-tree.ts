@@ -3,7 +3,8 @@
 import path from 'node:path';
 import { MAX_RULE_FOLDER_ENTRIES } from '../rules/base/limits';
 import { readGitBlobs } from './changes';
-import { PLAIN_LOG } from './query';
+import { hasGitSucceeded } from './process';
+import { PLAIN_LOG, runGit } from './query';
 import { readGit, splitNul } from './stream';
 
 export interface TreeEntry {
@@ -40,6 +41,15 @@ export async function readBlobSizes(
   const input = blobs.map((blob) => `${blob}\n`).join('');
   const output = await readGit(repository, ['cat-file', '--batch-check'], { input });
   return new Map([...output.matchAll(/^(\w+) blob (\d+)$/gm)].map(([, blob = '', size]) => [blob, Number(size)]));
+}
+
+/**
+ * @returns undefined if the repository doesn't have the blob
+ * @throws HubError `config` if it is larger, or Git takes too long
+ */
+export async function readBlob(repository: string, blob: string, maxBytes: number): Promise<Buffer | undefined> {
+  const result = await runGit(repository, ['cat-file', 'blob', blob], { maxOutputBytes: maxBytes });
+  return result !== undefined && hasGitSucceeded(result) ? result.stdout : undefined;
 }
 
 export class CommittedTree {

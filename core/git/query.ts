@@ -21,16 +21,20 @@ export const PLAIN_LOG: readonly string[] = ['log', ...PLAIN_DIFF_OPTIONS];
 export async function runGit(
   cwd: string,
   args: readonly string[],
-  options: { readonly env?: NodeJS.ProcessEnv; readonly input?: string | undefined } = {},
+  options: {
+    readonly env?: NodeJS.ProcessEnv;
+    readonly input?: string | undefined;
+    readonly maxOutputBytes?: number;
+  } = {},
 ): Promise<GitResult | undefined> {
   const program = findGit();
   if (program === undefined) return undefined;
   const env = { ...buildGitEnvironment(cwd, { ...process.env, ...options.env }), ...OFFLINE_VARIABLES };
-  const limits = { timeoutMs: TIMEOUT_MS, maxOutputBytes: MAX_OUTPUT_BYTES };
+  const limits = { timeoutMs: TIMEOUT_MS, maxOutputBytes: options.maxOutputBytes ?? MAX_OUTPUT_BYTES };
   const result = await runGitWithLimits({ program, cwd, args, env, input: options.input }, limits);
   if (result.stopReason === 'timeout') throw new HubError('config', `Git timed out after ${TIMEOUT_MS / 1000} s.`);
   if (result.stopReason === 'too_large')
-    throw new HubError('config', `Git's output is larger than ${MAX_OUTPUT_BYTES / 1024 ** 2} MiB.`);
+    throw new HubError('config', `Git's output is larger than ${limits.maxOutputBytes / 1024 ** 2} MiB.`);
   return result;
 }
 

@@ -199,6 +199,13 @@ export function listSensitiveOmissions(page: string): readonly Omission[] {
   return listByPlace(page, findForFolder, findReason(UNPUBLISHED_NAMES, toWords(getName(page))));
 }
 
+/** Finds a reason in a folder's name that also keeps its images from a mirror's readers. */
+export function findSensitiveFolderReason(folder: string): Reason | undefined {
+  const words = toWords(getName(folder));
+  const reason = findReason(FOLDERS, words);
+  return reason === 'private' || reason === 'draft' ? reason : findReason(UNPUBLISHED_FOLDERS, words);
+}
+
 /** @returns the folder that holds the dated page or folder, if the path has a date */
 export function findDatedPlace(page: string): string | undefined {
   const dated = [...listParents(page).reverse(), page].find((place) => hasDate(getName(place)));

@@ -8,9 +8,12 @@ import { replaceSymbols } from '../entry/text-symbols';
 import { toSafeLink } from '../entry/untrusted-markdown';
 import { escapeLine } from '../entry/untrusted-text';
 import type { WikiLinkToken } from '../lexer/base/tokens';
+import { toWikiHref } from '../markdown/site-links';
 import { element, type PageNode, toAnchorId } from './tree';
 
-export type PageImage = { readonly uri: string } | { readonly problem: string };
+export type PageImage =
+  | { readonly uri: string; readonly width?: number | undefined; readonly height?: number | undefined }
+  | { readonly problem: string };
 
 /** Where a path or a citation leads. */
 export interface LinkTarget {
@@ -32,6 +35,8 @@ export interface TextLinks {
   readonly findTarget?: (href: string) => LinkTarget | undefined;
   /** Finds the record that a line cites, such as `ADR-23`. */
   readonly findCited?: ((citation: Citation, line: string) => LinkTarget | undefined) | undefined;
+  /** Finds an image that the hub publishes for this page. */
+  readonly findImage?: ((src: string) => PageImage | undefined) | undefined;
   /** Follows the path of an image that leads nowhere. */
   readonly missingImageNote?: string;
 }
@@ -49,6 +54,8 @@ export interface Destination {
   readonly title?: string | null | undefined;
   /** What the reader sees, as plain text. */
   readonly text: string;
+  /** As it is written. */
+  readonly raw?: string;
 }
 
 /** Splits a text between words, because `findCitations` takes a very long line for data. */
@@ -134,13 +141,27 @@ export function buildWikiLink({ raw, href, text }: WikiLinkToken, scope: LinkSco
   return buildLink(replaceSymbols(text), { href, title: raw, text }, scope);
 }
 
-/** Any image outside the checkout is a link, because loading it would tell its host who is reading. */
-export function buildImage(image: Destination, scope: LinkScope, width = ''): PageNode {
-  const { href, text, title } = image;
+/** `ROOT:flow.png` is an image of an Antora module, and no address. */
+const isFilePath = (href: string): boolean => !/^(?:$|#|\/\/|[\w+.-]+:\/\/|(?:https?|data|cid|blob):)/i.test(href);
+
+/** Any image outside the checkout and the hub is a link, because loading it would tell its host who is reading. */
+export function buildImage(image: Destination, scope: LinkScope, statedWidth = ''): PageNode {
+  const { href, text, title, raw = '' } = image;
   const target = scope.paths?.get(href);
-  const result = target?.readImage?.();
+  const width = /^\d{1,4}(?:%|px)?$/.test(statedWidth) && statedWidth;
+  const src = raw.startsWith('![[') && raw.endsWith(']]') ? toWikiHref(href) : href;
+  // A field's value may be a proposed text.
+  const published = isFilePath(href) && !scope.showsDestinations ? scope.findImage?.(src) : undefined;
+  if (published !== undefined && 'uri' in published) {
+    const size = width === false ? { width: published.width, height: published.height } : { width };
+    const isInLink = scope.outerHref !== undefined;
+    // The reader can enlarge one that has a tab stop. A tooltip would cover that of a link.
+    const own = isInLink ? {} : { tabindex: 0, title: escapeLine([text, title].filter(Boolean).join(': ')) || false };
+    return element('img', { src: published.uri, alt: text, ...size, ...own });
+  }
+  const result = target?.readImage?.() ?? published;
   if (result !== undefined && 'uri' in result) {
-    const picture = element('img', { src: result.uri, alt: text, width: /^\d{1,4}(?:%|px)?$/.test(width) && width });
+    const picture = element('img', { src: result.uri, alt: text, width });
     return scope.outerHref !== undefined
       ? picture
       : buildLink(picture, { href, title: title ?? text, text: 'Image' }, scope);
@@ -150,8 +171,9 @@ export function buildImage(image: Destination, scope: LinkScope, width = ''): Pa
   const titledLabel = title ? `${label} "${title}"` : label;
   if (isOmittedImage(href)) return [titledLabel, buildNote(EMBEDDED_IMAGE_NOTE)];
   const isMissing = target === undefined && !/^(?:$|#|\/\/)/.test(href) && !URL.canParse(href);
-  if (isMissing && scope.missingImageNote !== undefined && scope.outerHref === undefined)
-    return [titledLabel, buildNote(`(${href} ${scope.missingImageNote})`)];
+  const note = result === undefined ? scope.missingImageNote : `isn’t shown: ${result.problem}`;
+  if (isMissing && note !== undefined && scope.outerHref === undefined)
+    return [titledLabel, buildNote(`(${href} ${note})`)];
   return [
     buildLink(label, { ...image, text: label }, scope),
     result === undefined ? [] : buildNote(`(${result.problem})`),

@@ -30,7 +30,7 @@ const toSiteName = (name: string): string =>
     .replaceAll(/[-_ ]+/g, '-');
 
 /** @returns undefined if the path leads above its start */
-function joinPath(folder: readonly string[], path: string): string[] | undefined {
+export function joinPath(folder: readonly string[], path: string): string[] | undefined {
   const names = [...folder];
   for (const name of path.split('/')) {
     if (name === '..' && names.pop() === undefined) return undefined;
@@ -49,10 +49,10 @@ function toAddress(names: readonly string[], normalize: (name: string) => string
 const toLowerCase = (name: string): string => name.normalize().toLowerCase();
 const toKey = (names: readonly string[]): string => toAddress(names, toSiteName);
 const splitPath = (path: string): string[] => path.split('/').filter((name) => name !== '');
-const getFolder = (path: string): string[] => splitPath(path).slice(0, -1);
+export const getFolder = (path: string): string[] => splitPath(path).slice(0, -1);
 
 /** Lists the folders around a page in which its site may start, the most likely first. */
-function listRoots(from: string): string[][] {
+export function listRoots(from: string): string[][] {
   const folder = getFolder(from).slice(0, MAX_ROOT_DEPTH);
   const roots = Array.from({ length: folder.length + 1 }, (_, length) => folder.slice(0, length));
   const isContent = (root: readonly string[]): boolean => CONTENT_FOLDER.test(root.at(-1) ?? '');
@@ -60,7 +60,7 @@ function listRoots(from: string): string[][] {
 }
 
 /** @returns undefined if several are equally near */
-function findNearest(paths: readonly string[], from: string): string | undefined {
+export function findNearest(paths: readonly string[], from: string): string | undefined {
   const folder = getFolder(from);
   const byDistance = groupBy([...new Set(paths)], (path) => countSharedFolders(getFolder(path), folder));
   const nearest = byDistance.get(Math.max(...byDistance.keys())) ?? [];

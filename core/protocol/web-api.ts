@@ -7,6 +7,7 @@ import type { Correction } from '../entry/search-corrections';
 import type { LifecycleFields, RelatedEntry, Stage } from '../entry/stage';
 import type { Standing } from '../entry/standing';
 import type { GuideFacts } from './guide-search';
+import type { ImagePage, ListedImage } from './images';
 import type { MirrorInfo } from './mirror';
 import type { Role } from './roles';
 
@@ -220,12 +221,16 @@ export interface TextTargets {
   readonly paths: readonly (readonly [text: string, target: EntryLink | string])[];
   /** To one of the project's guides. These come before `paths`. */
   readonly guide_links?: readonly (readonly [text: string, target: GuideLink])[] | undefined;
+  /** If the hub publishes its images. `listed` is missing until this node has read the repository. */
+  readonly images?: { readonly page: ImagePage; readonly listed: readonly ListedImage[] | undefined } | undefined;
   /** The project's records that the text cites, such as `ADR-23`. */
   readonly citations: readonly (readonly [text: string, target: EntryLink])[];
 }
 
 /** A full entry. Invisible characters in untrusted text are escaped. */
 export interface EntryDetail extends EntryLink, LifecycleFields, TextTargets, Pick<EntryRow, 'reason'> {
+  /** By this, the hub finds a record's images. It isn't sent. */
+  readonly record_hash?: string | undefined;
   /** The text of a draft edit. All other fields have the text that counts. */
   readonly proposed_text?: string | undefined;
   readonly history: EntryHistory;

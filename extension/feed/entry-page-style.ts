@@ -44,6 +44,9 @@ nav.outline a:not(:hover) { color: var(--vscode-descriptionForeground); }
 .entry-text dl { display: block; }
 .entry-text dd { margin-left: 2em; }
 .entry-text img { max-width: 100%; }
+/* An image from the hub has no file to open, so selecting it shows it at full size. */
+.entry-text img[tabindex] { cursor: zoom-in; }
+.entry-text img[tabindex]:focus { max-width: none; width: auto; cursor: default; }
 /* A diagram with a transparent background is usually drawn in black. */
 :is(.vscode-dark, .vscode-high-contrast) .entry-text :not(.diagram-frame) > img { background: white; }
 .dead-link { text-decoration: underline dotted var(--vscode-descriptionForeground); text-underline-offset: 3px; }

@@ -12,7 +12,9 @@ import { getEntryKind, getPreviewText } from '../../core/entry/entry-kind';
 import { getStage } from '../../core/entry/stage';
 import { NO_PAGES, type ProjectPages } from '../../core/guides/guide';
 import { findReferences, findSuccessorReference } from '../../core/lifecycle/references';
+import { hashRecordPage } from '../../core/machine/files/record-page-hash';
 import type { LinkTarget } from '../../core/page/links';
+import { mayHaveImage } from '../../core/page/list-images';
 import { extractSentences } from '../../core/search/excerpts';
 import { getSourcePath } from '../../core/text/parse';
 import type { ReceivedView } from '../../core/view/entry-view';
@@ -34,6 +36,7 @@ import {
 } from './entry-page-html';
 import { type ReadEntry, readEntry, type ReadingProject } from './entry-reader';
 import { MISSING_ENTRY_MESSAGE, parseEntryUri } from './entry-uri';
+import { HubImages } from './hub-images';
 import { buildActionHref, ACTION_TITLES, toFileHref } from './page-links';
 import { layOutEntry, type PageExtras, toHoverMarkdown } from './page-markdown';
 import { SlowLookup } from './slow-lookup';
@@ -50,6 +53,7 @@ const MAX_LISTED_LINES = 24;
 interface SlowParts {
   readonly citing: SlowLookup<CitingFiles>;
   readonly pages: SlowLookup<ProjectPages>;
+  readonly images: HubImages;
 }
 
 /** Looks up the entries that an entry refers to, among those that the project can read. */
@@ -190,6 +194,12 @@ async function loadPages({ reader, owner }: ReadEntry, origin: string): Promise<
   return loadHubPages(await readAccess(reader, 'guide-search'), origin, READ_WAIT_MS);
 }
 
+/** A checkout has its own images. */
+async function loadImages({ reader, owner }: ReadEntry, project: string, content: string, images: HubImages) {
+  const record = owner === undefined && mayHaveImage(content) ? hashRecordPage(content) : undefined;
+  return record === undefined ? undefined : images.load(await readAccess(reader, 'guide-search'), { project, record });
+}
+
 async function describePage(entry: ReadEntry, slow: SlowParts): Promise<PageContent | undefined> {
   const shown = describeEntry(entry);
   if (shown === undefined) return undefined;
@@ -208,6 +218,7 @@ async function describePage(entry: ReadEntry, slow: SlowParts): Promise<PageCont
     resolve: await loadReferences(reader, shown),
     getHref,
     paths: toPathLinks(targets, page),
+    findImage: await loadImages(entry, origin, content, slow.images),
     findCited: createMentionFinder(related?.mentioned ?? [], page),
   };
   const { number, first_id } = shared?.entry ?? {};
@@ -266,6 +277,7 @@ export function createEntryLoader(projects: WorkspaceProjects, uri: vscode.Uri, 
   const slow: SlowParts = {
     citing: new SlowLookup(CITING_WAIT_MS, redraw),
     pages: new SlowLookup(PAGES_WAIT_MS, redraw),
+    images: new HubImages(redraw),
   };
   return {
     async load() {
@@ -276,6 +288,7 @@ export function createEntryLoader(projects: WorkspaceProjects, uri: vscode.Uri, 
     invalidate() {
       slow.citing.invalidate();
       slow.pages.invalidate();
+      slow.images.invalidate();
     },
   };
 }

@@ -16,6 +16,7 @@ import { NO_LINKS } from './entry-markdown';
 import type { PageLoader } from './entry-page-html';
 import { findReader } from './entry-reader';
 import { type GuideAddress, parseGuideUri } from './guide-uri';
+import { HubImages } from './hub-images';
 import { buildGuideHref, toFileHref } from './page-links';
 import { layOutGuide } from './page-markdown';
 import { SlowLookup } from './slow-lookup';
@@ -67,6 +68,7 @@ async function loadLinkedGuide(projects: WorkspaceProjects, address: GuideAddres
 export function createGuideLoader(projects: WorkspaceProjects, uri: vscode.Uri, redraw: () => void): PageLoader {
   const address = parseGuideUri(uri);
   const laterVersion = new SlowLookup<GuideView | undefined>(LATER_VERSION_WAIT_MS, redraw);
+  const images = new HubImages(redraw);
   let loaded: Awaited<ReturnType<typeof loadLinkedGuide>>;
   return {
     async load(place) {
@@ -84,12 +86,14 @@ export function createGuideLoader(projects: WorkspaceProjects, uri: vscode.Uri, 
         later: later && { guide: later, href: buildGuideHref({ ...address, title: later.title, isLocal: false }) },
       });
       const links = { ...NO_LINKS, paths: toPathLinks(targets, page), findCited: createMentionFinder(citable, page) };
-      return { parts, links };
+      const findImage = isLocal ? undefined : await images.load(access, { project: origin, path });
+      return { parts, links: { ...links, findImage } };
     },
     invalidate() {
       // The hub's copy stays, so that Go Back works while the hub is offline.
       if (address?.isLocal === true) loaded = undefined;
       laterVersion.invalidate();
+      images.invalidate();
     },
   };
 }

@@ -7,7 +7,7 @@ import { readChecked } from '../../core/machine/files/regular-file';
 import type { PageImage } from '../../core/page/links';
 
 /** For all images on a page together. One that is shown twice counts twice. */
-const MAX_PAGE_IMAGE_BYTES = 16 * 1024 ** 2;
+export const MAX_PAGE_IMAGE_BYTES = 16 * 1024 ** 2;
 
 /** A browser runs no script in an SVG image, and loads nothing for it. */
 const MEDIA_TYPES: Readonly<Partial<Record<string, string>>> = {

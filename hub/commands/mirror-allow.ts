@@ -3,15 +3,21 @@
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { requireProjectName } from '../../core/client/project/project-name';
 import { escapeLine } from '../../core/entry/untrusted-text';
+import type { PassReport } from '../mirror/messages';
 import type { MirrorStatus } from '../mirror/mirror-service';
 import { nameRunner } from '../mirror/sharing/silent-nodes';
 import { addReleaseAdvice, removeReleaseAdvice, splitFingerprint, toFingerprint } from '../withholding/release-command';
 import { confirm, type MirrorRun, printMirrors, request, requestMirrors } from './mirror-run';
 
-/** A guide's ID is its path. */
+const listHeldFiles = ({ guides }: Partial<PassReport> = {}) => [
+  ...(guides?.held ?? []),
+  ...(guides?.images?.held ?? []),
+];
+
+/** The ID of a guide or an image is its path. */
 const listReleasable = (pass: MirrorStatus['lastPass']) => [
   ...(pass?.held ?? []),
-  ...(pass?.guides?.held ?? []).flatMap(({ file, key, message }) =>
+  ...listHeldFiles(pass).flatMap(({ file, key, message }) =>
     key === undefined ? [] : { id: file, file, key, message: removeReleaseAdvice(message) },
   ),
 ];
@@ -46,7 +52,7 @@ function createNotHeldError(mirrors: readonly MirrorStatus[], name: string): Hub
 /** @throws HubError if this names a guide that is held back in a way that no release ends */
 function rejectUnreleasable(mirrors: readonly MirrorStatus[], name: string): void {
   for (const { project, lastPass } of mirrors) {
-    const held = lastPass?.guides?.held.find(({ file }) => [file, `${project}/${file}`].includes(name));
+    const held = listHeldFiles(lastPass).find(({ file }) => [file, `${project}/${file}`].includes(name));
     if (held !== undefined)
       throw new HubError('usage', escapeLine(`Nothing was released. ${project}/${held.file}: ${held.message}`));
   }

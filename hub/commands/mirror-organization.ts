@@ -13,15 +13,17 @@ import type { Progress } from '../mirror/organization/progress';
 import type { OrganizationRequest } from '../mirror/organization/settings';
 import {
   askAboutGuides,
+  askAboutImages,
   confirm,
   createOldHubError,
+  findStopped,
   type MirrorRun,
   printMirrors,
   printPreview,
   request,
 } from './mirror-run';
 import { suggestSemanticSearch } from './model-progress';
-import { formatOrganizationPreview, toOrganizationPreviewJson } from './organization-text';
+import { countImages, formatOrganizationPreview, toOrganizationPreviewJson } from './organization-text';
 
 const POLL_MS = 1_000;
 const LOG_INTERVAL_MS = 10_000;
@@ -57,6 +59,7 @@ export async function addOrganization(run: MirrorRun, settings: OrganizationRequ
   const preview = await requestWithProgress<OrganizationPreview>(run, 'Looking for records', 'org_preview', settings);
   const { planId, organization, additions, guideOnlyCount = 0 } = preview;
   if (settings.guides === true && organization.allGuides !== true) throw createOldHubError();
+  if (settings.images === true && organization.images !== true) throw createOldHubError();
   if (flags.guides === true) await suggestSemanticSearch(run.dataDir, io);
   if (flags.dryRun === true) {
     run.printResult('hub_organization_preview', toOrganizationPreviewJson(preview), formatOrganizationPreview(preview));
@@ -68,8 +71,12 @@ export async function addOrganization(run: MirrorRun, settings: OrganizationRequ
   const guides = organization.guides === undefined && hasGuides ? await askAboutGuides(run, 'guides') : undefined;
   // That makes more repositories projects, so it needs another preview.
   if (guides === true) return addOrganization(run, { ...settings, guides });
+  const isUndecided = organization.guides === true && organization.images === undefined;
+  const images = isUndecided ? await askAboutImages(run, countImages(preview)) : undefined;
+  if (images === true) return addOrganization(run, { ...settings, images });
+  const declined = { declinesGuides: guides === false, declinesImages: images === false };
   if (await confirm(run, 'Mirror the organization?', 'mirror the organization'))
-    return requestWithProgress<MirrorList>(run, 'Publishing', 'org_add', { planId, declinesGuides: guides === false });
+    return requestWithProgress<MirrorList>(run, 'Publishing', 'org_add', { planId, ...declined });
   await request(run, 'org_discard', { planId });
   throw new HubError('usage', 'Nothing was changed.');
 }
@@ -82,15 +89,16 @@ function resolveTokenFile({ io }: MirrorRun, name: string): string {
 }
 
 export async function runOrganization(run: MirrorRun, address: string): Promise<void> {
-  const { tokenFile, include, exclude, guides, dryRun } = run.flags;
+  const { tokenFile, include, exclude, guides, images, dryRun } = run.flags;
+  const kind = findStopped(run.flags);
   const url = parseOrganizationAddress(address);
   if (
-    guides === false &&
+    kind !== undefined &&
     dryRun !== true &&
-    (await request<{ readonly stopped: boolean }>(run, 'org_stop_guides', { url })).stopped
+    (await request<{ readonly stopped: boolean }>(run, `org_stop_${kind}`, { url })).stopped
   ) {
-    run.io.stderr(`Stopped publishing the guides of ${url}.\n`);
-    if ((tokenFile ?? include ?? exclude ?? run.flags.private) === undefined) {
+    run.io.stderr(`Stopped publishing the ${kind} of ${url}.\n`);
+    if ((tokenFile ?? include ?? exclude ?? run.flags.private) === undefined && guides !== true) {
       printMirrors(run, await request<MirrorList>(run, 'list'), false);
       return;
     }
@@ -98,6 +106,7 @@ export async function runOrganization(run: MirrorRun, address: string): Promise<
   const list = await addOrganization(run, {
     url,
     guides,
+    images,
     tokenFile: tokenFile && resolveTokenFile(run, tokenFile),
     include: include && parseGlobs(include),
     exclude: exclude && parseGlobs(exclude),

@@ -1,7 +1,7 @@
 /** What the forms of `ctx hub mirror` share: their options, their requests to the hub, and the list that they print. */
 
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
-import { DAY_MS } from '../../core/base/units';
+import { DAY_MS, pluralize } from '../../core/base/units';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
 import type { MirrorStatus } from '../mirror/mirror-service';
@@ -12,13 +12,20 @@ import { formatOrganization, toOrganizationJson } from './organization-text';
 
 export type MirrorFlags = CommandFlags<
   'project' | 'branch' | 'folder' | 'remove' | 'archive' | 'org' | 'tokenFile',
-  'now' | 'resume' | 'reread' | 'yes' | 'dryRun' | 'findRecords' | 'private' | 'guides'
+  'now' | 'resume' | 'reread' | 'yes' | 'dryRun' | 'findRecords' | 'private' | 'guides' | 'images'
 > &
   Readonly<Partial<Record<'records' | 'allow' | 'include' | 'exclude', readonly string[]>>>;
 export type MirrorRun = CommandRun<MirrorFlags> & {
   /** What previews have said, which the result doesn't repeat. */
   readonly printedLines: Set<string>;
 };
+
+/** What a mirror publishes only if an operator asks. */
+export type Extra = 'guides' | 'images';
+
+/** Stopping guides stops images too. */
+export const findStopped = (flags: MirrorFlags): Extra | undefined =>
+  (['guides', 'images'] as const).find((kind) => flags[kind] === false);
 
 /** The hub limits each step of a pass, so this only ends the wait for a hub that is hung. */
 const TIMEOUT_MS = DAY_MS;
@@ -85,7 +92,19 @@ export const createOldHubError = (): HubError =>
  * `--yes` doesn't count as consent, because scripts pass it.
  * @returns undefined if there is nobody to ask
  */
-export async function askAboutGuides({ io, flags }: MirrorRun, guides: string): Promise<boolean | undefined> {
+async function askToPublish({ io, flags }: MirrorRun, question: string): Promise<boolean | undefined> {
   if (flags.yes === true || flags.resume === true || flags.reread === true || !io.stdinIsTty) return undefined;
-  return promptConfirm(`Also publish ${guides}, such as READMEs and runbooks, to the same readers? [y/N] `, io.signal);
+  return promptConfirm(`${question} [y/N] `, io.signal);
 }
+
+export const askAboutGuides = (run: MirrorRun, guides: string): Promise<boolean | undefined> =>
+  askToPublish(run, `Also publish ${guides}, such as READMEs and runbooks, to the same readers?`);
+
+/** Asks nothing if there are none. */
+export const askAboutImages = async (run: MirrorRun, count: number): Promise<boolean | undefined> =>
+  count === 0
+    ? undefined
+    : askToPublish(
+        run,
+        `Also publish the ${pluralize(count, 'image')} in guides and ADRs? ctx can't check a screenshot for secrets.`,
+      );

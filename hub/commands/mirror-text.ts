@@ -71,6 +71,17 @@ export const formatGuideFindings = ({ held, skipped, errors, notes }: GuideRepor
   ...formatList('Notes about guides:', notes, limit),
 ];
 
+export function formatImages({ images }: GuideReport, settings: MirrorSettings, limit = MAX_LISTED): string[] {
+  if (images === undefined) return [];
+  const count = pluralize(images.count, 'image');
+  if (settings.images !== true) return images.count === 0 ? [] : [`Not published without --images: ${count}`];
+  return [
+    `Publishes ${count}. ctx can't check a screenshot for secrets.`,
+    ...formatList('Images held back:', images.held.map(formatProblem), limit),
+    ...formatList('Images not shown:', images.skipped.map(formatProblem), limit),
+  ];
+}
+
 export const describeGuides = ({ count, folders }: GuideReport, maxFolders = MAX_PREVIEWED_FOLDERS): string =>
   folders === undefined ? pluralize(count, 'guide') : formatFolderCounts(folders, maxFolders);
 
@@ -88,18 +99,23 @@ function formatGuidePreview({ guides, settings }: MirrorPreview): string[] {
   if (guides === undefined) return [];
   const links = guides.filesUrl === undefined ? [] : [`Readers of its guides get links to ${guides.filesUrl}`];
   if (settings.guides !== true)
-    return guides.count === 0 ? [] : [`Not published without --guides: ${describeGuides(guides)}`, ...links];
+    return guides.count === 0
+      ? []
+      : [`Not published without --guides: ${describeGuides(guides)}`, ...links, ...formatImages(guides, settings)];
   return [
     `Publishes ${describeGuides(guides)}`,
     ...links,
     ...formatGuideOmissions(guides, settings.project),
     ...formatGuideFindings(guides),
+    ...formatImages(guides, settings),
   ];
 }
 
-/** The last pass may be from before the guides were turned off. */
-const findGuideReport = ({ settings, lastPass }: Omit<MirrorStatus, 'state'>): GuideReport | undefined =>
-  settings?.guides === true ? lastPass?.guides : undefined;
+/** The last pass may be from before the guides or the images were turned off. */
+function findGuideReport({ settings, lastPass }: Omit<MirrorStatus, 'state'>): GuideReport | undefined {
+  const report = settings?.guides === true ? lastPass?.guides : undefined;
+  return settings?.images === true ? report : report && { ...report, images: undefined };
+}
 
 export const formatLines = (heading: string, lines: readonly string[]): string =>
   [heading, ...lines.map((line) => `  ${line}`)].map((line) => `${escapeLine(line)}\n`).join('');
@@ -184,12 +200,14 @@ function formatNotices({ project, settings, otherDefaultBranch, reachWarning }: 
   ];
 }
 
+const countHeldImages = (guides: GuideReport | undefined): number => guides?.images?.held.length ?? 0;
+
 /** Whether one line says all there is to say about a mirror. */
 export function isUneventful(status: MirrorStatus): boolean {
   const { held = [], problems = [], leftOut = [], waiting = [] } = status.lastPass ?? {};
   const findingCount = held.length + problems.length + leftOut.length + waiting.length + formatNotices(status).length;
   const guides = findGuideReport(status);
-  if (guides !== undefined && formatGuideFindings(guides).length > 0) return false;
+  if (guides !== undefined && formatGuideFindings(guides).length + countHeldImages(guides) > 0) return false;
   return findingCount === 0 && status.failure === undefined && !status.stale;
 }
 
@@ -213,6 +231,7 @@ function formatPass(status: MirrorStatus, printedLines: ReadonlySet<string>): re
     guides ? [formatGuideCount(guides, printedLines)] : [],
     guides ? formatGuideOmissions(guides, project) : [],
     guides ? formatGuideFindings(guides) : [],
+    guides && settings ? formatImages(guides, settings) : [],
   ];
   return parts.flatMap((lines) => omitPrinted(lines, printedLines));
 }
@@ -250,6 +269,7 @@ export function summarizeMirror(status: Omit<MirrorStatus, 'state'>): string {
   const findings = [
     ...(guides ? [pluralize(guides.count, 'guide')] : []),
     ...(guides && guides.held.length > 0 ? [`${pluralize(guides.held.length, 'guide')} held back`] : []),
+    ...(countHeldImages(guides) > 0 ? [`${pluralize(countHeldImages(guides), 'image')} held back`] : []),
     ...(archived ? ['archived'] : []),
     ...(stale ? [`stale${since}`] : []),
     ...(held.length > 0 ? [`${countEntries(held.length)} held back`] : []),
@@ -291,6 +311,12 @@ const toGuidesJson = (enabled: boolean | undefined, report: GuideReport | undefi
     notes: report.notes,
   }),
 });
+
+function toImagesJson(enabled: boolean | undefined, { images }: Partial<GuideReport> = {}): object | undefined {
+  if (enabled === undefined && (images?.count ?? 0) === 0) return undefined;
+  const held = images?.held.map(({ file, reason, message }) => ({ file, reason, message }));
+  return { enabled, count: images?.count, held, skipped: images?.skipped };
+}
 
 function toReportJson(report: PassReport) {
   const { found, recordFolders, leftOut, publishedIds, waiting, retired, held, problems, notes } = report;
@@ -343,6 +369,7 @@ export function toMirrorJson(status: MirrorStatus): object {
     warning: status.reachWarning,
     other_default_branch: status.otherDefaultBranch,
     guides: settings?.guides === undefined ? undefined : toGuidesJson(settings.guides, findGuideReport(status)),
+    images: toImagesJson(settings?.images, findGuideReport(status)),
     last_pass: lastPass && toReportJson(lastPass),
   };
 }
@@ -361,6 +388,7 @@ export function toPreviewJson(preview: MirrorPreview): object {
     readers,
     unrelated: preview.isUnrelated,
     guides: toGuidesJson(settings.guides, preview.guides),
+    images: toImagesJson(settings.images, preview.guides),
     converted: preview.rereadCount,
     ...toReportJson(preview),
   };

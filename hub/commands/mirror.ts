@@ -18,8 +18,11 @@ import { runAllow } from './mirror-allow';
 import { addOrganization, runOrganization, runRemoveOrganization } from './mirror-organization';
 import {
   askAboutGuides,
+  askAboutImages,
   confirm,
   createOldHubError,
+  type Extra,
+  findStopped,
   type MirrorFlags,
   type MirrorRun,
   NO_MIRRORS,
@@ -34,6 +37,7 @@ import { suggestSemanticSearch } from './model-progress';
 async function requestPreview(run: MirrorRun, source: PreviewRequest): Promise<MirrorPreview> {
   const preview = await request<MirrorPreview>(run, 'preview', source);
   if (source.guides === true && preview.settings.allGuides !== true) throw createOldHubError();
+  if (source.images === true && preview.settings.images !== true) throw createOldHubError();
   if (source.reread !== true || preview.baseline !== undefined) return preview;
   throw createOldHubError();
 }
@@ -87,7 +91,9 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
   const guides =
     settings.guides ??
     (found?.isMoreThanReadme === true ? await askAboutGuides(run, pluralize(found.count, 'guide')) : undefined);
-  return requestMirrors(run, 'add', { ...settings, guides });
+  const images =
+    settings.images ?? (guides === true ? await askAboutImages(run, found?.images?.count ?? 0) : undefined);
+  return requestMirrors(run, 'add', { ...settings, guides, images });
 }
 
 /** Some hosts take a token as the user name, and an address is stored. */
@@ -109,27 +115,28 @@ async function chooseFolder(run: MirrorRun, project: string | undefined): Promis
 }
 
 /** Needs no fetch, so it works while the code host is down. */
-async function stopGuides(run: MirrorRun, project: string): Promise<readonly MirrorStatus[]> {
-  await request(run, 'stop_guides', { project });
-  run.io.stderr(`Stopped publishing the guides of ${project}.\n`);
+async function stopPublishing(run: MirrorRun, project: string, kind: Extra): Promise<readonly MirrorStatus[]> {
+  await request(run, `stop_${kind}`, { project });
+  run.io.stderr(`Stopped publishing the ${kind} of ${project}.\n`);
   return (await requestMirrors(run, 'list')).filter((mirror) => mirror.project === project);
 }
 
 async function runAdd(run: MirrorRun, address: string): Promise<void> {
-  const { branch, dryRun, findRecords, reread, guides } = run.flags;
+  const { branch, dryRun, findRecords, reread, guides, images } = run.flags;
+  const stopped = findStopped(run.flags);
   const records = findRecords === true ? [] : run.flags.records;
   const url = parseAddress(run, address);
   const project = run.flags.project === undefined ? undefined : requireProjectName(run.flags.project);
   const root = await chooseFolder(run, project);
-  if (guides === false && dryRun !== true) {
+  if (stopped !== undefined && dryRun !== true) {
     const { settings } =
       (await requestMirrors(run, 'list')).find((mirror) =>
         project === undefined
           ? mirror.settings?.folder === root && normalizeRemoteUrl(mirror.settings.url) === normalizeRemoteUrl(url)
           : mirror.project === project,
       ) ?? {};
-    if (settings?.guides === true) {
-      const mirrors = await stopGuides(run, settings.project);
+    if (settings?.[stopped] === true) {
+      const mirrors = await stopPublishing(run, settings.project, stopped);
       if (settings.url === url && settings.folder === root && (branch ?? records ?? reread) === undefined) {
         printMirrors(run, { mirrors }, false);
         return;
@@ -141,6 +148,7 @@ async function runAdd(run: MirrorRun, address: string): Promise<void> {
     folder: root,
     reread,
     guides,
+    images,
     project,
     branch: branch === undefined ? undefined : parseBranchName(branch),
     // People also give the path from the repository's root.
@@ -151,19 +159,28 @@ async function runAdd(run: MirrorRun, address: string): Promise<void> {
   if (dryRun !== true) printMirrors(run, { mirrors }, true);
 }
 
-/** Handles `--guides` and `--no-guides` for a mirror that is named by its project. */
-async function runGuides(run: MirrorRun, name: string, guides: boolean): Promise<void> {
+/** Handles `--guides`, `--images` and their opposites for a mirror that is named by its project. */
+async function runExtras(run: MirrorRun, name: string): Promise<void> {
+  const { guides, images } = run.flags;
+  const stopped = findStopped(run.flags);
   const project = requireProjectName(name);
   const mirror = (await requestMirrors(run, 'list')).find((status) => status.project === project);
   if (mirror === undefined) throw createNotMirroredError(project);
   if (mirror.settings === undefined) throw createOtherNodeError([mirror]);
-  if (guides && (mirror.state === 'paused' || mirror.state === 'archived'))
+  if (stopped !== undefined) {
+    const mirrors = await stopPublishing(run, project, stopped);
+    if (guides !== true) {
+      printMirrors(run, { mirrors }, false);
+      return;
+    }
+  }
+  if (mirror.state === 'paused' || mirror.state === 'archived')
     throw new HubError(
       'config',
       `Nothing was changed, because ${project} is ${mirror.state}. For details: ctx hub mirror`,
     );
-  const source = { ...toRepeatRequest(mirror.settings), guides };
-  printMirrors(run, { mirrors: await (guides ? addMirror(run, source) : stopGuides(run, project)) }, guides);
+  const source = { ...toRepeatRequest(mirror.settings), guides, images };
+  printMirrors(run, { mirrors: await addMirror(run, source) }, true);
 }
 
 /** Reports a failure that doesn't stop the command. */
@@ -291,14 +308,20 @@ function checkFlags(flags: MirrorFlags, address: string | undefined): void {
     throw new HubError('usage', '--token-file, --include, --exclude and --private need --org.');
   if (dryRun === true && count(address, org, reread) === 0)
     throw new HubError('usage', '--dry-run works only with an address, --org or --reread. Nothing was changed.');
+  if (flags.guides === false && flags.images === true) throw new HubError('usage', '--images needs --guides.');
+  const extra = flags.guides ?? flags.images;
+  const extraName = flags.guides === undefined ? 'images' : 'guides';
   if (
-    flags.guides !== undefined &&
+    extra !== undefined &&
     count(address, org) === 0 &&
     (project === undefined || count(reread, now, resume, allow, archive, remove) > 0)
   )
-    throw new HubError('usage', 'Use --guides and --no-guides with an address, with --org, or with only --project.');
+    throw new HubError(
+      'usage',
+      `Use --${extraName} and --no-${extraName} with an address, with --org, or with only --project.`,
+    );
   const settings = [
-    (allow ?? reread ?? (org === undefined ? flags.guides : undefined)) === undefined ? project : undefined,
+    (allow ?? reread ?? (org === undefined ? extra : undefined)) === undefined ? project : undefined,
     branch,
     folder,
     records,
@@ -313,12 +336,12 @@ function checkFlags(flags: MirrorFlags, address: string | undefined): void {
 
 async function runMirror(commandRun: CommandRun<MirrorFlags>, address?: string): Promise<void> {
   const run = Object.assign(commandRun, { printedLines: new Set<string>() });
-  const { org, now, resume, reread, allow, archive, remove, project, guides } = run.flags;
+  const { org, now, resume, reread, allow, archive, remove, project, guides, images } = run.flags;
   checkFlags(run.flags, address);
   if (org !== undefined) return runOrganization(run, org);
   if (archive !== undefined) return runArchive(run, archive);
   if (address !== undefined) return runAdd(run, address);
-  if (project !== undefined && guides !== undefined) return runGuides(run, project, guides);
+  if (project !== undefined && (guides ?? images) !== undefined) return runExtras(run, project);
   if (allow !== undefined) return runAllow(run, allow);
   if (remove !== undefined) return runRemove(run, remove);
   if (reread === true) return runReread(run);
@@ -336,7 +359,7 @@ Examples:
   $ ctx hub mirror git@github.com:acme/shop.git
   $ ctx hub mirror git@github.com:acme/mono.git --folder services/api
   $ ctx hub mirror --org https://github.com/acme --token-file token.txt
-  $ ctx hub mirror --project shop --guides
+  $ ctx hub mirror --project shop --guides --images
   $ ctx hub mirror --now
   $ ctx hub mirror --archive shop
 `;
@@ -351,6 +374,8 @@ export function addMirrorCommand(hub: Command, context: HubCommandContext): void
     .option('--find-records', 'Read the usual ADR folders again, after --records')
     .option('--guides', 'Also publish guides, such as READMEs and runbooks')
     .option('--no-guides', 'Stop publishing guides')
+    .option('--images', 'With guides, also publish the images in guides and ADRs')
+    .option('--no-images', 'Stop publishing images')
     .option('--org <url>', 'Mirror a GitHub or Gitea organization, or a GitLab group')
     .option('--token-file <file>', 'File with a read-only token for --org')
     .option('--include <glob>', 'With --org, only these repositories (repeatable)', collectValues)
@@ -360,7 +385,7 @@ export function addMirrorCommand(hub: Command, context: HubCommandContext): void
     .option('--dry-run', 'Only show what the mirror would do')
     .option('--yes', "Don't ask for confirmation")
     .option('--now', 'Update all mirrors, wait, and fail if one fails')
-    .option('--allow <id>', 'Publish an entry or guide that is held back (repeatable)', collectValues)
+    .option('--allow <id>', 'Publish a held entry, guide or image (repeatable)', collectValues)
     .option('--archive <project>', 'Label its entries as archived, and stop fetching')
     .option('--remove <project>', 'Stop mirroring a project or organization. Entries stay')
     .option('--reread', 'Convert the ADRs that an older ctx published')

@@ -14,6 +14,7 @@ import { PAUSE_REASONS } from '../mirror/pauses';
 import {
   describeGuides,
   formatGuideFindings,
+  formatImages,
   formatLines,
   formatList,
   formatReaders,
@@ -33,13 +34,13 @@ type Findings = Pick<OrganizationPlan, 'hiddenCount' | 'leftOut' | 'problems' | 
 const select = (...items: readonly (readonly [applies: boolean, text: string])[]): string[] =>
   items.flatMap(([applies, text]) => (applies ? text : []));
 
-function formatSettings({ include, exclude, includesPrivate, guides }: Organization): string {
+function formatSettings({ include, exclude, includesPrivate, guides, images }: Organization): string {
   return [
     includesPrivate ? 'public and private repositories' : 'public repositories',
     ...select(
       [include.length > 0, `matching ${include.join(', ')}`],
       [exclude.length > 0, `except ${exclude.join(', ')}`],
-      [guides === true, 'with guides'],
+      [guides === true, images === true ? 'with guides and images' : 'with guides'],
     ),
   ].join(', ');
 }
@@ -69,6 +70,10 @@ function formatFindings({ hiddenCount = 0, leftOut, problems, unusedGlobs }: Fin
 }
 
 const countGuides = ({ guides }: Addition['preview']): number => guides?.count ?? 0;
+
+/** Counts those that the organization's mirrors publish once the preview is confirmed, or would with `--images`. */
+export const countImages = ({ additions, guideStarts = [] }: OrganizationPreview): number =>
+  [...additions, ...guideStarts].reduce((sum, { preview }) => sum + (preview.guides?.images?.count ?? 0), 0);
 
 function formatAddition({ repository: { name, isArchived, isPrivate }, preview }: Addition): string {
   const { settings, found, retired, held, problems, leftOut = [], replaces } = preview;
@@ -102,6 +107,7 @@ function listGuideDetails({ preview: { settings, guides } }: Addition): string[]
       [leftOut.length > 0, `Pages left out: ${formatOmissions(leftOut, MAX_DETAILS)}`],
     ),
     ...formatGuideFindings(guides, MAX_DETAILS),
+    ...formatImages(guides, settings, MAX_DETAILS),
   ];
   return lines.map((line) => `  ${line}`);
 }
@@ -227,7 +233,7 @@ export function formatOrganization(
   ]);
 }
 
-const toSettingsJson = ({ url, host, tokenFile, include, exclude, includesPrivate, guides }: Organization) => ({
+const toSettingsJson = ({ url, host, tokenFile, include, exclude, includesPrivate, guides, images }: Organization) => ({
   url,
   host,
   token_file: tokenFile,
@@ -235,6 +241,7 @@ const toSettingsJson = ({ url, host, tokenFile, include, exclude, includesPrivat
   exclude,
   private: includesPrivate,
   guides,
+  images,
 });
 
 const toFindingsJson = ({

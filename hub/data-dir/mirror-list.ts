@@ -50,6 +50,8 @@ export const mirrorSettingsSchema = z.object({
   guides: z.boolean().optional(),
   /** Whether the operator's yes covers every guide. Version 0.9.0 stores none, and drops it. */
   allGuides: z.boolean().optional(),
+  /** Like `guides`, for the images in guides and ADRs. Version 0.10.0 stores none, and drops it. */
+  images: z.boolean().optional(),
   /** The commit in which a pass last checked `excludeGuides`. */
   guideCommit: commitSchema.optional(),
   /** The only pages that may be published while an item there has stopped matching. The index is disposable. */

@@ -17,6 +17,8 @@ const organizationSchema = z.object({
   guides: z.boolean().optional(),
   /** Whether the operator's yes covers every guide. Version 0.9.0 stores none, and drops it. */
   allGuides: z.boolean().optional(),
+  /** Like `guides`, for images. Version 0.10.0 stores none, and drops it. */
+  images: z.boolean().optional(),
   /** The repositories that it has mirrored. If one has no mirror, an operator has removed that. */
   mirroredIds: z.array(z.number()).readonly(),
   paused: z.boolean(),

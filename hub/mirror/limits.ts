@@ -29,6 +29,9 @@ export const MIN_FREE_BYTES = 256 * MIB;
 export const MAX_ITEMS = 10_000;
 /** The size of all files that a pass reads. */
 export const MAX_TIP_BYTES = 64 * MIB;
+/** The images of one project, and the size of its SVG images, whose text every pass checks. */
+export const MAX_IMAGES = 5_000;
+export const MAX_SVG_BYTES = 32 * MIB;
 /** The size of Git's list of a project's files, or of their history. The heap's limit doesn't cover Git's output. */
 export const MAX_LISTING_BYTES = 64 * MIB;
 /** The size of all versions of a project's entries. */

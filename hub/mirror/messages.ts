@@ -3,6 +3,7 @@
 import type { ErrorCode } from '../../core/base/errors';
 import type { PublishedEntry } from '../../core/entry/entry';
 import type { FolderCount, OmissionCount } from '../../core/guides/page-summary';
+import type { ImageFile, ListedImage } from '../../core/protocol/images';
 import type { ReaderNote } from '../../core/protocol/mirror';
 import type { Baseline, MirrorSettings } from '../data-dir/mirror-list';
 import type { Chapter } from '../guides/guide-file';
@@ -10,6 +11,7 @@ import type { GuideChanges } from '../guides/guide-index';
 import type { HashGroup } from '../state/erased-lines';
 import type { GuideHold } from '../state/guide-holds';
 import type { KeptLines } from '../withholding/kept-lines';
+import type { PageBlobs, PageKey } from '../withholding/withheld-images';
 
 export interface BranchTip {
   readonly branch: string;
@@ -72,6 +74,35 @@ export interface HeldGuide extends FileProblem, Pick<HeldEntry, 'reason'> {
   readonly isWaiting?: boolean;
 }
 
+/** What readers are told about an image that awaits an operator. */
+export const HELD_IMAGE = 'held back until an operator of the hub has checked it';
+
+export interface ImageReport {
+  /** How many files readers get, or would get with `--images`. */
+  readonly count: number;
+  readonly held: readonly HeldGuide[];
+  /** Each names a page. */
+  readonly skipped: readonly FileProblem[];
+}
+
+export interface ImageRequest {
+  /** What readers have, by blob. */
+  readonly files: ReadonlyMap<string, ImageFile>;
+  /** The images of withheld pages that have no hashes yet. */
+  readonly withheld: PageBlobs;
+}
+
+export interface ImagePlan extends Pick<ImageRequest, 'withheld'> {
+  /** The published pages that have images. For `record`, see `hashRecordPage`. */
+  readonly pages: readonly {
+    readonly key: PageKey;
+    readonly record: string | undefined;
+    readonly images: readonly ListedImage[];
+    /** Also those that readers don't get now. */
+    readonly blobs: readonly string[];
+  }[];
+}
+
 export type GuideCheck = Pick<MirrorSettings, 'guideCommit' | 'pinnedPaths'>;
 
 export interface GuideReport {
@@ -92,6 +123,8 @@ export interface GuideReport {
   /** Why none are published. */
   readonly errors: readonly string[];
   readonly notes: readonly string[];
+  /** Only a preview counts them without `--images`. */
+  readonly images?: ImageReport | undefined;
 }
 
 export interface GuideRequest {
@@ -104,6 +137,8 @@ export interface GuideRequest {
   readonly holds: readonly GuideHold[];
   /** Why none may be published. */
   readonly refusal: string | undefined;
+  /** Without this, the plan leaves images out. */
+  readonly images?: ImageRequest | undefined;
 }
 
 export interface GuideUpdate extends GuideChanges {
@@ -115,6 +150,8 @@ export interface GuideUpdate extends GuideChanges {
   readonly waiting: readonly string[];
   /** Whether the index may not exist yet. */
   readonly isFirst: boolean;
+  /** Without this, readers get no images. */
+  readonly images?: ImagePlan | undefined;
 }
 
 /** The command may get this from a hub of 0.7.0 that is still running, which leaves out the optional fields. */

@@ -35,6 +35,9 @@ export const createMirrorActions = (service: MirrorService): Readonly<Record<str
   mirror_stop_guides: createAction(inProjectSchema, ({ project }) =>
     service.setGuides([project], false).then(() => ({})),
   ),
+  mirror_stop_images: createAction(inProjectSchema, ({ project }) =>
+    service.setImages([project], false).then(() => ({})),
+  ),
   mirror_archive: createAction(inProjectSchema, async ({ project }) => ({ archived: await service.archive(project) })),
   prepare_rollback: createAction(z.object({ cancel: z.boolean() }), async ({ cancel }) => {
     const { nodeId, listRunningNodes } = service.context.hub.engine;

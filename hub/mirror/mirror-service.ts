@@ -133,7 +133,8 @@ export class MirrorService {
     const onError = (error: unknown): void => this.logError(error);
     const mirrors = new StoredList(createMirrorKind(state), state, (changed) => this.applyChanges(changed));
     const onOutdated = (project: string): void => this.outdate(project);
-    const guides = new PublishedGuides(hub, guideStore, () => mirrors.all, state, onOutdated, onError);
+    const clones = new Clones(path.join(state.dataDir, 'mirrors'));
+    const guides = new PublishedGuides(hub, guideStore, () => mirrors.all, clones.getPath, state, onOutdated, onError);
     const restoreWatch = new RestoreWatch(state, () => this.pauseAll());
     const lists = [mirrors, organizations.list, guides.holds];
     this.sharing = new Sharing(state, lists, restoreWatch, () => this.switchSharing(), onError);
@@ -141,7 +142,7 @@ export class MirrorService {
       hub,
       organizations,
       process: new MirrorProcess((output) => log.error({ output }, 'the mirror process failed')),
-      clones: new Clones(path.join(state.dataDir, 'mirrors')),
+      clones,
       mirrors,
       pending: new PendingMirrors(state.dataDir),
       guides,
@@ -314,13 +315,26 @@ export class MirrorService {
   /** Changes whether these mirrors publish guides, without a pass. */
   async setGuides(projects: readonly string[], guides: boolean | undefined, allGuides?: boolean): Promise<void> {
     await this.load();
+    // Images need a new yes once the guides were off.
+    const change = { guides, allGuides, ...(guides !== true && { images: undefined }) };
     await this.context.mirrors.update((all) =>
-      all.map((mirror) => (projects.includes(mirror.project) ? { ...mirror, guides, allGuides } : mirror)),
+      all.map((mirror) => (projects.includes(mirror.project) ? { ...mirror, ...change } : mirror)),
     );
     for (const project of projects) {
       this.context.hub.audit.note('mirror_guides', { by: 'control', project, guides: guides === true ? 'on' : 'off' });
       this.passes.markOutdated(project);
     }
+  }
+
+  /** Changes whether these mirrors publish images, without a pass. */
+  async setImages(projects: readonly string[], images: boolean | undefined): Promise<void> {
+    await this.load();
+    await this.context.mirrors.update((all) =>
+      all.map((mirror) =>
+        projects.includes(mirror.project) && mirror.guides === true ? { ...mirror, images } : mirror,
+      ),
+    );
+    for (const project of projects) this.noteImages(project, images);
   }
 
   /** @returns whether the project is mirrored */
@@ -396,6 +410,12 @@ export class MirrorService {
     const isWidened = previous !== undefined && hasFormerGuides(previous) && !hasFormerGuides(settings);
     if (guides !== (previous?.guides === true) || isWidened)
       this.context.hub.audit.note('mirror_guides', { by: 'control', project, guides: guides ? 'on' : 'off' });
+    if ((settings.images === true) !== (previous?.images === true)) this.noteImages(project, settings.images);
+  }
+
+  private noteImages(project: string, images: boolean | undefined): void {
+    this.context.hub.audit.note('mirror_images', { by: 'control', project, images: images === true ? 'on' : 'off' });
+    this.passes.markOutdated(project);
   }
 
   /** Follows a change to the list, which another node may have made. */
@@ -463,9 +483,9 @@ export class MirrorService {
   }
 
   private describe(mirror: StoredMirror, knownInfo: MirrorInfo | undefined): MirrorStatus {
-    const { project, url, branch, followsDefault, folder, records, member, guides, allGuides } = mirror;
+    const { project, url, branch, followsDefault, folder, records, member, guides, allGuides, images } = mirror;
     const info = knownInfo ?? { project, branch, stale: true };
-    const settings = { project, url, branch, followsDefault, folder, records, member, guides, allGuides };
+    const settings = { project, url, branch, followsDefault, folder, records, member, guides, allGuides, images };
     if (info.archived) return { ...info, state: 'archived', settings };
     const { lastPass, failure, otherDefaultBranch, succeededAt = info.checked_at } = this.passes.find(project) ?? {};
     const pause = describePause(mirror);

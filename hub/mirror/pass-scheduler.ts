@@ -49,8 +49,17 @@ interface Activity {
 }
 
 /** Leaves out what a pass itself changes. */
-const formatSettings = ({ url, folder, records, guides, allGuides, allowed, paused, member }: StoredMirror): string =>
-  JSON.stringify([url, folder, records, guides, allGuides, allowed, paused, member]);
+const formatSettings = ({
+  url,
+  folder,
+  records,
+  guides,
+  allGuides,
+  images,
+  allowed,
+  paused,
+  member,
+}: StoredMirror): string => JSON.stringify([url, folder, records, guides, allGuides, images, allowed, paused, member]);
 
 function hasFindings({ held, problems, leftOut = [], waiting = [] }: PassReport): boolean {
   return held.length + problems.length + leftOut.length + waiting.length > 0;

@@ -1,6 +1,7 @@
 /** Works out a new mirror's settings, and what its first pass would do. It changes nothing but the private clone. */
 
 import * as z from 'zod';
+import { HubError } from '../../core/base/errors';
 import { isRepositoryClient } from '../../core/protocol/roles';
 import { projectSchema } from '../../core/protocol/schemas';
 import { hasFormerGuides, type Membership, type MirrorSettings, type StoredMirror } from '../data-dir/mirror-list';
@@ -23,6 +24,7 @@ export const previewRequestSchema = z.object({
   guides: z.boolean().optional(),
   /** False if `guides` only passes on what an operator told 0.9.0 about an organization. */
   allGuides: z.boolean().optional(),
+  images: z.boolean().optional(),
   reread: z.boolean().optional(),
   /** Whether the mirror only continues. An operator hasn't named the address, and so hasn't confirmed a new history. */
   continues: z.boolean().optional(),
@@ -126,6 +128,9 @@ export async function previewMirror(
     previous?.repository !== undefined && repositories.length > 0 && !repositories.includes(previous.repository);
   // The operator's yes was for the other repository.
   const guides = request.guides ?? (isUnrelated ? undefined : existing?.guides);
+  if (request.images === true && guides !== true)
+    throw new HubError('usage', 'Nothing was changed, because --images needs --guides.');
+  const images = request.images ?? (isUnrelated || guides !== true ? undefined : existing?.images);
   const repository = repositories.at(-1);
   const keepsFormerGuides =
     request.guides === undefined && existing !== undefined && !isUnrelated && hasFormerGuides(existing);
@@ -139,6 +144,7 @@ export async function previewMirror(
     baseline,
     guides,
     allGuides: request.allGuides ?? !keepsFormerGuides,
+    images,
     guideCommit: isUnrelated ? undefined : existing?.guideCommit,
     pinnedPaths: isUnrelated ? undefined : existing?.pinnedPaths,
     templateLines: existing?.templateLines,
@@ -149,7 +155,7 @@ export async function previewMirror(
     settings,
     log: await readProjectLog(hub, project, await hub.lines.count(project)),
     allowed: existing?.allowed ?? [],
-    guides: await context.guides.prepare(project, existing?.keptLines),
+    guides: await context.guides.prepare(project, existing?.keptLines, true),
     lastCommit: findLastCommit(context, project),
     // Other folders would have no effect while their files wait.
     reread: request.reread === true || records.join('\n') !== (existing?.records ?? records).join('\n'),

@@ -21,8 +21,10 @@ import type { SharedPass } from '../state/records';
 import { type LogLine, parseMark } from '../store/log-reader';
 import { isReleasedHold } from '../withholding/guide-releases';
 import type { KeptLines } from '../withholding/kept-lines';
+import type { CloneSource } from './clones';
 import { rememberGuide } from './guide-lines';
 import type { GuideRequest, GuideUpdate } from './messages';
+import { PublishedImages } from './published-images';
 import { createHoldKind } from './sharing/list-kinds';
 import type { SharedState } from './sharing/shared-state';
 import { loadOnce, StoredList } from './sharing/stored-list';
@@ -32,6 +34,7 @@ type GuideSource = Omit<SharedPass, 'has_findings'>;
 
 export class PublishedGuides {
   readonly holds: StoredList<GuideHold>;
+  readonly images: PublishedImages;
   private hasHolds = false;
   private hasFailedToLoad = false;
   /** The projects whose guides the store may have. */
@@ -63,6 +66,7 @@ export class PublishedGuides {
     private readonly hub: Pick<HubContext, 'engine' | 'hiddenEntries'>,
     private readonly store: GuideStore,
     private readonly listMirrors: () => readonly StoredMirror[],
+    getClone: (source: CloneSource) => string,
     private readonly sharing: SharedState,
     private readonly onOutdated: (project: string) => void,
     private readonly onError: (error: unknown) => void,
@@ -70,6 +74,13 @@ export class PublishedGuides {
     const listOwnMirrors = (): readonly StoredMirror[] =>
       listMirrors().filter(({ project, publisher }) => hub.engine.clients.findMirror(project)?.id === publisher);
     this.holds = new StoredList(createHoldKind(listOwnMirrors), sharing, (changed) => this.applyHolds(changed));
+    this.images = new PublishedImages(hub, {
+      findClone(project) {
+        const mirror = listMirrors().find((candidate) => candidate.project === project);
+        return mirror?.images === true && store.isPublished(project) ? getClone(mirror) : undefined;
+      },
+      listActiveHolds: (project) => this.listActiveHolds(project),
+    });
     hub.engine.onCommit((lines) => {
       for (const line of this.projects.size > 0 ? lines : []) this.follow(line);
     });
@@ -91,7 +102,9 @@ export class PublishedGuides {
     const previous = this.projects;
     this.projects = new Set(mirrors.map(({ project }) => project));
     for (const project of previous) if (!this.projects.has(project)) this.outdate(project);
-    await this.store.setProjects(mirrors).catch(this.onError);
+    const selecting = this.store.setProjects(mirrors);
+    this.images.prune();
+    await selecting.catch(this.onError);
   }
 
   /** Changes whenever a plan of the project's guides becomes outdated. */
@@ -130,7 +143,7 @@ export class PublishedGuides {
   }
 
   /** Gathers what the mirror process needs to plan a project's guides. */
-  async prepare(project: string, keptLines: KeptLines | undefined): Promise<GuideRequest> {
+  async prepare(project: string, keptLines: KeptLines | undefined, hasImages: boolean): Promise<GuideRequest> {
     const loadError = await this.load().then(() => undefined, getErrorMessage);
     await this.settled();
     const holds = this.listHolds(project);
@@ -143,6 +156,7 @@ export class PublishedGuides {
       hashes: indexed?.hashes ?? new Map(),
       chapters: indexed?.chapters ?? [],
       refusal: isHidden ? `The project is hidden. To undo that: ctx hub unhide --project ${project}` : loadError,
+      images: hasImages ? this.images.prepare(project) : undefined,
     };
   }
 
@@ -153,8 +167,10 @@ export class PublishedGuides {
     signal.throwIfAborted();
     if (revision !== this.getRevision(project)) return false;
     this.store.setWaiting(project, waiting);
+    this.images.set(project, update.images);
     if (isFirst || chapters !== undefined || changed.length + removed.length > 0)
       await this.store.apply(project, { changed, removed, chapters });
+    await this.images.remember(project);
     return true;
   }
 
@@ -162,18 +178,21 @@ export class PublishedGuides {
   async clear(project: string): Promise<void> {
     this.outdate(project);
     this.sources.set(project, {});
+    this.images.set(project);
     if ((await this.listPaths(project)) !== undefined) await this.takeDownAll(project);
   }
 
   /** Leaves an empty index, so that searches don't miss the project. */
   async takeDownAll(project: string): Promise<void> {
     this.store.setWaiting(project, []);
+    this.images.set(project);
     const removed = await this.listPaths(project);
     if (removed?.length !== 0) await this.store.apply(project, { changed: [], removed: removed ?? [] });
   }
 
   /** Deletes the index, so that searches say that they couldn't search the project. */
   discard(project: string): Promise<void> {
+    this.images.set(project);
     return this.store.discard(project);
   }
 
@@ -241,6 +260,7 @@ export class PublishedGuides {
   private async enforce(project: string, withheldIds: readonly string[] = []): Promise<void> {
     const paths = this.listActiveHolds(project).map(({ path }) => path);
     if (paths.length + withheldIds.length > 0) await this.store.takeDown(project, paths, withheldIds);
+    await this.images.remember(project);
   }
 
   private async note(added: readonly GuideHold[]): Promise<void> {

@@ -176,7 +176,8 @@ export async function planClone(
   await context.sync();
   const guideRevision = context.guides.getRevision(project);
   const { keptLines } = findMirror(context, project) ?? mirror;
-  const guides = mirror.guides === true ? await context.guides.prepare(project, keptLines) : undefined;
+  const guides =
+    mirror.guides === true ? await context.guides.prepare(project, keptLines, mirror.images === true) : undefined;
   const counts = await hub.lines.count(project);
   const log = await readProjectLog(hub, project, counts);
   const clone = context.clones.getPath(mirror);
@@ -197,7 +198,7 @@ export async function planClone(
     await saveGuideDecisions(context, mirror, { ...plan.guideCheck, keptLines: update.keptLines }).catch(
       async (error: unknown) => {
         // Taking a guide away must not wait for a full disk.
-        await apply({ ...update, changed: [], chapters: undefined, isFirst: false });
+        await apply({ ...update, changed: [], chapters: undefined, isFirst: false, images: undefined });
         throw error;
       },
     );

@@ -49,6 +49,7 @@ import type { Routes } from '../server/http-routes';
 import type { HubContext } from '../server/hub-context';
 import { HubServer } from '../server/hub-server';
 import { proveIdentity } from '../server/identity-route';
+import { ReadableImages } from '../server/image-routes';
 import { LastSeen } from '../server/last-seen';
 import { MirrorAdmin } from '../server/mirror-admin';
 import { PeopleAdmin } from '../server/people-admin';
@@ -206,6 +207,10 @@ export class RunningHub {
       searchIndex,
       semantic,
       (identity) => this.getGuides(identity),
+      (identity) =>
+        new ReadableImages(this.mirrors.context.guides.images, this.getGuides(identity), () =>
+          this.getReadFilter(identity),
+        ),
       () => this.getOverview(context, stats),
     );
     this.server = new HubServer({
@@ -313,11 +318,14 @@ export class RunningHub {
     return `${key.key}\n${config.cluster?.secret ?? this.adminToken.digest}`;
   }
 
+  /** A user may be removed while their request waits. */
+  private getReadFilter(identity: SessionIdentity): ReadFilter {
+    return this.auth.findOwner(identity) === undefined ? NO_ACCESS : this.auth.getReadFilter(identity);
+  }
+
   private getGuides(identity: SessionIdentity): ReadableGuides {
-    const { auth, guides, deps } = this;
-    // A user may be removed while their request waits.
-    const getFilter = (): ReadFilter =>
-      auth.findOwner(identity) === undefined ? NO_ACCESS : auth.getReadFilter(identity);
+    const { guides, deps } = this;
+    const getFilter = (): ReadFilter => this.getReadFilter(identity);
     return new ReadableGuides(guides, deps.openedEngine.engine.clients, getFilter, this.semantic);
   }
 

@@ -15,6 +15,7 @@ import {
   HELD_GUIDE_NOTICE,
   GUIDE_SEARCH_PATH,
 } from '../../core/protocol/guide-search';
+import { IMAGE_PATH, IMAGE_READ_PATH, type ImagePage } from '../../core/protocol/images';
 import { formatPendingApproval } from '../../core/protocol/read-access';
 import { parseRequest } from '../../core/protocol/requests';
 import { getPersonName, isRepositoryClient } from '../../core/protocol/roles';
@@ -27,6 +28,7 @@ import {
   PROJECT_WEEKS,
   type ProjectHome,
   type ProjectRow,
+  type TextTargets,
 } from '../../core/protocol/web-api';
 import type { ReadableGuides } from '../guides/readable-guides';
 import type { AgentQuery } from '../mcp/mcp-route';
@@ -49,6 +51,7 @@ import {
   sendJson,
   sendReply,
 } from './http-responses';
+import { answerImageRead, type ReadableImages, sendImage } from './image-routes';
 import { PerUserQueue } from './per-user-queue';
 import { getRequestCost, hasPermission, requirePermission } from './permissions';
 import { RateLimiter } from './rate-limiter';
@@ -61,12 +64,14 @@ import { sendRedirect, serveDiagramScript, serveFile, SHELL_PATH } from './web-u
 declare const CTX_DIAGRAMS_URL: string;
 
 const DATA_PATH =
-  /^\/v1\/(page\/sign-in|entries(?:\/\d{1,16}(?:\/mentions)?)?|overview|projects(?:\/[\w.-]+)?|guide|rules|hub)$/;
+  /^\/v1\/(page\/sign-in|entries(?:\/\d{1,16}(?:\/mentions)?)?|overview|projects(?:\/[\w.-]+)?|guide|image|rules|hub)$/;
 const WEB_SIGN_IN_PATH = '/v1/page/sign-in';
 const MAX_QUERY_LENGTH = 400;
 const MAX_BODY_BYTES = 16 * 1024;
 /** The maximum number of queued queries per user. A browser sends only a few at a time. */
 const MAX_QUEUED_QUERIES = 32;
+/** Through a proxy with HTTP/2, a browser asks for all of a page's images at once. */
+const MAX_QUEUED_IMAGES = 512;
 
 /** Per user. An editor sends a query whenever its user pauses while typing. */
 const QUERY_BURST = 120;
@@ -101,6 +106,8 @@ const toEmptyRow = (project: string, createdAt: string): Omit<ProjectRow, 'peopl
 
 export class WebUiRoutes {
   private readonly userQueue = new PerUserQueue(MAX_QUEUED_QUERIES);
+  /** Separate, so that a user's searches don't wait for their images. */
+  private readonly imageQueue = new PerUserQueue(MAX_QUEUED_IMAGES);
   private readonly queryLimiter = new RateLimiter(QUERY_BURST, QUERIES_PER_SECOND);
   private readonly adoptionIndex: AdoptionIndex;
 
@@ -110,6 +117,7 @@ export class WebUiRoutes {
     private readonly searchIndex: IndexService,
     private readonly semantic: SemanticService | undefined,
     private readonly getGuides: (identity: SessionIdentity) => ReadableGuides,
+    private readonly getImages: (identity: SessionIdentity) => ReadableImages,
     private readonly getOverview: () => Promise<HubOverview>,
   ) {
     this.adoptionIndex = new AdoptionIndex(context.engine, context.hiddenEntries.sequences);
@@ -128,6 +136,7 @@ export class WebUiRoutes {
     else if (path === GUIDE_SEARCH_PATH) send(this.handleGuides(answerGuideSearch, request, response));
     else if (path === GUIDE_READ_PATH) send(this.handleGuides(answerGuideRead, request, response));
     else if (path === GUIDE_LIST_PATH) send(this.handleGuides(answerGuideList, request, response));
+    else if (path === IMAGE_READ_PATH) send(this.handleImages(request, response));
     else if (path === SIGN_IN_OPTIONS_PATH) send(Promise.resolve(this.signInRoutes.describeOptions(request, response)));
     else if (path === SSO_START_PATH) send(this.signInRoutes.startSso(query, request, response));
     else if (path === SSO_CALLBACK_PATH) send(this.signInRoutes.finishSso(query, request, response));
@@ -171,6 +180,10 @@ export class WebUiRoutes {
     if (path === '/v1/hub')
       return !isOperator ? 404 : isAdminPost ? this.administer(identity, request) : this.getOverview();
     if (!hasPermission(identity, 'page_entries') || auth.access(identity)?.pending === true) return 403;
+    if (path === IMAGE_PATH)
+      return this.imageQueue.run(identity.person ?? identity.id, () =>
+        sendImage(this.getImages(identity), query, request, response),
+      );
     // Look up read access when the query runs, because it can change while the query is queued.
     const runQuery = (): Promise<Reply> =>
       this.runQuery(path, query, { ...auth.getReadFilter(identity), isOperator }, identity, response);
@@ -237,6 +250,14 @@ export class WebUiRoutes {
     return this.userQueue.run(identity.person ?? identity.id, () => answer(this.getGuides(identity), body));
   }
 
+  private async handleImages(request: IncomingMessage, response: ServerResponse): Promise<Reply> {
+    const identity = await this.identifyReader('guides', request, response);
+    if (typeof identity === 'number') return identity;
+    const body = await readJsonBody(request, MAX_BODY_BYTES);
+    if (body === undefined) return 413;
+    return this.imageQueue.run(identity.person ?? identity.id, () => answerImageRead(this.getImages(identity), body));
+  }
+
   private async handleMcp(request: IncomingMessage, response: ServerResponse): Promise<Reply> {
     const { auth, lastSeen } = this.context;
     const identity = await this.identifyReader('mcp', request, response);
@@ -284,7 +305,7 @@ export class WebUiRoutes {
     response: ServerResponse,
   ): Promise<Reply> {
     const guides = this.getGuides(identity);
-    if (path === '/v1/guide') return this.describeGuide(query, reader, guides, response);
+    if (path === '/v1/guide') return this.describeGuide(query, reader, identity, response);
     if (path === '/v1/projects') return this.listProjects(reader, guides);
     if (path === '/v1/rules') {
       const [source, rule] = ['source', 'rule'].map((name) => query.get(name) ?? undefined);
@@ -297,7 +318,7 @@ export class WebUiRoutes {
     if (name !== undefined && collection === 'projects')
       return this.describeProject(normalizeProjectName(name), reader, guides);
     if (part === 'mentions') return (await this.searchIndex.mentions(Number(name), reader)) ?? 404;
-    if (name !== undefined) return (await this.searchIndex.entry(Number(name), reader, guides)) ?? 404;
+    if (name !== undefined) return this.describeEntry(Number(name), reader, identity);
     const entryQuery = parseQuery(query);
     return entryQuery === undefined
       ? 400
@@ -333,18 +354,38 @@ export class WebUiRoutes {
     return { ...list, ...guideList, mirror: isEmpty ? undefined : this.findMirror(project) };
   }
 
+  private async listImages(page: ImagePage, identity: SessionIdentity): Promise<Pick<TextTargets, 'images'>> {
+    const listed = await this.getImages(identity).list(page);
+    return { images: listed && { page, listed: listed === 'unread' ? undefined : listed } };
+  }
+
+  private async describeEntry(sequence: number, reader: WebReader, identity: SessionIdentity): Promise<Reply> {
+    const detail = await this.searchIndex.entry(sequence, reader, this.getGuides(identity));
+    if (detail === undefined) return 404;
+    const { record_hash: record, ...entry } = detail;
+    return record === undefined
+      ? entry
+      : { ...entry, ...(await this.listImages({ project: entry.origin, record }, identity)) };
+  }
+
   private async describeGuide(
     query: URLSearchParams,
     reader: WebReader,
-    guides: ReadableGuides,
+    identity: SessionIdentity,
     response: ServerResponse,
   ): Promise<Reply> {
     const project = normalizeProjectName(query.get('project') ?? '');
     const request = { project, path: query.get('path') ?? '', hasList: query.get('guides') !== 'none' };
-    const guide = await findGuideDetail(request, guides, (view, pages) =>
+    const guide = await findGuideDetail(request, this.getGuides(identity), (view, pages) =>
       this.searchIndex.guideLinks(view, pages, reader),
     );
-    if (guide !== 'held') return guide === undefined ? 404 : { ...guide, mirror: this.findMirror(project) };
+    if (guide === undefined) return 404;
+    if (guide !== 'held')
+      return {
+        ...guide,
+        mirror: this.findMirror(project),
+        ...(await this.listImages({ project, path: guide.path }, identity)),
+      };
     sendJson(response, 404, { error: { code: 'invalid', message: HELD_GUIDE_NOTICE }, held: true });
     return undefined;
   }

@@ -15,6 +15,7 @@ import {
   resolvePathTargets,
 } from '../../core/machine/cache-db/path-targets';
 import type { Sqlite } from '../../core/machine/database/sqlite';
+import { hashRecordPage } from '../../core/machine/files/record-page-hash';
 import type { PageDocument } from '../../core/markdown/linked-paths';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import type { EntryDetail, TextTargets } from '../../core/protocol/web-api';
@@ -124,13 +125,17 @@ export function listLinks(
   return { paths, ...(guideLinks.length > 0 && { guide_links: guideLinks }) };
 }
 
-export function buildTextDetails(view: Reader, entry: StoredEntry): TextTargets & Pick<EntryDetail, 'front_matter'> {
+export function buildTextDetails(
+  view: Reader,
+  entry: StoredEntry,
+): TextTargets & Pick<EntryDetail, 'front_matter' | 'record_hash'> {
   const { id, origin, content } = entry;
   const { document, label } = parseRecordContent(content) ?? {};
   return {
     ...listLinks(view, describeEntryText(entry)),
     citations: listCitations(view, { id, origin, label, path: getSourcePath(content) ?? '' }, document ?? content),
     front_matter: splitDocument(escapeInvisible(document ?? '')).frontMatter || undefined,
+    record_hash: hashRecordPage(content),
   };
 }
 

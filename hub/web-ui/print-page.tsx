@@ -6,6 +6,7 @@ import { colorCode } from './code-colors';
 import { Link } from './components';
 import { CopySectionButton } from './copy-link';
 import { Diagram } from './diagram';
+import { PageImage } from './page-image';
 import { SectionLink } from './text-anchors';
 
 /** @param page the path of the page's URL */
@@ -20,7 +21,8 @@ export function printPage(root: PageNode, page: string): ComponentChildren {
     if (!('tag' in node)) return node.flatMap(print);
     const { href, ...attributes } = node.attributes;
     const children = print(node.children);
-    const { id } = attributes;
+    const { id, src } = attributes;
+    if (typeof src === 'string') return h(PageImage, { ...attributes, src, key: src });
     if (/^h\d$/.test(node.tag) && typeof id === 'string')
       return (
         <div class="heading">

@@ -258,13 +258,15 @@ export const isNew = (row: page.EntryRow): boolean => (row.news_sequence ?? 0) >
 const TAB_SESSION_KEY = 'ctx-session';
 
 /** Sends a request to the hub, with the tab session if there is one. */
-function fetchFromHub(path: string, init: RequestInit): Promise<Response> {
+export function fetchFromHub(path: string, init: RequestInit): Promise<Response> {
   const headers = new Headers(init.headers);
   const session = sessionStorage.getItem(TAB_SESSION_KEY);
   if (session !== null) headers.set(TAB_SESSION_HEADER, session);
   // Under the page's `no-referrer` policy, some browsers send `Origin: null`, which the hub rejects.
   return fetch(path, { ...init, headers, referrerPolicy: 'same-origin' });
 }
+
+export const hasTabSession = (): boolean => sessionStorage.getItem(TAB_SESSION_KEY) !== null;
 
 /** Clears all hub data from the tab after sign-out. */
 export function clearState(): void {

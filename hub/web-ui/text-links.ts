@@ -4,6 +4,7 @@ import { isExternalNumber } from '../../core/code-links/citations';
 import { toGuidePage } from '../../core/guides/guide-link';
 import { splitHref } from '../../core/markdown/site-links';
 import type { LinkTarget, TextLinks } from '../../core/page/links';
+import { IMAGE_PATH } from '../../core/protocol/images';
 import type { EntryDetail, EntryLink, GuideLink, TextTargets } from '../../core/protocol/web-api';
 import { entryPage } from './state';
 import { sectionHref } from './text-anchors';
@@ -27,11 +28,22 @@ function toLinkTarget(target: Target, section = ''): LinkTarget {
   return { href: target, tooltip: target, host: new URL(target).host };
 }
 
+function createImageFinder({ page, listed }: NonNullable<TextTargets['images']>): TextLinks['findImage'] {
+  const images = new Map(listed?.map((image) => [image.src, image]));
+  return (src) => {
+    const { file, problem = 'the hub has yet to read it' } = images.get(src) ?? {};
+    if (file === undefined) return { problem };
+    // A new version has a new address, so that an open page loads it.
+    return { ...file, uri: `${IMAGE_PATH}?${new URLSearchParams({ ...page, src, v: file.blob.slice(0, 12) })}` };
+  };
+}
+
 export function createTextLinks(source: PageText): TextLinks {
   const paths = new Map<string, Target>([...source.paths, ...(source.guide_links ?? [])]);
   const citations = new Map(source.citations);
   return {
     paths: new Map(Array.from(paths, ([path, target]) => [path, toLinkTarget(target)])),
+    findImage: source.images && createImageFinder(source.images),
     missingImageNote: 'in the repository; the hub has no images',
     findCited: (citation, line) => {
       const record = citations.get(citation.text);

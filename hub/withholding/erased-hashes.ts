@@ -10,9 +10,10 @@ import type { GuideHold } from '../state/guide-holds';
  * - `line` is an erased line, paragraph or list item, and `page` all of a redacted guide.
  * - `release` is a hold of the share job that an operator has released.
  * - `kept` is a line that a guide had when it was erased or hidden. Only version 0.10.0 adds those to a group.
+ * - `image` is a withheld page, a blob that it showed, or both. See `withheld-images.ts`.
  * - `start` and `end` have an erasure's ID, and enclose the hashes that it added.
  */
-export type Remembered = `${'line' | 'page' | 'release' | 'kept' | 'start' | 'end'} ${string}`;
+export type Remembered = `${'line' | 'page' | 'release' | 'kept' | 'image' | 'start' | 'end'} ${string}`;
 
 export const hashWithKey = (key: string, text: Remembered): string =>
   createHmac('sha256', key).update(text).digest('base64url').slice(0, HASH_LENGTH);

@@ -14,6 +14,7 @@ import { fanOutGroup } from './groups/fanout';
 import { guideMeaningGroup } from './groups/guide-meaning';
 import { guidesGroup } from './groups/guides';
 import { idleGroup } from './groups/idle';
+import { imagesGroup } from './groups/images';
 import { memoryGroup } from './groups/memory';
 import { mirrorGroup, mirrorNodesGroup } from './groups/mirror';
 import { pageGroup } from './groups/page';
@@ -57,6 +58,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   'mirror-nodes': mirrorNodesGroup,
   guides: guidesGroup,
   'guide-meaning': guideMeaningGroup,
+  images: imagesGroup,
   page: pageGroup,
   'project-home': projectHomeGroup,
   adoption: adoptionGroup,

@@ -3,8 +3,10 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { HELD_IMAGE } from '../../hub/mirror/messages';
 import { hubCommand } from '../support/hub-log';
-import { type HubProcess, startHub } from '../support/hub-process';
+import { type HubProcess, registerClient, startHub } from '../support/hub-process';
+import { createPng, readImages } from '../support/images';
 import { freePort } from '../support/ports';
 import { removeTempDirs, tempDir } from '../support/processes';
 import { succeeded } from '../support/projects';
@@ -13,6 +15,7 @@ import { runCommand } from '../support/run-command';
 import { secretSamples } from '../support/secret-samples';
 import { formatGuide, listServedGuides } from '../support/served-guides';
 import { formatAdr, newUpstream } from '../support/upstream';
+import { visitPage } from '../support/web-ui-client';
 
 const LINE = 'Start the storefront before the workers.';
 /** Version 0.10.0 read this without its middle, so only that reading has the erased line. */
@@ -76,6 +79,50 @@ describe('mirrored guides and 0.10.0', () => {
     await runReleased('mirror', '--now');
     assert.doesNotMatch(await listServed(), /copy|debts/);
     assert.match(await listServed(), /owner/);
+  });
+
+  it('have no images after an upgrade, and withhold the same ones after a rollback', async function () {
+    this.timeout(400_000);
+    const program = unpackReleasedProgram('4a09717');
+    const shop = newUpstream('shop', {
+      'docs/all.md': formatGuide('All', '![](1.png) ![](2.png) ![](3.png) ![](4.png)'),
+      'docs/one.md': formatGuide('One', '![](1.png)'),
+      'docs/two.md': formatGuide('Two', '![](2.png)'),
+      'docs/three.md': formatGuide('Three', '![](3.png)'),
+      ...Object.fromEntries([1, 2, 3, 4].map((width) => [`docs/${width}.png`, createPng(width)])),
+    });
+    hub = await startHub({ program });
+    const { dataDir } = hub;
+    const { token } = await registerClient(hub, 'web');
+    const run = async (...words: string[]) => succeeded(await hubCommand(dataDir, ...words));
+    const restart = async (options: { program?: string } = {}): Promise<void> => {
+      await hub.stop();
+      hub = await startHub({ dataDir, ...options });
+      await run('mirror', '--now');
+    };
+    const readAll = async (): Promise<string[]> =>
+      Object.values(await readImages(await visitPage(hub.address, token), '/v1/guide?project=shop&path=docs/all.md'));
+    succeeded(
+      await runCommand(['hub', 'mirror', shop.dir, '--guides', '--yes', '--data-dir', dataDir], {
+        cwd: tempDir(),
+        env: shop.env,
+        program,
+      }),
+    );
+    await restart();
+    assert.deepEqual(await readAll(), []);
+    await run('mirror', '--project', 'shop', '--images', '--yes');
+    await run('hide', 'shop/docs/one.md');
+    await run('redact', 'shop/docs/two.md');
+    shop.merge({ 'docs/one.md': undefined, 'docs/two.md': undefined });
+
+    await restart({ program });
+    await run('hide', 'shop/docs/three.md');
+    assert.equal(await listServedGuides(hub), 'shop/docs/all.md');
+    await restart();
+    assert.deepEqual(await readAll(), []);
+    await run('mirror', '--project', 'shop', '--images', '--yes');
+    assert.deepEqual(await readAll(), [HELD_IMAGE, HELD_IMAGE, HELD_IMAGE, '4 px']);
   });
 
   it('keep a line without an index, as after a restore, unless it has left the file and come back', async function () {

@@ -5,15 +5,19 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { requestLocalHub, sendHttpRequest } from '../../core/machine/local-hub/control-client';
 import { GUIDE_LIST_PATH, GUIDE_READ_PATH, GUIDE_SEARCH_PATH } from '../../core/protocol/guide-search';
+import { IMAGE_READ_PATH } from '../../core/protocol/images';
 import { splitTrust } from '../../core/protocol/token';
+import type { ProjectHome, TextTargets } from '../../core/protocol/web-api';
 import { connectAgent } from './agent-client';
 import type { Layout } from './deployments';
 import { hubCommand } from './hub-log';
 import { type HubProcess, registerClient } from './hub-process';
+import { createPng, describeImage, toImageUrl } from './images';
 import { MirroredRepository } from './mirrored-repository';
 import { until } from './processes';
 import { succeeded } from './projects';
 import { story } from './story';
+import { formatAdr } from './upstream';
 import { visitPage } from './web-ui-client';
 
 export const GUIDE = { project: 'hangar', path: 'docs/mooring.md' };
@@ -87,10 +91,21 @@ export const isWithoutGuides = async (read: Reader): Promise<boolean> =>
     Object.values(await read()).join('\n'),
   );
 
+/** A change to a reader's access, and the pages whose images they then get. A node that knows the last knows them all. */
+const IMAGE_READERS: readonly (readonly [change: readonly [string, object] | undefined, pages: string])[] = [
+  [['client_grant', { origins: ['elsewhere'] }], 'none'],
+  [['client_grant', { types: ['task'] }], 'none'],
+  [['client_revoke', {}], 'none'],
+  [['client_grant', { types: ['decision'] }], 'ADR'],
+  [['client_grant', { origins: [GUIDE.project] }], 'guide and ADR'],
+  [undefined, 'guide and ADR'],
+];
+
 export function guidePermissions(layout: () => Layout): void {
   story('mirrored guides', () => {
     const unlimited: Reader[] = [];
     const limited: Reader[] = [];
+    let repository: MirroredRepository;
 
     it("change no response to a reader who can't read them", async () => {
       const { hubs } = layout();
@@ -105,7 +120,7 @@ export function guidePermissions(layout: () => Layout): void {
       await addReader('revoked', limited, ['client_revoke', {}]);
       // A node that knows this reader also knows the changes above.
       await addReader('unlimited', unlimited);
-      const repository = await createRepositoryWithGuide();
+      repository = await createRepositoryWithGuide();
       succeeded(await repository.add(hub));
       for (const read of unlimited) assert.ok(await isWithoutGuides(read));
       const before = await Promise.all(limited.map((read) => read()));
@@ -119,6 +134,54 @@ export function guidePermissions(layout: () => Layout): void {
         await until('the node has the guide', async () => (await read())['read']?.includes('Airships'));
         await assertEveryRoute(read, /Airships/);
       }
+    });
+
+    it('show their images, and those of ADRs, on every node to exactly the readers of the page', async () => {
+      const { hubs } = layout();
+      const [hub] = hubs;
+      const write = (file: string, content: string | Buffer): void =>
+        fs.appendFileSync(path.join(repository.maintainer.cwd, file), content);
+      fs.mkdirSync(path.join(repository.maintainer.cwd, 'docs/adr'));
+      write('docs/mast.png', createPng(5));
+      write(GUIDE.path, '\n![](/docs/mast.png)\n');
+      write('docs/adr/0001-mast.md', formatAdr('1. Build a mast', '![](/docs/mast.png)'));
+      repository.push();
+      succeeded(await hubCommand(hub.dataDir, 'mirror', '--project', GUIDE.project, '--images', '--yes'));
+      const readers = [];
+      for (const [index, [change, expected]] of IMAGE_READERS.entries()) {
+        const { token, clientId } = await registerClient(hub, `viewer-${index}`);
+        for (const node of hubs.slice(0, 2)) {
+          const page = await until('the node knows the token', () =>
+            visitPage(node.address, token).catch(() => undefined),
+          );
+          readers.push({ node, token, page, expected });
+        }
+        if (change) await requestLocalHub(hub.dataDir, change[0], { client_id: clientId, ...change[1] });
+      }
+      const { page: visitor } = readers.at(-1) ?? assert.fail();
+      const record = await until('the ADR has images', async () => {
+        const { rows } = (await visitor.get(`/v1/projects/${GUIDE.project}`)).body as ProjectHome;
+        const details = await Promise.all(rows.map(({ sequence }) => visitor.get(`/v1/entries/${sequence}`)));
+        return details.flatMap(({ body }) => (body as TextTargets).images ?? []).find(({ listed }) => listed)?.page;
+      });
+      const src = '/docs/mast.png';
+      for (const { node, token, page, expected } of readers) {
+        const gets = async (name: object): Promise<boolean[]> => [
+          (await describeImage(page, toImageUrl(name, src))) === '5 px',
+          (await sendWithToken(node, token, IMAGE_READ_PATH, name)).body.includes(src),
+          (await sendWithToken(node, token, IMAGE_READ_PATH, { ...name, src })).body.includes('"data"'),
+        ];
+        const wanted = [expected.includes('guide'), expected.includes('ADR')].map((may) => [may, may, may]);
+        assert.deepEqual([await gets(GUIDE), await gets(record)], wanted, expected);
+      }
+      // A page that is hidden through another node takes its images from the others.
+      succeeded(await hubCommand((hubs[1] ?? hub).dataDir, 'hide', `${GUIDE.project}/${GUIDE.path}`));
+      for (const { page } of readers.slice(-2))
+        await until(
+          'the image is withheld',
+          async () => (await describeImage(page, toImageUrl(record, src))) !== '5 px',
+        );
+      succeeded(await hubCommand(hub.dataDir, 'unhide', `${GUIDE.project}/${GUIDE.path}`));
     });
 
     it('are gone once any node archives the project', async () => {

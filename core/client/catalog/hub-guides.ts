@@ -1,4 +1,4 @@
-/** The guides that a hub's mirrors publish. Clients keep no copy of them, so each search and each read asks the hub. */
+/** The guides and images that mirrors publish. Clients keep no copy of them, so each search and each read asks the hub. */
 
 import { HubError } from '../../base/errors';
 import { isProjectName } from '../../entry/entry';
@@ -24,6 +24,13 @@ import {
   type PageSimilarity,
   type WireGuide,
 } from '../../protocol/guide-search';
+import {
+  IMAGE_READ_PATH,
+  type ImagePage,
+  type ImageReadResponse,
+  isImageReadResponse,
+  type ListedImage,
+} from '../../protocol/images';
 import type { GuideCandidates } from '../../search/guide-candidates';
 import { isSemanticQuery, type Meaning } from '../../search/meaning';
 import type { Query } from '../../search/query';
@@ -266,4 +273,26 @@ export async function listMirroredGuides(
   if (access === undefined || access.state === 'not_offered') return undefined;
   const { hub_addr, peers = [] } = access.connection;
   return listHubGuides({ ...access, addresses: [hub_addr, ...peers] }, project, SIDE_WAIT_MS);
+}
+
+async function requestImages(access: QueryAccess, body: object): Promise<readonly ImageReadResponse[]> {
+  const request = { path: IMAGE_READ_PATH, buildBody: () => body, isResponse: isImageReadResponse };
+  return (await startRequest(access, request, READ_WAIT_MS)()).responses;
+}
+
+/**
+ * Never rejects.
+ * @returns undefined if the hub doesn't say, as when it is offline or older
+ */
+export async function listHubImages(access: QueryAccess, page: ImagePage): Promise<readonly ListedImage[] | undefined> {
+  const responses = await requestImages(access, page);
+  return responses.length === 0 ? undefined : responses.flatMap(({ images = [] }) => images);
+}
+
+/**
+ * Never rejects.
+ * @returns the image in Base64, if the hub sends it
+ */
+export async function readHubImage(access: QueryAccess, page: ImagePage, src: string): Promise<string | undefined> {
+  return (await requestImages(access, { ...page, src })).find(({ data }) => data !== undefined)?.data;
 }

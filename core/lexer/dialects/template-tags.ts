@@ -1,6 +1,6 @@
 /** Hugo's shortcodes, and the Liquid tags of GitBook, Markdoc and Jekyll, such as `{% hint style="warning" %}`. */
 
-import { parseArguments } from '../base/arguments';
+import { findValue, parseArguments } from '../base/arguments';
 import { outsideCode, readBody } from '../base/body';
 import type { Dialect, Rule } from '../base/dialect';
 import { isKnownName, toNote } from '../base/note';
@@ -17,6 +17,12 @@ const block: Rule = {
   read(match, lexer) {
     const { 0: start, groups: { hugo, end, name = '', list = '' } = {}, input } = match;
     const options = parseArguments(list);
+    const src = hugo !== undefined && name === 'figure' && options ? findValue(options, /^src$/) : undefined;
+    if (options && src !== undefined)
+      return toNote(
+        { raw: start, name, options: options.filter(([key]) => key !== 'src'), markdown: `![](<${src}>)` },
+        lexer,
+      );
     // A reader needs to see a tag such as `{% if %}`, whose text doesn't always apply.
     const isLayout = end === undefined && options !== undefined && (hugo !== undefined || isKnownName(name));
     const getStep = ({ groups }: RegExpExecArray): number => {

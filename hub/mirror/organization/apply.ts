@@ -1,5 +1,6 @@
 /** Carries out an organization's plan. One repository that fails doesn't stop the others. */
 
+import { hasFormerGuides, type StoredMirror } from '../../data-dir/mirror-list';
 import type { MirrorService } from '../mirror-service';
 import { changeMirror, findMirror, isArchived } from '../pass-context';
 import type { MemberChange } from './compare';
@@ -82,7 +83,14 @@ export async function applyPlan(
   const starting = guideStarts
     .map(({ preview }) => preview.settings.project)
     .filter((project) => findMirror(mirrors.context, project)?.guides !== false);
-  if (starting.length > 0) await mirrors.setGuides(starting, true, organization.allGuides);
+  const listLacking = (lacks: (mirror: StoredMirror) => boolean): string[] =>
+    mirrors.context.mirrors.all.flatMap((mirror) =>
+      starting.includes(mirror.project) && lacks(mirror) ? mirror.project : [],
+    );
+  const withoutGuides = listLacking((mirror) => mirror.guides !== true || hasFormerGuides(mirror));
+  if (withoutGuides.length > 0) await mirrors.setGuides(withoutGuides, true, organization.allGuides);
+  const withoutImages = listLacking(({ images }) => organization.images === true && images === undefined);
+  if (withoutImages.length > 0) await mirrors.setImages(withoutImages, true);
   await progress.map(starting, (project) => mirrors.update([project]));
   return problems.flat();
 }

@@ -39,14 +39,17 @@ export function createOrganizationActions(
     mirror_org_progress: createAction(noSchema, () => Promise.resolve(organizations.progress)),
     mirror_org_discard: createAction(planSchema, ({ planId }) => organizations.discard(planId).then(() => ({}))),
     mirror_org_add: createAction(
-      planSchema.extend({ declinesGuides: z.boolean().optional() }),
-      async ({ planId, declinesGuides }) => {
-        const projects = new Set(await organizations.add(planId, declinesGuides));
+      planSchema.extend({ declinesGuides: z.boolean().optional(), declinesImages: z.boolean().optional() }),
+      async ({ planId, declinesGuides, declinesImages }) => {
+        const projects = new Set(await organizations.add(planId, declinesGuides, declinesImages));
         return withOrganizations((await mirrors.list()).filter(({ project }) => projects.has(project)));
       },
     ),
     mirror_org_stop_guides: createAction(z.object({ url: z.string() }), async ({ url }) => ({
-      stopped: await organizations.stopGuides(url),
+      stopped: await organizations.stopPublishing(url, 'guides'),
+    })),
+    mirror_org_stop_images: createAction(z.object({ url: z.string() }), async ({ url }) => ({
+      stopped: await organizations.stopPublishing(url, 'images'),
     })),
     mirror_org_remove: createAction(z.object({ url: z.string() }), async ({ url }) => ({
       projects: await organizations.remove(url),

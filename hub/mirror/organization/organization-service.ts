@@ -129,7 +129,7 @@ export class OrganizationService {
    * Does what a preview has shown.
    * @returns the projects that it has added or changed
    */
-  add(planId: string, declinesGuides = false): Promise<readonly string[]> {
+  add(planId: string, declinesGuides = false, declinesImages = false): Promise<readonly string[]> {
     return this.enqueue(async () => {
       const plan = this.pending;
       if (plan?.planId !== planId)
@@ -138,6 +138,7 @@ export class OrganizationService {
       const organization = await this.organizations.claim({
         ...plan.organization,
         ...(declinesGuides && { guides: false }),
+        ...(declinesImages && { images: false }),
       });
       const visibility = plan.organization.includesPrivate ? 'private' : 'public';
       this.mirrors.context.hub.audit.note('mirror_organization', { by: 'control', visibility });
@@ -151,14 +152,12 @@ export class OrganizationService {
    * Needs no listing, so it works while the code host is down.
    * @returns whether the organization is followed
    */
-  async stopGuides(address: string): Promise<boolean> {
+  async stopPublishing(address: string, kind: 'guides' | 'images'): Promise<boolean> {
     await Promise.all([this.organizations.load(), this.mirrors.load()]);
     const stopMembers = (): Promise<void> => {
       const members = this.listMembers(this.organizations.find(address)?.url ?? '');
-      return this.mirrors.setGuides(
-        members.flatMap(({ project, guides }) => (guides === true ? project : [])),
-        undefined,
-      );
+      const projects = members.flatMap((member) => (member[kind] === true ? member.project : []));
+      return this.mirrors[kind === 'guides' ? 'setGuides' : 'setImages'](projects, undefined);
     };
     // A listing that is under way can take minutes, and may add more mirrors.
     await stopMembers();
@@ -166,7 +165,9 @@ export class OrganizationService {
       const organization = this.organizations.find(address);
       if (organization === undefined) return false;
       this.pending = undefined;
-      await this.organizations.change(organization.url, (stored) => this.withNewEpoch({ ...stored, guides: false }));
+      await this.organizations.change(organization.url, (stored) =>
+        this.withNewEpoch({ ...stored, images: undefined, [kind]: false }),
+      );
       await stopMembers();
       return true;
     });

@@ -46,7 +46,7 @@ export interface OrganizationPlan {
   readonly selection: readonly Repository[];
   readonly additions: readonly Addition[];
   readonly changes: readonly MemberChange[];
-  /** The present mirrors that start to publish guides. A hub of 0.8.0 leaves this and the next two out. */
+  /** The present mirrors that start to publish guides or images. A hub of 0.8.0 leaves this and the next two out. */
   readonly guideStarts?: readonly Addition[];
   /** The projects whose own `--no-guides` stays in effect. */
   readonly guideOptOuts?: readonly string[];
@@ -185,17 +185,23 @@ class Planner {
     const { mirrors, organization, options, token } = this;
     if (organization.guides !== true || !options.isRequested) return {};
     const allGuides = organization.allGuides === true;
+    const gainsImages = ({ guides, images }: StoredMirror): boolean =>
+      organization.images === true && guides !== false && images === undefined;
     const undecided = members
-      .filter(({ mirror }) => mirror.guides === undefined || (allGuides && hasFormerGuides(mirror)))
+      .filter(
+        ({ mirror }) => mirror.guides === undefined || (allGuides && hasFormerGuides(mirror)) || gainsImages(mirror),
+      )
       .filter(({ mirror }) => !isArchived(mirrors.context, mirror.project));
-    const starts = await options.progress.map(undecided, async ({ mirror: { folder, project }, repository }) => {
+    const starts = await options.progress.map(undecided, async ({ mirror, repository }) => {
+      const { folder, project } = mirror;
       const request = {
         url: getCloneUrl(organization, repository.name),
         folder,
         project,
         continues: true,
         guides: true,
-        allGuides,
+        allGuides: allGuides || (mirror.guides === true && !hasFormerGuides(mirror)),
+        images: gainsImages(mirror) || undefined,
       };
       const member = { organization: organization.url, id: repository.id };
       try {
@@ -282,6 +288,7 @@ class Planner {
         folder: '',
         guides,
         allGuides,
+        images: guides && organization.images === true ? true : undefined,
         ...(project !== undefined && { project, continues: true }),
       };
       const member = { organization: organization.url, id };

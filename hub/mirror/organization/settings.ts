@@ -15,6 +15,7 @@ export const organizationRequestSchema = z.object({
   include: z.array(z.string()).readonly().optional(),
   exclude: z.array(z.string()).readonly().optional(),
   guides: z.boolean().optional(),
+  images: z.boolean().optional(),
   includesPrivate: z.boolean().optional(),
 });
 export type OrganizationRequest = Readonly<z.infer<typeof organizationRequestSchema>>;
@@ -28,6 +29,8 @@ export async function resolveSettings(
   const { includesPrivate = existing?.includesPrivate ?? false } = request;
   const tokenFile = request.tokenFile === '' ? undefined : (request.tokenFile ?? existing?.tokenFile);
   if (includesPrivate && tokenFile === undefined) throw new HubError('usage', '--private needs --token-file.');
+  const guides = request.guides ?? existing?.guides;
+  if (request.images === true && guides !== true) throw new HubError('usage', '--images needs --guides.');
   const { url, host, serverUrl } =
     existing ?? (await locateOrganization(request.url, await readTokenFile(tokenFile), signal));
   const overlapping = organizations.all.find(
@@ -53,8 +56,9 @@ export async function resolveSettings(
     include: request.include?.map(toRelative) ?? existing?.include ?? [],
     exclude: request.exclude?.map(toRelative) ?? existing?.exclude ?? [],
     includesPrivate,
-    guides: request.guides ?? existing?.guides,
+    guides,
     allGuides: request.guides ?? existing?.allGuides,
+    images: request.images ?? (guides === true ? existing?.images : undefined),
     mirroredIds: existing?.mirroredIds ?? [],
     paused: false,
     epoch: existing?.epoch,

@@ -1,6 +1,7 @@
 /** Finds the guides that are an entry's source, or a held-back file, even under another name. */
 
 import { groupBy } from '../../../core/base/group-by';
+import type { PublishedEntry } from '../../../core/entry/entry';
 import { type HistoryReader, listDocumentVersions } from '../../../core/git/document-history';
 import { sha256 } from '../../../core/machine/files/sha256';
 import { deriveRecordId } from '../../../core/records/identity';
@@ -24,6 +25,8 @@ export interface PassFacts {
   readonly chains: ProjectChains;
   readonly withheld: WithheldText;
   readonly readHistory: HistoryReader;
+  /** What the pass is about to publish. */
+  readonly versions: readonly PublishedEntry[];
   /** The files whose entries or records the pass holds back, or can't publish. */
   readonly unpublishedFiles: ReadonlySet<string>;
 }

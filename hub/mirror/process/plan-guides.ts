@@ -26,6 +26,7 @@ import { chooseGuides, type ChosenGuides, createRecordGuard } from './choose-gui
 import { listChapters, type PassFacts, traceGuides } from './guide-sources';
 import { findGuideHold } from './hold-guide';
 import { KeptLineTracker } from './kept-line-tracker';
+import { planImages } from './plan-images';
 import { findGuideFilesUrl } from './source-links';
 import { tryRead } from './tip-files';
 
@@ -122,7 +123,9 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
     leftOut: countOmissions(chosen.leftOut.values()),
     awaitingCount: chosen.awaitingCount,
   };
-  if (request.settings.guides !== true) return { guides: report };
+  const findImages = async (shownPaths: readonly string[]) =>
+    known.images && planImages(facts, { pages, chosen, paths: shownPaths, holds: known.holds }, known.images);
+  if (request.settings.guides !== true) return { guides: { ...report, images: (await findImages(paths))?.report } };
 
   const urlHash = filesUrl === undefined ? '' : ` ${sha256Hex(filesUrl).slice(0, 16)}`;
   const getHash = (file: string): string => `${READER_VERSION} ${tip.files.getBlob(file) ?? ''}${urlHash}`;
@@ -142,6 +145,7 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
   const published = new Set([...openPaths.filter((file) => !needsReading(file)), ...guides.map(({ path }) => path)]);
   const changed = guides.filter(({ path }) => !isIndexed(path));
   const chapters = listChapters(facts, [...published].sort(), guard);
+  const images = await findImages([...published]);
   return {
     guides: {
       ...report,
@@ -151,6 +155,7 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
       held: [...held, ...withheld],
       skipped: [...skipped, ...listRefusals(chosen, pages)],
       notes: chosen.notes,
+      images: images?.report,
     },
     guideUpdate: {
       changed: changed.map((guide) => ({ ...guide, filesUrl, hash: getHash(guide.path) })),
@@ -163,6 +168,7 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
       waiting: held.filter(({ isWaiting }) => isWaiting).map(({ file }) => file),
       chapters: isDeepStrictEqual(chapters, known.chapters) ? undefined : chapters,
       isFirst: known.hashes.size === 0,
+      images: images?.plan,
     },
     guideCheck: { guideCommit: await requireHead(request.clone), pinnedPaths: chosen.pinnedPaths },
   };

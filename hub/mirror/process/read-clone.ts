@@ -265,6 +265,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     now: new Date(),
     hasPassed: request.lastCommit !== undefined,
   });
+  const { versions } = plan;
   const unpublishedFiles = new Set([...plan.held, ...plan.problems].map(({ file }) => file));
   return {
     ...plan,
@@ -284,7 +285,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     ),
     ...(request.guides &&
       (await planGuides(
-        { request, prefix: toPrefix(folder), tip, items, chains, withheld, readHistory, unpublishedFiles },
+        { request, prefix: toPrefix(folder), tip, items, chains, withheld, readHistory, versions, unpublishedFiles },
         request.guides,
       ))),
   };

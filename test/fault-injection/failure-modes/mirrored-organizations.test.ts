@@ -13,6 +13,7 @@ import { filesWith } from '../../support/files-with';
 import { expectHealth, expectHealthy } from '../../support/hub-health';
 import { backupTarget, hubCommand } from '../../support/hub-log';
 import { type HubProcess, startHub } from '../../support/hub-process';
+import { formatSvg } from '../../support/images';
 import { operate } from '../../support/people';
 import { type Finished, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
 import { connect, logOf, succeeded } from '../../support/projects';
@@ -511,6 +512,38 @@ story("an organization's guides", () => {
     acme.get('shop').visibility = 'private';
     await mirror('--now');
     assert.equal(await listServed(), 'handbook/docs/a.md');
+  });
+
+  it("have images once an operator says yes, also in later repositories, and unless a mirror's answer is no", async () => {
+    const { acme, hub, home, follow, mirror } = getWorld();
+    const withImage = { 'docs/b.md': '# Flow\n\n![](flow.svg)\n', 'docs/flow.svg': formatSvg('') };
+    const listCounts = async (): Promise<string> => {
+      const { mirrors } = JSON.parse(succeeded(await mirror('--now', '--json')).stdout) as {
+        mirrors: { project: string; images?: { count?: number } }[];
+      };
+      return mirrors.flatMap(({ project, images }) => (images?.count ? project : [])).join(' ');
+    };
+    acme.create('art', withImage);
+    assert.equal(await listCounts(), '');
+    acme.create('maps', withImage);
+    if (hasTerminal) {
+      const terminal = startOnTerminal(['hub', 'mirror', '--org', acme.url, '--data-dir', hub.dataDir], {
+        cwd: home,
+        env: userEnv(home),
+      });
+      await terminal.says(/Also publish the 1 image/);
+      terminal.type('y\r');
+      await terminal.says(/with guides and images[^]*art: 2 guides[^]*Publishes 1 image[^]*Mirror the organization\?/);
+      terminal.type('y\r');
+      succeeded(await terminal.finished);
+    } else await follow('--images');
+    acme.create('plots', withImage);
+    assert.equal(await listCounts(), 'art maps plots');
+    succeeded(await mirror('--project', 'art', '--no-images'));
+    succeeded(await mirror('--org', acme.url, '--no-images'));
+    assert.equal(await listCounts(), '');
+    await follow('--images');
+    assert.equal(await listCounts(), 'maps plots');
   });
 
   it("need a new yes once an older hub has dropped the mirrors' opt-in", async () => {

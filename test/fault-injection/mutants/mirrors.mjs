@@ -1,6 +1,7 @@
 // Mutants for mirrors. mutants.mjs explains their fields.
 const tests = ['test/unit/hub/mirror/pass.test.ts'];
 
+const IMAGES = ['test/integration/hub/mirrored-images.test.ts'];
 const TAKEOVER = ['test/fault-injection/mirror/takeover.test.ts'];
 
 export const mirrorPassMutants = [
@@ -40,6 +41,27 @@ export const mirrorPassMutants = [
     tests: ['test/unit/hub/web-data/entry-index.test.ts'],
     grep: 'archived projects',
     edits: [['addBestMatches', 'archivedProjects.has(origin)', 'false']],
+  },
+  {
+    name: "images: a reader gets those of an ADR that they can't read",
+    tests: ['test/integration/conformance/permissions/one-node.test.ts'],
+    grep: 'show their images',
+    edits: [['ReadableImages.list', 'return mayRead ?', 'return true ?']],
+  },
+  {
+    name: "images: a hidden page's image stays on other pages until the next pass",
+    tests: IMAGES,
+    edits: [['PublishedImages.list', '[...withheld.values()].flat()', '[]']],
+  },
+  {
+    name: "images: a restart forgets a redacted page's images",
+    tests: IMAGES,
+    edits: [['PublishedImages.remember', 'texts.length > 0', 'false']],
+  },
+  {
+    name: 'images: an SVG skips the check for secrets',
+    tests: IMAGES,
+    edits: [['readContents', 'toSvgText(svg)', "''"]],
   },
   {
     name: 'mirrored guides: a withheld record returns as a guide',

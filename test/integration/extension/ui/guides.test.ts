@@ -7,6 +7,7 @@ import type { Locator } from 'playwright-core';
 import { git } from '../../../support/git';
 import { hubCommand } from '../../../support/hub-log';
 import { type HubProcess, startHub } from '../../../support/hub-process';
+import { createPng, formatSvg } from '../../../support/images';
 import { preloading, until } from '../../../support/processes';
 import { type CliProject, connect, projectAt, succeeded } from '../../../support/projects';
 import { formatAdr } from '../../../support/record-repository';
@@ -36,12 +37,15 @@ const createPaymentsFiles = (trap: string) => ({
     '- Book the staging cluster.\n- A failed soak test pages the `payments` team.\n- Save the report.',
     FILLER,
   ].join('\n\n'),
-  'README.md': '# Payments\n\nStart with [the refunds](/ops/refunds/), or see [operations](docs/ops).',
+  'README.md':
+    '# Payments\n\nStart with [the refunds](/ops/refunds/), or see [operations](docs/ops).\n\n![The form](docs/form.png)\n\n![Gone](gone.png)',
+  'docs/form.png': createPng(1600, 300),
+  'docs/flow.svg': formatSvg('<text y="25">Gateway → Ledger</text>'),
   'docs/ops/refunds.md': `# Refunds\n\n${FILLER}See [[Load tests#Running them|the tests]], and [why](../../adr/0001-ledger/#decision).`,
   'docs/adr/0001-ledger.md': formatAdr(
     '1. Keep a ledger',
     'Accepted',
-    'See [the refunds](../ops/refunds.html).',
+    'See [the refunds](../ops/refunds.html).\n\n![The flow](../flow.svg)',
   ).replace('## Context', `${FILLER}## Context`),
   'docs/traps.md': [
     `---\ndeprecated: true\n---\n# ${HOSTILE_TITLE}`,
@@ -95,6 +99,12 @@ story('guides in the editor', function () {
   }
 
   const findLink = (name: string): Locator => shop.webview.getByRole('link', { name, exact: true }).first();
+
+  const waitForImage = (alt: string, width: number): Promise<unknown> =>
+    until('the image is shown', async () => {
+      const image = shop.webview.getByAltText(alt);
+      return (await image.evaluate((img: { naturalWidth: number }) => img.naturalWidth).catch(() => 0)) === width;
+    });
 
   async function waitUntilInView(target: Locator): Promise<void> {
     await until(
@@ -222,7 +232,7 @@ story('guides in the editor', function () {
     await shop.connected();
     await shop.palette('Close All Editors', 'View');
     const payments = newUpstream('payments', createPaymentsFiles(`https://${hub.address}/trap`));
-    succeeded(await hubCommand(hub.dataDir, 'mirror', `file://${payments.dir}`, '--guides', '--yes'));
+    succeeded(await hubCommand(hub.dataDir, 'mirror', `file://${payments.dir}`, '--guides', '--images', '--yes'));
     await search('failed soak');
     await findRow(OFFER).waitFor();
     assert.equal(await findRow('Load tests').count(), 0);
@@ -256,6 +266,8 @@ story('guides in the editor', function () {
     await shop.enlargeView('Projects', 300);
     await shop.clickRow(shop.page.locator('.sidebar .monaco-list-row[aria-label^="payments, 4 guides"]'));
     await shop.clickRow('README.md');
+    await waitForImage('The form', 1600);
+    await shop.screenshotThemes('guides-images', (theme) => shop.webviewHasTheme(theme));
     await findLink('the refunds').click();
     await shop.webview.locator('.byline', { hasText: /docs\/ops\/refunds\.md · changed \w+ \d+, \d{4}/ }).waitFor();
     await shop.page.locator('.sidebar .monaco-list-row.selected', { hasText: 'Refunds' }).waitFor();
@@ -267,6 +279,8 @@ story('guides in the editor', function () {
     await waitUntilInView(findLink('why'));
     await findLink('why').click();
     await waitUntilInView(shop.webview.locator('#text-decision'));
+    await waitForImage('The flow', 320);
+    await shop.screenshot('guides-record-image');
     await findLink('the refunds').click();
     await findTab('Refunds').waitFor();
   });

@@ -1,0 +1,41 @@
+/** The reasons that a path gives to keep an image from a mirror's readers. No I/O. */
+
+import { getName, getParent, isInFolder, listParents } from '../records/paths';
+import type { Pages } from './find-guides';
+import { isIndexName } from './page-names';
+import { findSensitiveFolderReason } from './path-rules';
+import { getReasonLabel, type Omission } from './reasons';
+
+/** Documentation tools keep their images in these. */
+const TOOL_FOLDER = /^\.(?:git(?:book|hub|lab)|vuepress|vitepress|context|attachments|assets|images?|img|media)$/i;
+
+/**
+ * Creates a function that says why a page may not show an image.
+ * @param leftOut the pages that aren't guides
+ */
+export function createImageGuard(
+  { settings }: Pages,
+  leftOut: ReadonlyMap<string, Omission>,
+): (image: string, page: string) => string | undefined {
+  const isExcluded = (path: string): boolean => settings.excluded.some(({ matches }) => matches(path));
+  // Hugo keeps a page's images beside its index file.
+  const unpublishedFolders = new Set(
+    [...leftOut].flatMap(([page, omission]) =>
+      omission.leftOut === 'unpublished' && isIndexName(getName(page)) ? getParent(page) : [],
+    ),
+  );
+  const findLabel = (folder: string): string | undefined => {
+    const name = getName(folder);
+    // A glob such as `internal/**/*.md` means the images there too.
+    if (isExcluded(`${folder}/*.md`)) return getReasonLabel('excluded');
+    if (unpublishedFolders.has(folder) || /^_?unpublished$/i.test(name)) return 'unpublished';
+    const reason = name.startsWith('.') && !TOOL_FOLDER.test(name) ? 'hidden' : findSensitiveFolderReason(folder);
+    return reason && getReasonLabel(reason);
+  };
+  return (image, page) => {
+    if (isExcluded(image)) return 'matches "excludeGuides"';
+    // The page is published, so its own folders are fine.
+    const [label] = listParents(image).flatMap((folder) => (isInFolder(page, folder) ? [] : (findLabel(folder) ?? [])));
+    return label && `in a folder that is left out: ${label}`;
+  };
+}

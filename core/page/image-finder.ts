@@ -1,0 +1,90 @@
+/** Finds the file that an image means, also if it was written for the project's website. No I/O. */
+
+import { groupBy } from '../base/group-by';
+import { lazy } from '../base/lazy';
+import { removeExtension } from '../guides/page-names';
+import { splitHref } from '../markdown/site-links';
+import { getFolder, joinPath, findNearest, listRoots } from './page-finder';
+
+/** Sites serve these folders at their root. Docusaurus is often in `website`, beside the pages. */
+const SERVED_FOLDERS = ['', 'static', 'public', '.vuepress/public', 'assets', 'website/static'];
+/** How MDX names a file in an attribute. */
+const MDX_CALL = /^\{(?:require|useBaseUrl)\(['"]([^'"]+)['"]\)(?:\.default)?\}$/;
+/** Docusaurus, Astro and VuePress accept these for the site's root, or for its `src` folder. */
+const ROOT_ALIAS = /^(?:@site|@source|@|~)\//;
+const ANTORA_PAGE = /^((?:.*\/)?modules)\/([^/]+)\/(?:pages|partials)\//;
+
+/** Code hosts tell letter cases apart, but the machines on which many sites are built don't. */
+const toKey = (path: string): string => path.normalize().toLowerCase();
+
+/** Antora keeps images in a folder of the page's module, or of the one before a colon. */
+function listAntoraPaths(path: string, from: string): readonly string[] {
+  const [, modules, ownModule] = ANTORA_PAGE.exec(from) ?? [];
+  const [, module = ownModule, name] = /^(?:([\w-]+):)?(.*)$/s.exec(path) ?? [];
+  return modules === undefined ? [] : ['images', 'assets/images'].map((home) => `${modules}/${module}/${home}/${name}`);
+}
+
+export class ImageFinder {
+  private readonly paths: ReadonlySet<string>;
+  private readonly getPathsByKey = lazy(() => groupBy([...this.paths], toKey));
+  private readonly getPathsByName = lazy(() => groupBy([...this.paths], (path) => toKey(path).split('/').at(-1)));
+
+  /**
+   * @param paths the project's files
+   * @param projectFolder where the project is in its repository, or ''
+   */
+  constructor(
+    paths: readonly string[],
+    private readonly projectFolder = '',
+  ) {
+    this.paths = new Set(paths);
+  }
+
+  /**
+   * @param from the path of the page that shows the image
+   * @returns the path of its file
+   */
+  find(href: string, from: string): string | undefined {
+    const { file, isWikiLink } = splitHref(href.replace(MDX_CALL, '$1'));
+    const path = file.replaceAll('\\', '/');
+    const candidates = this.listCandidates(path, from);
+    const found = candidates.flatMap((candidate) =>
+      this.paths.has(candidate) ? candidate : (this.getPathsByKey().get(toKey(candidate)) ?? []),
+    );
+    // For any other link, a file of the same name might be the old copy of a screenshot that had to go.
+    return found[0] ?? (isWikiLink ? this.findByName(path, from) : undefined);
+  }
+
+  /** The most likely come first. */
+  private listCandidates(path: string, from: string): readonly string[] {
+    const join = (folder: readonly string[], rest: string): string[] | string =>
+      joinPath(folder, rest)?.join('/') ?? [];
+    const listInSite = (rest: string, folders = SERVED_FOLDERS): string[] =>
+      listRoots(from).flatMap((root) => folders.flatMap((folder) => join(root, `${folder}/${rest}`)));
+    if (ROOT_ALIAS.test(path)) return listInSite(path.replace(ROOT_ALIAS, ''), ['', 'src', 'website']);
+    if (path.startsWith('/')) {
+      const prefix = this.projectFolder === '' ? '/' : `/${this.projectFolder}/`;
+      const fromRepository = path.startsWith(prefix) ? join([], path.slice(prefix.length)) : [];
+      // A site may be served below a name of its own, as in `/handbook/images/flow.png`.
+      const withoutPrefix = /^\/[^/]+\/([^/]+\/.+)/.exec(path)?.[1];
+      return [fromRepository, listInSite(path), withoutPrefix === undefined ? [] : listInSite(withoutPrefix)].flat();
+    }
+    return [
+      join(getFolder(from), path),
+      // Most sites serve `setup.md` as `setup/`, which adds a level.
+      join(removeExtension(from).split('/'), path),
+      listAntoraPaths(path, from).flatMap((candidate) => join([], candidate)),
+      // Middleman's `image_tag` starts in the folder `images`.
+      path.startsWith('.') ? [] : listInSite(path, [...SERVED_FOLDERS, 'images']),
+    ].flat();
+  }
+
+  private findByName(name: string, from: string): string | undefined {
+    const ending = toKey(`/${name}`);
+    const namesakes = this.getPathsByName().get(ending.split('/').at(-1)) ?? [];
+    return findNearest(
+      namesakes.filter((path) => toKey(`/${path}`).endsWith(ending)),
+      from,
+    );
+  }
+}

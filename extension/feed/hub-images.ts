@@ -1,0 +1,82 @@
+/** Gets the images on another project's page from the hub. The page gets their bytes, as it does for a checkout's. */
+
+import { listHubImages, readHubImage } from '../../core/client/catalog/hub-guides';
+import type { QueryAccess } from '../../core/client/catalog/query-access';
+import type { PageImage, TextLinks } from '../../core/page/links';
+import type { ImagePage, ListedImage } from '../../core/protocol/images';
+import { MAX_PAGE_IMAGE_BYTES } from './page-images';
+import { SlowLookup } from './slow-lookup';
+
+/** After this, the text appears, and the images follow. */
+const WAIT_MS = 1_000;
+const MAX_CONCURRENT_READS = 4;
+const TOO_LARGE = { problem: 'too large to show' };
+
+interface LoadedImage extends ListedImage {
+  /** In Base64. */
+  readonly data?: string | undefined;
+}
+
+/** Lets through as much as a page may have. */
+function createBudget(): (bytes: number) => boolean {
+  let remainingBytes = MAX_PAGE_IMAGE_BYTES;
+  return (bytes) => {
+    const fits = bytes <= remainingBytes;
+    if (fits) remainingBytes -= bytes;
+    return fits;
+  };
+}
+
+/** @param known what the page has already. It stays while the hub is offline. */
+async function loadImages(access: QueryAccess, page: ImagePage, known: readonly LoadedImage[]) {
+  const listed = await listHubImages(access, page);
+  if (listed === undefined) return known;
+  const fits = createBudget();
+  const load = async (image: ListedImage): Promise<LoadedImage> => {
+    const { src, file } = image;
+    if (file === undefined) return image;
+    if (!fits(file.bytes)) return { src, ...TOO_LARGE };
+    const knownData = known.find((other) => other.file?.blob === file.blob)?.data;
+    return { ...image, data: knownData ?? (await readHubImage(access, page, src)) };
+  };
+  const images: LoadedImage[] = [];
+  for (let start = 0; start < listed.length; start += MAX_CONCURRENT_READS)
+    images.push(...(await Promise.all(listed.slice(start, start + MAX_CONCURRENT_READS).map(load))));
+  return images;
+}
+
+function createFinder(images: readonly LoadedImage[]): TextLinks['findImage'] {
+  const bySource = new Map(images.map((image) => [image.src, image]));
+  // One that is shown twice counts twice.
+  const fits = createBudget();
+  return (src): PageImage | undefined => {
+    const image = bySource.get(src);
+    if (image === undefined) return undefined;
+    const { file, data, problem = "couldn't be loaded" } = image;
+    if (file === undefined || data === undefined) return { problem };
+    return fits(Buffer.byteLength(data, 'base64')) ? { uri: `data:${file.type};base64,${data}` } : TOO_LARGE;
+  };
+}
+
+/** The images of one open page. */
+export class HubImages {
+  private readonly lookup: SlowLookup<readonly LoadedImage[]>;
+  private known: readonly LoadedImage[] = [];
+
+  constructor(redraw: () => void) {
+    this.lookup = new SlowLookup(WAIT_MS, redraw);
+  }
+
+  /** Makes the next draw ask the hub again. */
+  invalidate(): void {
+    this.lookup.invalidate();
+  }
+
+  /** @returns what finds the images for one draw */
+  async load(access: QueryAccess | undefined, page: ImagePage): Promise<TextLinks['findImage']> {
+    if (access?.state !== 'on') return undefined;
+    const lookUp = async (): Promise<readonly LoadedImage[]> =>
+      (this.known = await loadImages(access, page, this.known));
+    return createFinder((await this.lookup.get(lookUp)) ?? []);
+  }
+}

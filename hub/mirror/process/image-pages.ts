@@ -1,0 +1,90 @@
+/** Finds the guides and ADRs whose images a pass has to know. */
+
+import type { PublishedEntry } from '../../../core/entry/entry';
+import { MAX_GUIDE_BYTES } from '../../../core/guides/limits';
+import { parseGuide } from '../../../core/guides/parse-guide';
+import { hashRecordPage } from '../../../core/machine/files/record-page-hash';
+import { listImages } from '../../../core/page/list-images';
+import { parseRecordContent } from '../../../core/text/record-content';
+import type { GuideHold } from '../../state/guide-holds';
+import { isReleasedHold } from '../../withholding/guide-releases';
+import { knowsImagesOf, type PageKey } from '../../withholding/withheld-images';
+import type { PassFacts } from './guide-sources';
+import { tryRead } from './tip-files';
+
+export interface IllustratedPage {
+  readonly key: PageKey;
+  readonly path: string;
+  /** For an ADR, see `hashRecordPage`. */
+  readonly record?: string | undefined;
+  /** The destinations of its images. */
+  readonly sources: readonly string[];
+}
+
+/** Saves parsing most guides. A zero byte means UTF-16. */
+const IMAGE_MARKUP = /!\[|img|image|figure|\0/i;
+
+async function readGuides({ tip }: PassFacts, paths: readonly string[]): Promise<IllustratedPage[]> {
+  const unread = await tip.files.read(
+    paths.filter((path) => !tip.files.loaded.has(path)),
+    MAX_GUIDE_BYTES,
+  );
+  return paths.map((path) => {
+    const readDocument = (): string | undefined => {
+      const bytes = tip.files.loaded.get(path) ?? unread.get(path)?.();
+      return bytes && IMAGE_MARKUP.test(bytes.toString('latin1')) ? parseGuide(path, bytes)?.document : undefined;
+    };
+    return { key: `guide ${path}`, path, sources: listImages(tryRead(readDocument, () => undefined) ?? '') };
+  });
+}
+
+function readRecord(id: string, content: string): IllustratedPage[] {
+  const record = parseRecordContent(content);
+  if (record === undefined) return [];
+  const sources = listImages(record.document);
+  return [{ key: `entry ${id}`, path: record.path, record: hashRecordPage(content), sources }];
+}
+
+/** Lists the pages that readers have once the pass is done. An ADR counts only if they have the text of the tip. */
+export async function listPublishedPages(
+  facts: PassFacts,
+  guidePaths: readonly string[],
+): Promise<readonly IllustratedPage[]> {
+  const { items, chains, versions, unpublishedFiles } = facts;
+  const planned = new Map<string, PublishedEntry>(versions.map((version) => [version.content, version]));
+  const records = items.flatMap(({ kind, id, file, content }) => {
+    const version = planned.get(content) ?? chains.find(id)?.counting;
+    const isPublished = kind === 'record' && version?.content === content && !unpublishedFiles.has(file);
+    return isPublished ? readRecord(version.id, content) : [];
+  });
+  return [...(await readGuides(facts, guidePaths)), ...records].filter(({ sources }) => sources.length > 0);
+}
+
+/**
+ * Lists the withheld pages. If the hub doesn't know what one showed, as when it was hidden before `--images`, its file
+ * has to say.
+ * @param isKnown whether the hub has noted a page's images, but not yet stored their hashes
+ */
+export async function listWithheldPages(
+  facts: PassFacts,
+  holds: readonly GuideHold[],
+  isKnown: (page: PageKey) => boolean,
+): Promise<readonly IllustratedPage[]> {
+  const { items, chains, withheld } = facts;
+  const needsReading = (page: PageKey): boolean => !isKnown(page) && !knowsImagesOf(withheld.erased, page);
+  const tipContents = new Map(items.map(({ id, content }) => [chains.find(id)?.counting?.id, content]));
+  // Any writer can share a draft, and retract it.
+  const versions = chains.versions.filter(({ isWithheld, meta }) => isWithheld && meta?.draft === undefined);
+  const records = versions.flatMap(({ id, hiddenContent = '' }) => {
+    const key = `entry ${id}` as const;
+    const content = hiddenContent === '' ? tipContents.get(id) : hiddenContent;
+    return content !== undefined && needsReading(key) ? readRecord(id, content) : { key, path: '', sources: [] };
+  });
+  const guides = [...new Set(holds.map(({ path }) => path))].map(
+    (path) => ({ key: `guide ${path}`, path, sources: [] }) as const,
+  );
+  const { allowed } = facts.request;
+  const activePaths = new Set(holds.flatMap((hold) => (isReleasedHold(hold, allowed) ? [] : hold.path)));
+  const unknownPaths = [...activePaths].filter((path) => needsReading(`guide ${path}`));
+  return [...records, ...guides, ...(await readGuides(facts, unknownPaths))];
+}

@@ -1,0 +1,159 @@
+/** Decides which file each image of a published page stands for. Every pass does that anew, also for unchanged pages. */
+
+import { groupBy } from '../../../core/base/group-by';
+import { toSingleLine } from '../../../core/entry/untrusted-text';
+import { readGitBlobs } from '../../../core/git/changes';
+import type { Pages } from '../../../core/guides/find-guides';
+import { createImageGuard } from '../../../core/guides/image-rules';
+import { ImageFinder } from '../../../core/page/image-finder';
+import { type ImageFile, type ListedImage, MAX_IMAGE_BYTES } from '../../../core/protocol/images';
+import type { GuideHold } from '../../state/guide-holds';
+import { describeFindings } from '../../withholding/describe-findings';
+import { type Finding, findHolds } from '../../withholding/find-holds';
+import { toFindingKey } from '../../withholding/guide-releases';
+import { addReleaseAdvice } from '../../withholding/release-command';
+import { toSvgText } from '../../withholding/svg-text';
+import { listWithholdingPages, type PageBlobs, toImageReleaseKey } from '../../withholding/withheld-images';
+import { MAX_IMAGES, MAX_SVG_BYTES, MIB } from '../limits';
+import { HELD_IMAGE, type HeldGuide, type ImagePlan, type ImageReport, type ImageRequest, WITHHELD } from '../messages';
+import type { ChosenGuides } from './choose-guides';
+import type { PassFacts } from './guide-sources';
+import { readImageFormat } from './image-format';
+import { type IllustratedPage, listPublishedPages, listWithheldPages } from './image-pages';
+
+export interface GuideChoice {
+  readonly pages: Pages;
+  readonly chosen: ChosenGuides;
+  /** The guides that readers get. */
+  readonly paths: readonly string[];
+  readonly holds: readonly GuideHold[];
+}
+
+/** A page's image, with its file unless there is a problem. */
+interface Use extends Pick<ListedImage, 'src' | 'problem'> {
+  readonly page: IllustratedPage;
+  readonly path?: string | undefined;
+}
+
+interface Content extends Pick<ListedImage, 'file' | 'problem'> {
+  readonly findings?: readonly Finding[];
+}
+
+const TOO_MANY = "over the mirror's limit for images";
+
+function listUses(
+  facts: PassFacts,
+  choice: GuideChoice,
+  finder: ImageFinder,
+  pages: readonly IllustratedPage[],
+): Use[] {
+  const guard = createImageGuard(choice.pages, choice.chosen.leftOut);
+  return pages.flatMap((page) =>
+    page.sources.map((src): Use => {
+      const path = finder.find(src, page.path);
+      if (path === undefined) return { page, src, problem: "not among the project's files" };
+      return { page, src, path, problem: facts.tip.files.isLink(path) ? 'a symbolic link' : guard(path, page.path) };
+    }),
+  );
+}
+
+/** Reads the blobs that no earlier pass has accepted, and every SVG, whose text may have been erased since. */
+async function readContents(
+  { request, withheld }: PassFacts,
+  blobs: readonly string[],
+  known: ImageRequest['files'],
+): Promise<ReadonlyMap<string, Content>> {
+  const contents = new Map<string, Content>(blobs.map((blob) => [blob, { file: known.get(blob) }]));
+  const unread = blobs.filter((blob) => [undefined, 'image/svg+xml'].includes(known.get(blob)?.type));
+  let svgBytes = 0;
+  const inspect = (blob: string, bytes: Buffer, size: number): Content => {
+    const format = size > MAX_IMAGE_BYTES ? `larger than ${MAX_IMAGE_BYTES / MIB} MiB` : readImageFormat(bytes);
+    if (typeof format === 'string') return { problem: format };
+    const file: ImageFile = { ...format, blob, bytes: size };
+    if (file.type !== 'image/svg+xml' || request.settings.images !== true) return { file };
+    svgBytes += size;
+    if (svgBytes > MAX_SVG_BYTES) return { problem: TOO_MANY };
+    const svg = bytes.toString();
+    return { file, findings: findHolds({ kind: 'guide', text: toSvgText(svg), readFile: () => svg }, withheld) };
+  };
+  let index = 0;
+  for await (const { bytes, size } of unread.length === 0 ? [] : readGitBlobs(request.clone, unread, MAX_IMAGE_BYTES)) {
+    const blob = unread[index++] ?? '';
+    contents.set(blob, inspect(blob, bytes, size));
+  }
+  return contents;
+}
+
+/** @returns undefined if the image may be published */
+function findImageHold(
+  { request, withheld }: PassFacts,
+  file: string,
+  { file: { blob = '' } = {}, findings = [] }: { file?: Partial<ImageFile> | undefined } & Pick<Content, 'findings'>,
+  withheldPages: PageBlobs,
+  holds: readonly GuideHold[],
+): HeldGuide | undefined {
+  const isOpen = (key: string): boolean => !request.allowed.includes(key);
+  const toKey = (finding: Finding): string => toFindingKey(file, [], finding);
+  const pageKeys = listWithholdingPages(blob, withheldPages, withheld.erased)
+    .map((page) => toImageReleaseKey(blob, page, holds))
+    .filter(isOpen);
+  const open = findings.filter((finding) => finding.isFinal === true || isOpen(toKey(finding)));
+  if (pageKeys.length + open.length === 0) return undefined;
+  const reason = pageKeys.length > 0 || open.some(({ cause }) => cause !== 'secret') ? WITHHELD : 'secret';
+  const pageNote = pageKeys.length > 0 ? 'A page that showed it was retracted, redacted or hidden.' : '';
+  const message = `${pageNote} ${describeFindings(open)}`.trim();
+  if (open.some(({ isFinal }) => isFinal)) return { file, reason, message };
+  const key = [...new Set([...pageKeys, ...open.map(toKey)])].join(' ');
+  return { file, reason, key, message: addReleaseAdvice(message, request.settings.project, file, key) };
+}
+
+/** For a mirror without `--images`, this only counts them. */
+export async function planImages(
+  facts: PassFacts,
+  choice: GuideChoice,
+  known: ImageRequest,
+): Promise<{ readonly report: ImageReport; readonly plan: ImagePlan }> {
+  const { files } = facts.tip;
+  const getBlob = (path: string): string => files.getBlob(path) ?? '';
+  const finder = new ImageFinder(files.paths, facts.request.settings.folder);
+  const uses = listUses(facts, choice, finder, await listPublishedPages(facts, choice.paths));
+  const paths = [...new Set(uses.flatMap(({ path, problem }) => (problem === undefined ? (path ?? []) : [])))];
+  // The folder that `excludeGuides` has lost may have images too.
+  const isPinned = choice.chosen.pinnedPaths !== undefined;
+  const blobs = [...new Set(paths.map(getBlob))].filter((blob) => !isPinned || known.files.has(blob));
+  const contents = await readContents(facts, blobs.slice(0, MAX_IMAGES), known.files);
+
+  const withheldPages = await listWithheldPages(facts, choice.holds, (page) => known.withheld.has(page));
+  const withheld: PageBlobs = new Map(
+    withheldPages.map(({ key, path, sources }) => {
+      const shown = sources.flatMap((src) => finder.find(src, path) ?? []);
+      return [key, known.withheld.get(key) ?? shown.map(getBlob)];
+    }),
+  );
+  const held = paths.flatMap(
+    (path) => findImageHold(facts, path, contents.get(getBlob(path)) ?? {}, withheld, choice.holds) ?? [],
+  );
+  const heldPaths = new Set(held.map(({ file }) => file));
+  const toListed = ({ src, path = '', problem }: Use): ListedImage => {
+    if (problem !== undefined || heldPaths.has(path)) return { src, problem: problem ?? HELD_IMAGE };
+    const content = contents.get(getBlob(path)) ?? { problem: isPinned ? 'waits for "excludeGuides"' : TOO_MANY };
+    return content.file === undefined ? { src, problem: content.problem } : { src, file: content.file };
+  };
+  const decided = uses.map((use) => ({ ...use, listed: toListed(use) }));
+  const skipped = decided.flatMap(({ page, src, listed: { problem } }) =>
+    problem === undefined || problem === HELD_IMAGE
+      ? []
+      : { file: page.path, message: `${toSingleLine(src, 200)} (${problem})` },
+  );
+  const pages = Array.from(
+    groupBy(decided, ({ page }) => page),
+    ([{ key, record }, own]) => ({
+      key,
+      record,
+      images: own.map(({ listed }) => listed),
+      blobs: own.flatMap(({ path }) => (path === undefined ? [] : getBlob(path))),
+    }),
+  );
+  const count = new Set(decided.flatMap(({ path, listed }) => (listed.file === undefined ? [] : path))).size;
+  return { report: { count, held, skipped }, plan: { pages, withheld } };
+}

@@ -1,0 +1,110 @@
+/**
+ * Knows which images each published page shows, as of this node's last pass, and reads them from the clone. Nothing
+ * of that is stored, except for the hashes of a withheld page's images.
+ */
+
+import { onHubError } from '../../core/base/errors';
+import { entryKey } from '../../core/entry/entry';
+import { readBlob } from '../../core/git/committed-tree';
+import { type ImageFile, type ImagePage, type ListedImage, MAX_IMAGE_BYTES } from '../../core/protocol/images';
+import { storeHashes } from '../engine/remember-lines';
+import type { HubContext } from '../server/hub-context';
+import type { ImageSource } from '../server/image-routes';
+import type { GuideHold } from '../state/guide-holds';
+import { ErasedHashes, listHashGroups } from '../withholding/erased-hashes';
+import { listImageTexts, omitRemembered, type PageBlobs, type PageKey } from '../withholding/withheld-images';
+import { HELD_IMAGE, type ImagePlan, type ImageRequest } from './messages';
+import { Slots } from './slots';
+
+/** Each read is a Git process, and searches need the other cores. */
+const MAX_CONCURRENT_READS = 2;
+
+interface ImageMirrors {
+  /** @returns undefined unless the project publishes images */
+  readonly findClone: (project: string) => string | undefined;
+  readonly listActiveHolds: (project: string) => readonly GuideHold[];
+}
+
+export class PublishedImages implements ImageSource {
+  private readonly pages = new Map<string, ImagePlan['pages']>();
+  /** By project, the images of withheld pages whose hashes aren't stored yet. */
+  private readonly unstored = new Map<string, PageBlobs>();
+  private readonly reads = new Slots(MAX_CONCURRENT_READS);
+
+  constructor(
+    private readonly hub: Pick<HubContext, 'engine' | 'hiddenEntries'>,
+    private readonly mirrors: ImageMirrors,
+  ) {}
+
+  list(name: ImagePage): readonly ListedImage[] | 'unread' | undefined {
+    const { project } = name;
+    if (this.mirrors.findClone(project) === undefined) return undefined;
+    const pages = this.pages.get(project);
+    if (pages === undefined) return 'unread';
+    const page = pages.find(({ key, record }) =>
+      'path' in name ? key === `guide ${name.path}` : record === name.record,
+    );
+    const withheld = this.listNewlyWithheld(project);
+    if (page === undefined || withheld.has(page.key)) return undefined;
+    const blobs = new Set([...withheld.values()].flat());
+    return page.images.map((image) =>
+      blobs.has(image.file?.blob ?? '') ? { src: image.src, problem: HELD_IMAGE } : image,
+    );
+  }
+
+  read(project: string, { blob }: ImageFile): Promise<Buffer | undefined> {
+    return this.reads.run(async () => {
+      const clone = this.mirrors.findClone(project);
+      return clone === undefined ? undefined : readBlob(clone, blob, MAX_IMAGE_BYTES);
+    });
+  }
+
+  /** Gathers what the mirror process needs to plan a project's images. */
+  prepare(project: string): ImageRequest {
+    this.noteWithheld(project);
+    const files = (this.pages.get(project) ?? []).flatMap(({ images }) => images.flatMap(({ file }) => file ?? []));
+    return {
+      files: new Map(files.map((file) => [file.blob, file])),
+      withheld: this.unstored.get(project) ?? new Map(),
+    };
+  }
+
+  /** @param plan without one, the project has no images until its next pass */
+  set(project: string, plan?: ImagePlan): void {
+    this.noteWithheld(project, plan?.withheld);
+    if (plan === undefined) this.pages.delete(project);
+    else this.pages.set(project, plan.pages);
+  }
+
+  /** Forgets the images of the mirrors that no longer publish any. */
+  prune(): void {
+    for (const project of this.pages.keys()) if (this.mirrors.findClone(project) === undefined) this.set(project);
+  }
+
+  /** Stores the hashes of the withheld pages' images. After a failure, they stay withheld, and the next pass tries again. */
+  async remember(project: string): Promise<void> {
+    this.noteWithheld(project);
+    const texts = listImageTexts(this.unstored.get(project) ?? new Map());
+    if (texts.length > 0)
+      await storeHashes(this.hub.engine, project, 'operator', texts).catch(onHubError(() => undefined));
+  }
+
+  /** Lists the pages that were withheld after the last pass, each with its images. */
+  private listNewlyWithheld(project: string): PageBlobs {
+    const heldGuides = new Set(this.mirrors.listActiveHolds(project).map(({ path }) => `guide ${path}`));
+    const isWithheld = (key: PageKey): boolean =>
+      key.startsWith('entry ')
+        ? this.hub.hiddenEntries.keys.has(entryKey({ origin: project, id: key.slice('entry '.length) }))
+        : heldGuides.has(key);
+    const pages = (this.pages.get(project) ?? []).filter(({ key }) => isWithheld(key));
+    return new Map(pages.map(({ key, blobs }) => [key, blobs]));
+  }
+
+  private noteWithheld(project: string, found: PageBlobs = new Map()): void {
+    const pages = new Map(this.unstored.get(project));
+    for (const [page, blobs] of [...found, ...this.listNewlyWithheld(project)])
+      pages.set(page, [...new Set([...(pages.get(page) ?? []), ...blobs])]);
+    const erased = new ErasedHashes(listHashGroups(this.hub.engine.clients.table, project));
+    this.unstored.set(project, omitRemembered(pages, erased));
+  }
+}
