@@ -51,8 +51,8 @@ const MAX_REPLACED_NUMBERS = 3;
 function formatNote(item: ReceivedView, reader: FeedReader): string {
   const { predecessors, successor } = item;
   if (isChangedRule(item, reader)) return ' (run "ctx rules update")';
-  if (successor?.number !== undefined) return ` (replaced by #${successor.number})`;
-  const numbers = predecessors.slice(0, MAX_REPLACED_NUMBERS).map(({ number }) => `#${number}`);
+  if (successor?.number !== undefined) return ` (replaced by ${successor.label ?? `#${successor.number}`})`;
+  const numbers = predecessors.slice(0, MAX_REPLACED_NUMBERS).map(({ number, label }) => label ?? `#${number}`);
   return numbers.length === 0 ? '' : ` (replaces ${numbers.join(', ')})`;
 }
 

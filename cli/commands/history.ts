@@ -3,15 +3,17 @@
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { shellQuote } from '../../core/base/shell-quote';
+import type { Catalog } from '../../core/client/catalog/catalog';
 import type { EntryType } from '../../core/entry/entry';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { HELD_LABELS } from '../../core/entry/held-files';
 import type { RelatedEntry } from '../../core/entry/stage';
-import { listCredits } from '../../core/entry/stage-notes';
+import { isDocument, listCredits } from '../../core/entry/stage-notes';
 import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
 import { describeVersionChange, type VersionChange } from '../../core/lifecycle/version-history';
 import { formatLocalDay } from '../../core/markdown/draft';
 import { pickLifecycleFields } from '../../core/view/entry-json';
+import type { EntryView } from '../../core/view/entry-view';
 import { IDENTIFIER_HELP } from '../common/entry-options';
 import { addCommand, type JsonFlag, printResult, sanitizeLine } from '../common/output';
 import { formatRow, getTerminalStyle, type TerminalStyle } from '../common/terminal-style';
@@ -33,6 +35,21 @@ function formatChange(version: VersionChange, type: EntryType, style: TerminalSt
   const day = formatLocalDay(new Date(receivedAt));
   const row = formatRow([[`${day}  `, 'dim'], [describeVersionChange(version, type)]], style);
   return row + formatLines(removed, '-') + formatLines(added, '+');
+}
+
+/** Shows a record's references as `ctx show` does, because their IDs are only hashes. */
+async function nameReferences(version: VersionChange, entry: EntryView, catalog: Catalog): Promise<VersionChange> {
+  const nameLine = async (line: string): Promise<string> => {
+    if (!isDocument(entry) || !line.includes('(h1-')) return line;
+    // An entry's first line is its title, and never a field.
+    const [named] = await catalog.resolveTitles([{ ...entry, content: `Title\n\n${line}` }]);
+    return named?.content.split('\n').at(-1) ?? line;
+  };
+  const nameLines = async (lines: readonly string[]): Promise<string[]> => [
+    ...(await Promise.all(lines.slice(0, MAX_LINES).map(nameLine))),
+    ...lines.slice(MAX_LINES),
+  ];
+  return { ...version, removed: await nameLines(version.removed), added: await nameLines(version.added) };
 }
 
 const formatRelated = (label: string, entries: readonly RelatedEntry[]): string =>
@@ -62,9 +79,10 @@ async function runHistory(reference: string, options: JsonFlag, { io }: CommandC
     ...(fields.held === undefined ? [] : [HELD_LABELS[fields.held]]),
     ...listCredits(fields),
   ];
+  const versions = await Promise.all(history.versions.map((version) => nameReferences(version, entry, catalog)));
   const sections = [
     formatRow([[heading.join(' · '), 'dim']], style) + formatRow([[`  ${toPlainTitle(title)}`, 'bold']], style),
-    history.versions.map((version) => formatChange(version, shown.type, style)).join(''),
+    versions.map((version) => formatChange(version, shown.type, style)).join(''),
     formatRelated('Replaces', history.replaces) + formatRelated('Replaced by', history.replaced_by),
   ];
   const json = { origin, type: shown.type, title, ...pickLifecycleFields(fields), ...history };

@@ -31,8 +31,11 @@ export const formatBranchSuffix = (branch: string, prefix = ' on'): string =>
 export const formatDraftNote = (branch: string): string =>
   `as a draft until ${branch === '' ? 'it' : formatBranch(branch).replace('the branch ', '')} is merged`;
 
-const formatNumber = ({ number, label }: RelatedEntry): string =>
-  label ?? (number === undefined ? 'another entry' : `#${number}`);
+/** @param isElsewhere whether the reader's own files lack the entry, so that a label needs its project */
+function formatName({ project, number, label }: RelatedEntry, isElsewhere: boolean): string {
+  if (label !== undefined) return isElsewhere ? `${project}/${label}` : label;
+  return number === undefined ? 'another entry' : `#${number}`;
+}
 
 function formatDraftEnd({ expired, withdrawn }: DraftEnd): string | undefined {
   return withdrawn === undefined ? expired && 'expired' : `withdrawn by ${toName(withdrawn.client)}`;
@@ -82,22 +85,29 @@ export const describeForgotten = ({ days, later }: Forgotten): string =>
 const ARCHIVED_NOTE: StageNote = { label: 'archived', text: 'Its project is archived, so this may no longer apply.' };
 
 /** Lists what a reader needs to know about an archived project, a held file, a draft or a successor before relying on an entry. */
-export function getStageNotes(entry: LifecycleFields): readonly StageNote[] {
+export function getStageNotes(
+  entry: LifecycleFields & { readonly source?: string; readonly isRecord?: boolean | undefined },
+): readonly StageNote[] {
   const { held, successor, doubt, retired_by: claimant, conflicts_with: rival } = entry;
+  const isElsewhere = entry.source === 'hub' && entry.isRecord !== true;
   const notes = [
     entry.archived && ARCHIVED_NOTE,
     held && { label: HELD_LABELS[held], text: HELD_TEXTS[held] },
     held === 'unpublished' ? undefined : describeDraft(entry),
-    successor && { label: 'obsolete', text: `Replaced by ${formatNumber(successor)}`, replacement: successor },
+    successor && {
+      label: 'obsolete',
+      text: `Replaced by ${formatName(successor, isElsewhere)}`,
+      replacement: successor,
+    },
     claimant && {
       label: 'obsolete',
-      text: `${formatNumber(claimant)} says that it replaces this record, whose own file isn't marked as superseded.`,
+      text: `${formatName(claimant, isElsewhere)} says that it replaces this record, whose own file isn't marked as superseded.`,
     },
     doubt === undefined ? undefined : { label: 'check status', text: `The record says: "${doubt}"` },
     entry.forgotten && { label: 'proposed', text: describeForgotten(entry.forgotten) },
     rival && {
       label: 'conflict',
-      text: `Restored, but its replacement ${formatNumber(rival)} is still current too`,
+      text: `Restored, but its replacement ${formatName(rival, isElsewhere)} is still current too`,
       replacement: rival,
     },
   ];

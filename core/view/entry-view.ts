@@ -79,7 +79,7 @@ export interface EntryView extends FileEntry, LifecycleFields, ShareFields {
   /** The other projects that use their own replacement. The entry still applies in the project that owns it. */
   readonly replaced_for?: readonly ProjectReplacement[] | undefined;
   /** The shared entries whose place it has taken, each with the sequence number of its newest version. */
-  readonly predecessors: readonly { readonly number: number; readonly sequence: number }[];
+  readonly predecessors: readonly { readonly number: number; readonly sequence: number; readonly label?: string }[];
   /** For a local entry, the sequence numbers of its shared versions, oldest first. */
   readonly shared_as?: readonly number[] | undefined;
 
@@ -282,10 +282,11 @@ export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
     newer_version: share?.newerVersion,
     replacements: lifecycle.replacements,
     replaced_for: otherReplacements.length === 0 ? undefined : otherReplacements,
-    predecessors: predecessors.map(({ versions }) => ({
-      number: versions[0].sequence,
-      sequence: (versions.at(-1) ?? versions[0]).sequence,
-    })),
+    predecessors: predecessors.map(({ versions }) => {
+      const { sequence, content } = versions.at(-1) ?? versions[0];
+      const label = parseRecordContent(content)?.label;
+      return { number: versions[0].sequence, sequence, ...(label && { label }) };
+    }),
   };
 }
 

@@ -17,6 +17,7 @@ import { findFinishedState, getDeclaredStage } from '../../../core/entry/status'
 import { formatStaleSource, type StaleSource } from '../../../core/import/stale-source';
 import { describeLeftOutSections, formatSectionAdvice } from '../../../core/markdown/section-notes';
 import { getStaleNote } from '../../../core/text/parse';
+import { parseRecordContent } from '../../../core/text/record-content';
 import { toNewerVersionJson } from '../../../core/view/entry-json';
 import { pluralize, sanitizeLine } from '../../common/output';
 import { formatUnmergedAnswers } from '../../common/unmerged-answers';
@@ -29,6 +30,8 @@ type ListedEntry = Pick<ProjectItem, 'id' | 'type' | 'title'> & {
   /** Shown in place of the ID. By default, it is that of the first of the versions. */
   readonly number?: number;
   readonly versions?: ProjectItem['versions'];
+  /** If it is a record's, the label is shown in place of the number. */
+  readonly content?: string | undefined;
   /** Follows the title. */
   readonly suffix?: string;
   /** Lines below the title. */
@@ -52,6 +55,7 @@ export const toEditRow = ({ id, type, title, content, versions, declaredStage }:
   versions,
   type,
   title,
+  content,
   // A status is slow to work out, and only the first rows are shown.
   get suffix(): string {
     return content === undefined ? ' (deleted)' : formatEntryState({ id, type, content, declaredStage });
@@ -61,19 +65,26 @@ export const toEditRow = ({ id, type, title, content, versions, declaredStage }:
 export function formatEntryList(entries: readonly ListedEntry[]): string[] {
   const lines = entries
     .slice(0, MAX_LISTED_ENTRIES)
-    .flatMap(({ type, id, title, versions = [], number = getFirstNumber(versions), suffix = '', details = [] }) => {
-      const kind = getEntryKind({ type, id });
-      const shortId =
-        kind === 'rule'
-          ? id
-          : number === undefined
-            ? id.slice(0, SHORT_ID_LENGTH)
-            : `#${number}`.padEnd(SHORT_ID_LENGTH);
-      return [
-        `  ${kind.padEnd(10)}  ${sanitizeLine(shortId)}  ${sanitizeLine(title)}${suffix}`,
-        ...details.map((detail) => `    ${detail}`),
-      ];
-    });
+    .flatMap(
+      ({
+        type,
+        id,
+        title,
+        content = '',
+        versions = [],
+        number = getFirstNumber(versions),
+        suffix = '',
+        details = [],
+      }) => {
+        const kind = getEntryKind({ type, id });
+        const name = parseRecordContent(content)?.label ?? (number === undefined ? undefined : `#${number}`);
+        const shortId = kind === 'rule' ? id : (name?.padEnd(SHORT_ID_LENGTH) ?? id.slice(0, SHORT_ID_LENGTH));
+        return [
+          `  ${kind.padEnd(10)}  ${sanitizeLine(shortId)}  ${sanitizeLine(title)}${suffix}`,
+          ...details.map((detail) => `    ${detail}`),
+        ];
+      },
+    );
   return entries.length > MAX_LISTED_ENTRIES ? [...lines, `  and ${entries.length - MAX_LISTED_ENTRIES} more`] : lines;
 }
 

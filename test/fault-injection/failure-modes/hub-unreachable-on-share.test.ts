@@ -102,7 +102,7 @@ describe('FM-17 hub unreachable during a share', () => {
     const fresh = await newProject('fresh');
     const finished = await fresh.ctx(['add', 'decision', 'No connection', ...DECISION_FIELDS, '--share']);
     assert.equal(finished.code, 75, finished.stderr);
-    assert.match(finished.stderr, /ctx connection register/);
+    assert.match(finished.stderr, /ctx init --share/);
     assert.match(fresh.read('DECISIONS.md'), /No connection/);
     await connect(fresh, hub);
     succeeded(await fresh.ctx(['connection', 'publish']));

@@ -41,7 +41,7 @@ describe("remarks on a record's status", () => {
       assert.match(await folder.print('show', 'ADR-3'), /ADR-4 says that it replaces this record/);
       assert.doesNotMatch(await folder.print('show', 'ADR-4'), /says that it replaces/);
       const deprecated = await folder.print('show', 'ADR-6');
-      assert.match(deprecated, /Replaced by ADR-5/);
+      assert.match(deprecated, folder === reader ? /Replaced by \w+\/ADR-5/ : /Replaced by ADR-5/);
       assert.doesNotMatch(deprecated, /says that it replaces/);
     }
   });

@@ -72,6 +72,8 @@ story("a hub's host", () => {
     assert.match(await home.print('show', 'shop/ADR-1'), /Superseded by Use a queue \(shop\/ADR-2\)/);
     assert.match(await shop.print('show', 'ADR-2'), /Replaces\*\*: Use cron \(ADR-1\)/);
     assert.match(await home.print('show', 'shop/ADR-1', '--json'), /Superseded by \(h1-/);
+    assert.match(await home.print('list', '--project', 'shop'), /Replaced by shop\/ADR-2/);
+    assert.match(await home.print('history', 'shop/ADR-2'), /Replaces\*\*: Use cron \(shop\/ADR-1\)/);
     const agent = await startAgent({ dir: home.cwd, env: home.env });
     const text = await agent.call('get_team_entries', { ids: ['shop/ADR-1'] }).finally(() => agent.close());
     assert.match(text, /Superseded by Use a queue \(shop\/ADR-2\)/);
@@ -114,6 +116,7 @@ story("a hub's host", () => {
     const { stderr } = await shop.run('add', 'decision', 'Use UTC', '-m', 'Clocks differ.', '--share');
     await followAdvice(stderr, 'ctx init', shop);
     assert.match((await followAdvice(stderr, 'ctx share', shop)).stdout, /as a draft/);
+    assert.match(await shop.print('status'), /ADR-4 +Use UTC/);
   });
 
   it('reads the hub that it has joined instead', async () => {
