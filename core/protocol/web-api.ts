@@ -221,6 +221,8 @@ export interface TextTargets {
   readonly paths: readonly (readonly [text: string, target: EntryLink | string])[];
   /** To one of the project's guides. These come before `paths`. */
   readonly guide_links?: readonly (readonly [text: string, target: GuideLink])[] | undefined;
+  /** To a folder that has guides, but no README. Its path ends with a slash. These come before `paths` too. */
+  readonly folder_links?: TextTargets['guide_links'];
   /** If the hub publishes its images. `listed` is missing until this node has read the repository. */
   readonly images?: { readonly page: ImagePage; readonly listed: readonly ListedImage[] | undefined } | undefined;
   /** The project's records that the text cites, such as `ADR-23`. */

@@ -7,6 +7,7 @@ import { splitIntoParts } from '../../core/code-links/mentions';
 import type { StoredEntry } from '../../core/entry/entry';
 import { escapeInvisible, toTitleLine } from '../../core/entry/untrusted-text';
 import type { ProjectPages } from '../../core/guides/guide';
+import { toFolderTitle } from '../../core/guides/guide-folders';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import {
   describeEntryText,
@@ -118,11 +119,18 @@ export function listLinks(
   const guideLinks = targets.flatMap(([name, { guide }]) =>
     guide === undefined ? [] : [[name, { project, path: guide.path, title: toTitleLine(guide.title) }] as const],
   );
+  const folderLinks = targets.flatMap(([name, { guideFolder: path }]) =>
+    path === undefined ? [] : [[name, { project, path, title: toTitleLine(toFolderTitle(path)) }] as const],
+  );
   const paths = targets.flatMap(([name, { record, url }]) => {
     const target = record === undefined ? url : toEntryLink(record);
     return target === undefined ? [] : [[name, target] as const];
   });
-  return { paths, ...(guideLinks.length > 0 && { guide_links: guideLinks }) };
+  return {
+    paths,
+    ...(guideLinks.length > 0 && { guide_links: guideLinks }),
+    ...(folderLinks.length > 0 && { folder_links: folderLinks }),
+  };
 }
 
 export function buildTextDetails(

@@ -39,7 +39,11 @@ function createImageFinder({ page, listed }: NonNullable<TextTargets['images']>)
 }
 
 export function createTextLinks(source: PageText): TextLinks {
-  const paths = new Map<string, Target>([...source.paths, ...(source.guide_links ?? [])]);
+  const paths = new Map<string, Target>([
+    ...source.paths,
+    ...(source.guide_links ?? []),
+    ...(source.folder_links ?? []),
+  ]);
   const citations = new Map(source.citations);
   return {
     paths: new Map(Array.from(paths, ([path, target]) => [path, toLinkTarget(target)])),

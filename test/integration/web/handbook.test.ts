@@ -12,7 +12,7 @@ import { removeTempDirs, until } from '../../support/processes';
 const STEPS = ['Prepare', 'Deploy', 'Verify'].map((step) => `## ${step}\n\n${'Watch the graphs.\n\n'.repeat(60)}`);
 const MORE_GUIDES = {
   'docs/release-steps/deploy.md': `# Deploying\n\n${STEPS.join('')}## Celebrate\n\nHave cake.`,
-  'docs/release-steps/mobile/stores.md': '# App stores\n\nUpload the bundle.',
+  'docs/release-steps/mobile/stores.md': '# App stores\n\nUpload the bundle, after [the other steps](/release-steps).',
 };
 
 describe('a handbook in the web UI', () => {
@@ -128,7 +128,9 @@ describe('a handbook in the web UI', () => {
     await waitForFocus(page, 'Release steps');
     assert.deepEqual(await page.locator('article a').allTextContents(), ['Mobile 1 guide', 'Deploying']);
     await page.locator('article').getByRole('link', { name: 'Mobile' }).click();
-    await page.locator('article').getByRole('link', { name: 'App stores' }).waitFor();
+    await page.locator('article').getByRole('link', { name: 'App stores' }).click();
+    await findLink(page, 'the other steps').click();
+    await waitForFocus(page, 'Release steps');
     await page.goto(new URL('/g/shop/hr/', page.url()).href);
     await page.getByText('This folder has no guides').waitFor();
   });
