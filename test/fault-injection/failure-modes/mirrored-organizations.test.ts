@@ -507,13 +507,6 @@ story("an organization's guides", () => {
     assert.equal(await listServed(), 'handbook/docs/a.md shop/docs/a.md');
   });
 
-  it('stop when their repository turns private', async () => {
-    const { acme, mirror } = getWorld();
-    acme.get('shop').visibility = 'private';
-    await mirror('--now');
-    assert.equal(await listServed(), 'handbook/docs/a.md');
-  });
-
   it("have images once an operator says yes, also in later repositories, and unless a mirror's answer is no", async () => {
     const { acme, hub, home, follow, mirror } = getWorld();
     const withImage = { 'docs/b.md': '# Flow\n\n![](flow.svg)\n', 'docs/flow.svg': formatSvg('') };
@@ -544,6 +537,13 @@ story("an organization's guides", () => {
     assert.equal(await listCounts(), '');
     await follow('--images');
     assert.equal(await listCounts(), 'maps plots');
+  });
+
+  it('stop when their repository turns private', async () => {
+    const { acme, mirror } = getWorld();
+    acme.get('shop').visibility = 'private';
+    await mirror('--now');
+    assert.equal(await listServed(), 'handbook/docs/a.md');
   });
 
   it("need a new yes once an older hub has dropped the mirrors' opt-in", async () => {
