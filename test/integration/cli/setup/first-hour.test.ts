@@ -52,7 +52,7 @@ story("a hub's host", () => {
     const listMembers = () => Promise.all([home.print('hub', 'people'), home.print('hub', 'client', 'list')]);
     const members = await listMembers();
     assert.match(await home.print('search', 'queue'), /shop\/ADR-2/);
-    await until('the guides are indexed', async () => /Keys/.test(await shop.print('search', 'rotate')));
+    await until('the guides are indexed', async () => (await shop.print('search', 'rotate')).includes('Keys'));
     assert.match(await shop.print('status'), /^Reading the hub .*\nThis repository is the project shop, mirrored/m);
     assert.deepEqual((await shop.json<{ records: number }>('status')).records, 2);
     assert.match(await home.print('open', '--no-browser'), /http/);
@@ -73,7 +73,6 @@ story("a hub's host", () => {
     assert.match(await shop.print('show', 'ADR-2'), /Replaces\*\*: Use cron \(ADR-1\)/);
     assert.match(await home.print('show', 'shop/ADR-1', '--json'), /Superseded by \(h1-/);
     assert.match(await home.print('list', '--project', 'shop'), /Replaced by shop\/ADR-2/);
-    assert.match(await home.print('history', 'shop/ADR-2'), /Replaces\*\*: Use cron \(shop\/ADR-1\)/);
     const agent = await startAgent({ dir: home.cwd, env: home.env });
     const text = await agent.call('get_team_entries', { ids: ['shop/ADR-1'] }).finally(() => agent.close());
     assert.match(text, /Superseded by Use a queue \(shop\/ADR-2\)/);
@@ -99,10 +98,11 @@ story("a hub's host", () => {
     assert.match(stderr, /ctx hub start/);
     assert.equal((await shop.run('status')).code, 0);
     hub = await start();
-    fs.writeFileSync(path.join(shop.cwd, 'docs/adr/0003-logs.md'), formatAdr('Keep logs'));
+    fs.writeFileSync(path.join(shop.cwd, 'docs/adr/0003-logs.md'), formatAdr('Keep logs', 'Supersedes ADR-2.'));
     commit(shop);
     await home.print('hub', 'mirror', '--now');
     assert.match(await home.print('search', 'logs'), /shop\/ADR-3/);
+    assert.match(await home.print('history', 'shop/ADR-2'), /Superseded by Keep logs \(shop\/ADR-3\)/);
   });
 
   it('is told to connect a project where it asks to share', async () => {
