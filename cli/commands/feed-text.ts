@@ -56,8 +56,7 @@ function formatNote(item: ReceivedView, reader: FeedReader): string {
   return numbers.length === 0 ? '' : ` (replaces ${numbers.join(', ')})`;
 }
 
-const describeImport = ({ sequences }: Backlog): string =>
-  `Imported ${pluralize(sequences.length, 'entry', 'entries')}`;
+const describeImport = ({ count }: Backlog): string => `Imported ${pluralize(count, 'entry', 'entries')}`;
 const formatListCommand = ({ origin }: Backlog): string => `ctx list --all --project ${origin}`;
 
 export const formatImports = (imports: readonly Backlog[]): string =>

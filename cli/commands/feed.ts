@@ -46,10 +46,10 @@ const LATEST_ROWS = 5;
 /** Longer than for a search, because a partial feed would look complete. */
 const SYNC_TIMEOUT_MS = 3_000;
 
-const toImportJson = ({ origin, client, received_at, sequences }: UserFeed['imports'][number]): object => ({
+const toImportJson = ({ origin, client, received_at, count }: UserFeed['imports'][number]): object => ({
   origin,
   client,
-  count: sequences.length,
+  count,
   received_at,
 });
 

@@ -73,7 +73,7 @@ export function findCountedNews({
   return isBacklog(shown) ? undefined : shown.sequence;
 }
 
-export const getImportDay = ({ received_at }: { readonly received_at: string }): string =>
+const getImportDay = ({ received_at }: { readonly received_at: string }): string =>
   received_at.slice(0, 'YYYY-MM-DD'.length);
 
 /** A feed shows the backlog that a project has shared on one day as one row. */

@@ -87,10 +87,10 @@ async function loadRows(
   { entries, imports }: Feed,
   query: FeedPageQuery,
 ): Promise<FeedPage['items']> {
-  const loadImport = async ({ sequences, ...backlog }: Backlog): Promise<FeedImport> => {
-    const newestFirst = sequences.toSorted((a, b) => b - a);
-    const shown = await catalog.getShared(newestFirst.slice(0, query.importLimits.get(getImportKey(backlog)) ?? 0));
-    return { ...backlog, count: sequences.length, entries: shown };
+  const loadImport = async (backlog: Backlog): Promise<FeedImport> => {
+    const { origin, client, sequence, received_at, count } = backlog;
+    const shown = await catalog.getImported([backlog], 'arrival', query.importLimits.get(getImportKey(backlog)) ?? 0);
+    return { origin, client, sequence, received_at, count, entries: shown };
   };
   const rows = [...entries, ...(await Promise.all(imports.map(loadImport)))];
   return rows.sort((a, b) => getFeedSequence(b) - getFeedSequence(a));
@@ -129,7 +129,8 @@ export async function loadUnread(
 export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Promise<FeedPage> {
   const summary = await catalog.readSummary();
   if (summary === undefined) return EMPTY_PAGE;
-  const { connection, counts, lastSequence } = summary;
+  const { connection, lastSequence } = summary;
+  const counts = await catalog.countEntries();
   const { filter, limit, mark, reader, openedKeys } = query;
   const { kinds, projects, hidden, unreadOnly } = filter;
   const otherProjects = projects.length === 0 ? [] : [...counts.keys()].filter((name) => !projects.includes(name));

@@ -13,7 +13,7 @@ import { toTitleLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import { insertReferenceTitles } from '../../core/lifecycle/references';
 import { NOT_A_RECORD_STATUS } from '../../core/lifecycle/verdicts';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
-import { BACKLOG_CONDITION, RECEIVED_TIME, REPEAT_CONDITION } from '../../core/machine/cache-db/feed-queries';
+import { BACKLOG_CONDITION, RECEIVED_TIME, REPEAT_CONDITION } from '../../core/machine/cache-db/feed-conditions';
 import { buildKindCondition, RULE_SEQUENCES } from '../../core/machine/cache-db/queries';
 import { parseStoredEntry } from '../../core/machine/cache-db/stored-line';
 import type { Sqlite, SqlValue } from '../../core/machine/database/sqlite';

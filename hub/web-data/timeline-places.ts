@@ -1,7 +1,7 @@
 /** Finds the entries that the timeline leaves out, or doesn't list at their newest version. See `core/lifecycle/news.ts`. */
 
 import { HOUR_MS } from '../../core/base/units';
-import { REPEAT_CONDITION } from '../../core/machine/cache-db/feed-queries';
+import { REPEAT_CONDITION } from '../../core/machine/cache-db/feed-conditions';
 import { REPLACING_CONDITION } from '../../core/machine/cache-db/schema';
 import { CachedVersions } from '../../core/machine/cache-db/version-source';
 import type { Sqlite } from '../../core/machine/database/sqlite';

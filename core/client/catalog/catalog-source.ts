@@ -164,6 +164,12 @@ export class CatalogSource {
     return cache?.entries.read((sql) => work(sql, new EntryReader(sql, { checkout })));
   }
 
+  /** Like {@link readShared}, for a list that is usually empty. The project's files are loaded only if it may not be. */
+  async listShared<T>(mayHaveAny: (sql: Sqlite) => boolean, list: (reader: EntryReader) => T[]): Promise<T[]> {
+    if ((await (await this.findCache())?.entries.read(mayHaveAny)) !== true) return [];
+    return (await this.readShared((_, reader) => list(reader))) ?? [];
+  }
+
   /**
    * Repeats a query if its result has one of the project's own rules, now with their share states. The rule engine is
    * slow to load, and most results have no such rule.

@@ -20,8 +20,9 @@ import { findCountedNews } from '../../lifecycle/news';
 import { type EntryReference, findUntitledReferences, insertReferenceTitles } from '../../lifecycle/references';
 import { selectSyncProgress, type SyncProgress } from '../../machine/cache-db/entry-cache';
 import { EntryReader, type EntryHistory } from '../../machine/cache-db/entry-reader';
-import { selectEntryUpTo, selectLastWritten, type Backlog } from '../../machine/cache-db/feed-queries';
-import type { FlagAnswer } from '../../machine/cache-db/flag-queries';
+import { selectEntryUpTo } from '../../machine/cache-db/feed-queries';
+import { type FlagAnswer, hasFlagHistory, hasFlags } from '../../machine/cache-db/flag-queries';
+import { type Backlog, type ImportOrder, selectImported } from '../../machine/cache-db/import-queries';
 import { type ProjectTotals, selectProjectTotals, selectEntryCounts } from '../../machine/cache-db/project-totals';
 import { selectEntriesSince, type CachedEntry } from '../../machine/cache-db/queries';
 import { preloadDatabase } from '../../machine/database/database';
@@ -367,12 +368,15 @@ export class Catalog {
     return listStoredSequences(this.source, sequences);
   }
 
+  /** Loads the first entries of some imports. */
+  async getImported(imports: readonly Backlog[], order: ImportOrder, limit: number): Promise<ReceivedView[]> {
+    if (imports.length === 0 || limit === 0) return [];
+    return this.getShared((await this.source.readShared((sql) => selectImported(sql, imports, order, limit))) ?? []);
+  }
+
   /** Loads the entries of some imports that were written last, newest first. Leaves out what the feed lists itself. */
   async getBackfill(imports: readonly Backlog[], limit: number): Promise<ReceivedView[]> {
-    const sequences = imports.flatMap((backlog) => backlog.sequences);
-    if (sequences.length === 0) return [];
-    const lastWritten = await this.source.readShared((sql) => selectLastWritten(sql, sequences, limit));
-    const entries = await this.getShared(lastWritten ?? []);
+    const entries = await this.getImported(imports, 'written', limit);
     return entries.filter(({ news, kind, dormant }) => news === undefined && kind !== 'rule' && dormant !== true);
   }
 
@@ -398,7 +402,12 @@ export class Catalog {
   /** Lists the flags that the project has yet to answer, newest first. Outside a project, those on the user's entries. */
   async listOpenFlags(): Promise<FlaggedView[]> {
     const cache = await this.source.findCache();
-    return (cache && (await this.source.readShared((_, reader) => listOpenFlags(reader, cache.connection)))) ?? [];
+    if (cache === undefined) return [];
+    const { connection } = cache;
+    return this.source.listShared(
+      (sql) => hasFlags(sql, connection.project || undefined),
+      (reader) => listOpenFlags(reader, connection),
+    );
   }
 
   /** Lists the proposals that teammates have made for the project. */
@@ -409,7 +418,10 @@ export class Catalog {
   /** Lists what other users did about the user's flags, newest first. */
   async listFlagAnswers(): Promise<FlagAnswer[]> {
     const { client = '' } = (await this.source.findCache())?.connection ?? {};
-    return (await this.source.readShared((_, reader) => reader.listFlagAnswers(client))) ?? [];
+    return this.source.listShared(
+      (sql) => hasFlagHistory(sql, client),
+      (reader) => reader.listFlagAnswers(client),
+    );
   }
 
   /** Lists the project's entries whose newest version is a draft. */
@@ -429,13 +441,17 @@ export class Catalog {
     return loadProjectContents(this.source, project);
   }
 
+  /** Counts each project's entries and rules. */
+  async countEntries(): Promise<ReadonlyMap<string, number>> {
+    return (await (await this.source.findCache())?.entries.read(selectEntryCounts)) ?? new Map();
+  }
+
   /** @returns undefined if nothing has been received yet */
   async readSummary(): Promise<CacheSummary | undefined> {
     const cache = await this.source.findCache();
     return cache?.entries.read((sql) => ({
       connection: cache.connection,
       progress: selectSyncProgress(sql),
-      counts: selectEntryCounts(sql),
       lastSequence: selectEntryUpTo(sql, Number.MAX_SAFE_INTEGER)?.sequence ?? 0,
     }));
   }
@@ -472,16 +488,14 @@ export class Catalog {
 export interface CacheSummary {
   readonly connection: Connection;
   readonly progress: SyncProgress | undefined;
-  /** The number of entries and rules of each project. */
-  readonly counts: ReadonlyMap<string, number>;
   /** The sequence number of the last entry. */
   readonly lastSequence: number;
 }
 
 /** Returns a warning if a filter names neither this project nor one that has entries or guides. */
 export async function checkProjectName(catalog: Catalog, name: string): Promise<string | undefined> {
-  const summary = await catalog.readSummary().catch(onHubError(() => undefined));
-  const names = [catalog.project, ...(summary?.counts.keys() ?? [])];
+  const counts = await catalog.countEntries().catch(onHubError(() => undefined));
+  const names = [catalog.project, ...(counts?.keys() ?? [])];
   if (names.includes(name)) return undefined;
   const guides = await listMirroredGuides(catalog.reader, catalog.options.env);
   return describeUnknownProject(name, [...names, ...(guides?.counts.keys() ?? [])]);

@@ -7,17 +7,15 @@ import { ENTRY_TYPES } from '../../entry/entry-types';
 import { type ArrivedEntry, getFeedSequence, toArrivedEntry } from '../../entry/read-mark';
 import { isRuleEntryId } from '../../entry/rule-id';
 import type { Lifecycle } from '../../lifecycle/lifecycle';
-import { getImportKey, getImportDay } from '../../lifecycle/news';
 import {
-  type Backlog,
   selectEntryUpTo,
   type FeedRange,
-  selectBacklogs,
-  selectEntryAfter,
+  selectLastArrival,
   scanArrivals,
   selectProposedSequences,
   selectStoredSequences,
 } from '../../machine/cache-db/feed-queries';
+import { type Backlog, selectBacklogs } from '../../machine/cache-db/import-queries';
 import type { CachedEntry } from '../../machine/cache-db/queries';
 import { CachedVersions } from '../../machine/cache-db/version-source';
 import type { Sqlite } from '../../machine/database/sqlite';
@@ -72,13 +70,15 @@ function listPlacedEntries(source: CachedVersions, row: CachedEntry): ArrivedEnt
 /** One pass through the log, from its end. */
 class FeedScan {
   private readonly arrivals: ArrivedEntry[] = [];
-  private readonly backlogs = new Map<string, Backlog>();
+  private imports: readonly Backlog[] = [];
+
+  /** Where the log ended at the first step. */
+  private lastSequence: number | undefined;
 
   constructor(private readonly query: FeedQuery) {}
 
   get result(): Feed<ArrivedEntry> {
-    const { arrivals, query } = this;
-    const imports = [...this.backlogs.values()];
+    const { arrivals, imports, query } = this;
     return { entries: arrivals.slice(0, query.limit), imports, hasMore: arrivals.length > query.limit };
   }
 
@@ -96,30 +96,29 @@ class FeedScan {
       limit,
       stepSize = Infinity,
     } = this.query;
-    const upToSequence = selectEntryUpTo(sql, end)?.sequence ?? 0;
+    this.lastSequence ??= selectEntryUpTo(sql, end)?.sequence ?? 0;
+    // An import takes no steps, however long it is.
+    const upToSequence = selectLastArrival(sql, Math.min(end, this.lastSequence));
     const afterSequence = Math.max(start, upToSequence - stepSize);
     const types = kinds?.map(toEntryType) ?? ENTRY_TYPES;
-    const range = { afterSequence, upToSequence, types, origin: project, excludedOrigins: excludedProjects };
-    if (this.query.listsImports === true) this.addBacklogs(sql, range);
-    this.addArrivals(sql, range);
+    this.addArrivals(sql, { afterSequence, upToSequence, types, origin: project, excludedOrigins: excludedProjects });
     const next = selectEntryUpTo(sql, afterSequence);
-    if (next === undefined || next.sequence <= start || Date.parse(next.received_at) < (since?.getTime() ?? 0))
-      return undefined;
-    // An import may go on in the next step.
-    const isIncomplete = (backlog: Backlog): boolean => getImportDay(backlog) === getImportDay(next);
+    const hasNext =
+      next !== undefined && next.sequence > start && Date.parse(next.received_at) >= (since?.getTime() ?? 0);
     const hasEnough = this.arrivals.length > limit || this.query.isEnough?.(this.arrivals) === true;
-    return hasEnough && ![...this.backlogs.values()].some(isIncomplete) ? undefined : afterSequence;
+    if (hasNext && !hasEnough) return afterSequence;
+    if (this.query.listsImports === true)
+      this.imports = this.listImports(sql, this.lastSequence).filter(({ sequence }) => sequence > afterSequence);
+    return undefined;
   }
 
-  private addBacklogs(sql: Sqlite, range: FeedRange): void {
-    const { kinds, since } = this.query;
+  private listImports(sql: Sqlite, upToSequence: number): Backlog[] {
+    const { afterSequence = 0, kinds, since, project, excludedProjects = [] } = this.query;
     // Rules travel as conventions, but they are never imported.
-    const types = range.types.filter((type) => kinds?.includes(type) !== false);
-    for (const backlog of selectBacklogs(sql, { ...range, types }, since?.toISOString() ?? '')) {
-      if (range.excludedOrigins?.includes(backlog.origin) === true) continue;
-      const later = this.backlogs.get(getImportKey(backlog)) ?? { ...backlog, sequences: [] };
-      this.backlogs.set(getImportKey(backlog), { ...later, sequences: later.sequences.concat(backlog.sequences) });
-    }
+    const types = ENTRY_TYPES.filter((type) => kinds?.includes(type) !== false);
+    return selectBacklogs(sql, { afterSequence, upToSequence, types, receivedSince: since?.toISOString() }).filter(
+      ({ origin }) => origin === (project ?? origin) && !excludedProjects.includes(origin),
+    );
   }
 
   /** Whether the row of an entry's successor stands for the entry too. */
@@ -133,9 +132,8 @@ class FeedScan {
 
   private addArrivals(sql: Sqlite, range: FeedRange): void {
     const { kinds, since, isSelected, limit } = this.query;
-    const startMs = since?.getTime() ?? Date.parse(selectEntryAfter(sql, range.afterSequence)?.received_at ?? '');
     const source = new CachedVersions(sql, { nowMs: Date.now() });
-    for (const row of scanArrivals(sql, range, startMs)) {
+    for (const row of scanArrivals(sql, range)) {
       if (this.arrivals.length > limit || Date.parse(row.entry.received_at) < (since?.getTime() ?? 0)) break;
       for (const entry of listPlacedEntries(source, row)) {
         const isMatch = kinds?.includes(entry.kind) !== false && isSelected?.(entry) !== false;
@@ -186,9 +184,10 @@ const MAX_PROPOSALS = 100;
 
 /** Lists what the user's teammates have proposed for the project, newest first. An import's old proposals are left out. */
 export async function loadOpenProposals(source: CatalogSource): Promise<ReceivedView[]> {
-  const { project, client = '' } = (await source.findCache())?.connection ?? {};
+  const cache = await source.findCache();
+  const { project, client = '' } = cache?.connection ?? {};
   if (project === undefined) return [];
-  const sequences = await source.readShared((sql) => selectProposedSequences(sql, project, MAX_PROPOSALS));
+  const sequences = await cache?.entries.read((sql) => selectProposedSequences(sql, project, MAX_PROPOSALS));
   return (await loadSharedEntries(source, sequences ?? [])).filter(
     (entry) =>
       entry.stage === 'proposed' &&

@@ -69,7 +69,7 @@ async function loadFeedReader({ paths, reader: readerProject, options: { env } }
   return { project, client, followedProjects, changedRules: new Set(updates.flatMap(({ ruleKeys }) => ruleKeys)) };
 }
 
-export const isSmallImport = ({ sequences }: Backlog): boolean => sequences.length <= MAX_LISTED_BACKLOG;
+export const isSmallImport = ({ count }: Backlog): boolean => count <= MAX_LISTED_BACKLOG;
 
 const listKinds = ({ connection: { types = ENTRY_TYPES } }: CacheSummary, kind?: EntryKind): EntryKind[] =>
   ENTRY_KINDS.filter((name) => name === (kind ?? name) && types.includes(toEntryType(name)));

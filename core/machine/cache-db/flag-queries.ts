@@ -90,6 +90,14 @@ function createPrematurityTest(sql: Sqlite): (version: StoredEntry) => boolean {
   return (version) => findSuccessorReference(version.content) !== undefined && lifecycles.isPremature(version);
 }
 
+/** Whether any version has a flag, even one that a later version has answered. */
+export const hasFlags = (sql: Sqlite, origin: string | undefined): boolean =>
+  sql.all(
+    'select 1 from flags where instr(id, ?) = 0 and origin = coalesce(?, origin) limit 1',
+    POSITION_SUFFIX,
+    origin ?? null,
+  ).length > 0;
+
 /** Selects each entry's current flag, under the key of every version. */
 export function selectFlags(sql: Sqlite): EntryFlags {
   const rows = sql.all('select origin, id, flag from flags where instr(id, ?) = 0', POSITION_SUFFIX);
@@ -162,14 +170,24 @@ function findAnswer(
   return { entry, flag: kind, answer, client: event.client ?? '', sequence: event.sequence, at: event.at ?? '' };
 }
 
+/** Selects the versions on which a person may have set or cleared a flag. */
+const selectMarkedBy = (sql: Sqlite, client: string): readonly SqlRow[] =>
+  sql.all(
+    'select origin, id from flags where instr(id, ?) > 0 and instr(flag, ?) > 0',
+    POSITION_SUFFIX,
+    getPersonName(client),
+  );
+
+/** Whether {@link selectFlagAnswers} may find any. */
+export const hasFlagHistory = (sql: Sqlite, client: string): boolean => selectMarkedBy(sql, client).length > 0;
+
 /**
  * Selects what other users did about a person's flags, newest first.
  * @param currentFlags see {@link selectFlags}
  */
 export function selectFlagAnswers(sql: Sqlite, client: string, currentFlags: EntryFlags): FlagAnswer<StoredEntry>[] {
   const person = getPersonName(client);
-  const answers = sql
-    .all('select origin, id from flags where instr(id, ?) > 0 and instr(flag, ?) > 0', POSITION_SUFFIX, person)
+  const answers = selectMarkedBy(sql, client)
     .flatMap((row) => {
       const origin = String(row['origin']);
       const id = String(row['id']).slice(0, -POSITION_SUFFIX.length);

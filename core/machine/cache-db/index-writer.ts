@@ -3,8 +3,9 @@
 import type { StoredEntry } from '../../entry/entry';
 import { toStanding } from '../../entry/standing';
 import { getDeclaredStage } from '../../entry/status';
-import type { Sqlite, SqlRow } from '../database/sqlite';
+import { isReadOnlyError, type Sqlite, type SqlRow } from '../database/sqlite';
 import { buildBasicIndexText, buildExtraIndexText } from './full-text-index';
+import { createPartialIndexes } from './partial-indexes';
 import { CHECKED_COUNT_SCHEMA, CHECKED_STATUSES_SCHEMA, EXTRA_TERMS_SCHEMA } from './schema';
 
 /** Increase this number when the extra terms, the term counts or the rules for statuses change, to reindex caches. */
@@ -78,10 +79,11 @@ function updateStatuses(sql: Sqlite, totalCount: number): boolean {
  * @returns whether the index is complete. If it isn't, commit and call this function again before using the index.
  */
 export function updateIndex(sql: Sqlite): boolean {
-  const tables = new Set(sql.all("select name from sqlite_master where type = 'table'").map(({ name }) => name));
-  if (!tables.has('index_state')) sql.exec(EXTRA_TERMS_SCHEMA);
-  if (!tables.has('checked_statuses')) sql.exec(CHECKED_STATUSES_SCHEMA);
-  if (!tables.has('checked_count')) sql.exec(CHECKED_COUNT_SCHEMA);
+  const names = new Set(sql.all('select name from sqlite_master').map(({ name }) => name));
+  if (!names.has('index_state')) sql.exec(EXTRA_TERMS_SCHEMA);
+  if (!names.has('checked_statuses')) sql.exec(CHECKED_STATUSES_SCHEMA);
+  if (!names.has('checked_count')) sql.exec(CHECKED_COUNT_SCHEMA);
+  createPartialIndexes(sql, names);
   const [state] = sql.all('select version, index_state.entries done, totals.entries total from index_state, totals');
   const indexedCount = Number(state?.['done']);
   const totalCount = Number(state?.['total']);
@@ -108,7 +110,7 @@ export function updateIndexUnlessReadOnly(sql: Sqlite): boolean {
   try {
     return updateIndex(sql);
   } catch (error) {
-    if (error instanceof Error && error.message.includes('readonly database')) return true;
+    if (isReadOnlyError(error)) return true;
     throw error;
   }
 }

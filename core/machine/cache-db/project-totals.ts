@@ -5,8 +5,9 @@ import { parseStanding } from '../../entry/standing';
 import type { DeclaredStage } from '../../text/status';
 import type { Sqlite } from '../database/sqlite';
 import { selectSyncProgress } from './entry-cache';
-import { WAS_NEVER_RECORD } from './feed-queries';
+import { WAS_NEVER_RECORD } from './feed-conditions';
 import { RULE_SEQUENCES } from './queries';
+import { updateStoredCounts } from './stored-counts';
 
 export interface ProjectTotals {
   readonly name: string;
@@ -36,14 +37,19 @@ export function selectProjectTotals(sql: Sqlite): ProjectTotals[] {
   }));
 }
 
-/** Counts each project's entries and rules of any stage. Reads only indexes. */
+/** Counts each project's entries and rules of any stage. */
 export function selectEntryCounts(sql: Sqlite): ReadonlyMap<string, number> {
   const olderQuery = 'select count(*) from entries indexed by replaced where origin = name and newest is not null';
   // Each of these has an earlier version, so most entries needn't be read.
   const omittedQuery = `select count(*) from entries indexed by changes
     where origin = name and supersedes is not null and newest is null and ${WAS_NEVER_RECORD}`;
-  const query = `select name, versions - (${olderQuery}) - (${omittedQuery}) n
-    from (select origin name, count(*) versions from entries indexed by by_origin group by origin)`;
+  const countedSequence = updateStoredCounts(sql);
+  const versionsQuery =
+    countedSequence === undefined
+      ? 'select origin name, count(*) versions from entries indexed by by_origin group by origin'
+      : `select origin name, sum(versions) versions from (select origin, versions from project_counts
+          union all select origin, 1 from entries not indexed where sequence > ${countedSequence}) group by origin`;
+  const query = `select name, versions - (${olderQuery}) - (${omittedQuery}) n from (${versionsQuery})`;
   return new Map(sql.all(query).map(({ name, n }) => [String(name), Number(n)]));
 }
 

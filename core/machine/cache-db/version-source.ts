@@ -17,6 +17,7 @@ import { repositoryClientName } from '../../protocol/roles';
 import { REPLACES_MARKER } from '../../text/markers';
 import type { Sqlite, SqlValue } from '../database/sqlite';
 import { selectVersion } from './feed-queries';
+import { fromIndex } from './partial-indexes';
 import { CACHED_ENTRY_COLUMNS, type CachedEntry, toCachedEntry } from './queries';
 import { REPLACING_CONDITION } from './schema';
 
@@ -111,14 +112,14 @@ export class CachedVersions implements VersionSource {
   }
 
   listDrafts(origin: string): readonly Versions[] {
-    return this.loadAll(`where origin = ? and newest is null and instr(line, '"draft":')`, origin).filter((versions) =>
+    return this.loadDrafts('origin = ? and newest is null', origin).filter((versions) =>
       versions.slice(-1).some(isDraft),
     );
   }
 
   /** Lists the entries in which any version is a draft. */
   listEverDrafted(origin: string): readonly Versions[] {
-    return this.loadAll(`where origin = ? and instr(line, '"draft":')`, origin);
+    return this.loadDrafts('origin = ?', origin);
   }
 
   /** Lists the entries that a `Replaces` field names. */
@@ -176,6 +177,14 @@ export class CachedVersions implements VersionSource {
   private loadAll(clauses: string, ...values: readonly SqlValue[]): Versions[] {
     const loaded = this.select(clauses, ...values).map((row) => this.loadVersions(row));
     return [...new Set(loaded)].filter((versions) => versions !== undefined);
+  }
+
+  private loadDrafts(condition: string, origin: string): Versions[] {
+    if (this.sql === undefined) return [];
+    return this.loadAll(
+      `where sequence in (select sequence ${fromIndex(this.sql, 'drafts')} and ${condition})`,
+      origin,
+    );
   }
 
   private selectChain(origin: string, newestId: string): CachedEntry[] {

@@ -24,6 +24,10 @@ export interface Sqlite {
   readonly close: () => void;
 }
 
+/** Whether a write has failed because the file was opened read-only, as on a full or read-only disk. */
+export const isReadOnlyError = (error: unknown): boolean =>
+  error instanceof Error && error.message.includes('readonly database');
+
 /**
  * The statement interface common to both builds. One build takes SQL parameters as separate arguments, and the other
  * takes them as an array.
