@@ -4,6 +4,7 @@ import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
+import type { Catalog } from '../../core/client/catalog/catalog';
 import { CodeLinks } from '../../core/client/catalog/code-links';
 import type { EntryUpdate } from '../../core/client/operations/change';
 import { findReadableProject } from '../../core/client/records/find-project';
@@ -46,6 +47,7 @@ import {
   sanitizeBlock,
   createNoticePrinter,
 } from '../common/output';
+import { type StepProgress, withStepProgress } from '../common/step-progress';
 import { syncBeforeRead } from '../common/sync-before-read';
 import { formatUnmergedAnswers } from '../common/unmerged-answers';
 import { readFileOrStdin } from './add-input';
@@ -102,31 +104,45 @@ interface Review {
 }
 
 /** @param base reviews only the entries that relate to the changes since this commit */
-async function collectFindings(base: string | undefined, context: CommandContext): Promise<Review> {
-  const { io } = context;
-  const paths = (await findReadableProject(io.cwd, io.env, createNoticePrinter(io))) ?? requireCurrentProject(context);
-  const readerPaths = await syncBeforeRead(paths, io, base === undefined ? undefined : DIFF_SYNC_TIMEOUT_MS);
-  const catalog = await openCatalog(paths, io, { reader: readerPaths, needsLineNumbers: true });
-  if (base !== undefined) {
-    const diffArgs = await buildDiffArgs(paths.root, base);
-    const findings = await reviewDiff(catalog, base, diffArgs);
-    const isListed = ({ entry }: LinkedEntry): boolean => findings.some((finding) => finding.entry.id === entry.id);
-    const decisions = (await findChangeDecisions(catalog, diffArgs)).filter((decision) => !isListed(decision));
-    const log = await checkLogChange(catalog, base, diffArgs);
-    return { findings, decisions, log, isDiff: true, project: catalog.project, cacheError: catalog.cacheError };
-  }
+function collectFindings(base: string | undefined, context: CommandContext): Promise<Review> {
+  return withStepProgress(context.io, async ({ stderr, begin }) => {
+    const { cwd, env } = context.io;
+    const io = { cwd, env, stderr };
+    begin('Syncing');
+    const paths = (await findReadableProject(cwd, env, createNoticePrinter(io))) ?? requireCurrentProject(context);
+    const readerPaths = await syncBeforeRead(paths, io, base === undefined ? undefined : DIFF_SYNC_TIMEOUT_MS);
+    const catalog = await openCatalog(paths, io, { reader: readerPaths, needsLineNumbers: true });
+    const found =
+      base === undefined ? await reviewEverything(catalog, begin) : await reviewChange(catalog, base, begin);
+    return { ...found, isDiff: base !== undefined, project: catalog.project, cacheError: catalog.cacheError };
+  });
+}
+
+type Findings = Pick<Review, 'findings' | 'decisions' | 'log'>;
+
+async function reviewChange(catalog: Catalog, base: string, begin: StepProgress['begin']): Promise<Findings> {
+  begin('Comparing the entries with the change');
+  const diffArgs = await buildDiffArgs(catalog.paths.root, base);
+  const findings = await reviewDiff(catalog, base, diffArgs);
+  const isListed = ({ entry }: LinkedEntry): boolean => findings.some((finding) => finding.entry.id === entry.id);
+  begin('Finding the decisions about the change');
+  const decisions = (await findChangeDecisions(catalog, diffArgs)).filter((decision) => !isListed(decision));
+  begin('Checking the decision log');
+  return { findings, decisions, log: await checkLogChange(catalog, base, diffArgs) };
+}
+
+async function reviewEverything(catalog: Catalog, begin: StepProgress['begin']): Promise<Findings> {
+  begin('Reading the entries');
   const links = await CodeLinks.load(catalog);
+  begin("Comparing the entries with Git's history");
   const localFindings = await reviewProject(catalog, new Date(), true, links.entries);
+  begin('Finding flags and unmerged entries');
   const ownFindings = [...(await findUnmergedFindings(catalog)), ...localFindings];
-  const findings = await addFlagFindings(catalog, await addUnmergedWork(catalog, ownFindings));
-  return {
-    findings,
-    decisions: await findObsoleteCitations(catalog, links),
-    log: await checkLog(catalog, links.entries),
-    isDiff: false,
-    project: catalog.project,
-    cacheError: catalog.cacheError,
-  };
+  const findings = await addFlagFindings(catalog, await addUnmergedWork(catalog, ownFindings, links.entries));
+  begin('Searching the code for citations');
+  const decisions = await findObsoleteCitations(catalog, links);
+  begin('Checking the decision log');
+  return { findings, decisions, log: await checkLog(catalog, links.entries) };
 }
 
 /** Describes the entries that relate to the changes since a commit, for a pull request. */

@@ -5,6 +5,7 @@
 
 import { groupBy } from '../base/group-by';
 import { omitFields } from '../text/edit';
+import { mayHaveAbout } from '../text/markers';
 import { getField, parseEntryText } from '../text/parse';
 
 /** A file that was deleted or renamed and no longer exists. */
@@ -31,6 +32,15 @@ export class FileHistory {
 
   has = (path: string): boolean =>
     (this.currentFilesByName.get(getFileName(path)) ?? []).some((currentPath) => hasPathSuffix(currentPath, path));
+
+  /** Whether a text has the name of any removed file, or an `About` field, in which a name can have any form. */
+  mayBeMentioned(text: string): boolean {
+    if (this.missingFilesByName.size === 0) return false;
+    return (
+      mayHaveAbout(text) ||
+      [...text.matchAll(FILE_PATH)].some(([path]) => this.missingFilesByName.has(getFileName(path)))
+    );
+  }
 
   /**
    * Returns the most recently removed file with this path. Returns `undefined` if a file with this path still exists or
@@ -118,6 +128,8 @@ export const extractCodeNames = (content: string): readonly string[] => [
  * @param sinceMs when the entry was written or last confirmed, in ms
  */
 export function findMissingFiles(content: string, sinceMs: number, history: FileHistory): readonly MissingFile[] {
+  // Finding the mentions takes a parse, and few entries have the name of a removed file at all.
+  if (!history.mayBeMentioned(content)) return [];
   const files = findMentionedFiles(content);
   const missingFiles = files.flatMap((path) => {
     const file = history.has(path) ? undefined : history.findMissing(path);

@@ -22,6 +22,9 @@ import { CodeLinks } from '../catalog/code-links';
 import { readCodeText } from '../project/code-file';
 import { GENERATED_FILES, keepUnchangedEntries } from './unchanged-entries';
 
+/** Most of the files that `isCode` rejects. They are full of citations, so `git grep` would spend its time on them. */
+export const NOT_CODE = [...['md', 'mdx', 'rst', 'adoc'].map((extension) => `:!*.${extension}`), ':!.context'];
+
 export type ChangedFiles = ReadonlyMap<string, ChangedFile>;
 
 export const readChange = (root: string, diffArgs: readonly string[]): Promise<Map<string, ChangedFile>> =>
@@ -141,7 +144,7 @@ export async function findObsoleteCitations(catalog: Catalog, links: CodeLinks):
   if (findRepositoryRoot(root) === undefined) return [];
   if (!links.entries.some(({ kind, stage }) => kind === 'decision' && stage === 'obsolete')) return [];
   const hint = buildCitationHint(links.entries.flatMap(({ label }) => label ?? []));
-  const result = await findMatchingLines(root, hint).catch(
+  const result = await findMatchingLines(root, hint, NOT_CODE).catch(
     onHubError(({ message }) => catalog.warn(`Skipped the citations in the code. ${message}`)),
   );
   if (result?.hasFailed === true) catalog.warn('Skipped the citations in the code, because "git grep" failed.');

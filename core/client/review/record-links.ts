@@ -16,7 +16,7 @@ import { isTestPath } from '../../syntax/test-code';
 import { parseRecordContent } from '../../text/record-content';
 import type { EntryView } from '../../view/entry-view';
 import type { Catalog } from '../catalog/catalog';
-import { readLines } from './change-decisions';
+import { NOT_CODE, readLines } from './change-decisions';
 
 export type LocalRecord = EntryView & NamedRecord;
 
@@ -30,7 +30,6 @@ export interface RecordLink {
 }
 
 const CITED_PATH = String.raw`/[^/ ]*[0-9][0-9][^/ ]*\.(md|markdown|adoc|rst)`;
-const DOCUMENTS = ['md', 'mdx', 'rst', 'adoc'].map((extension) => `:!*.${extension}`);
 const PLACEHOLDER = /\.\.\.|…|(?:^|\d[-_])(?:example|template|title|slug|foo|x+)\.|[{<*]/i;
 
 const isRecordName = (file: string): boolean =>
@@ -39,7 +38,7 @@ const endsWithPath = (file: string, end: string): boolean => `/${file}`.endsWith
 
 async function listCitedPaths({ paths: { root }, warn }: Catalog): Promise<Omit<RecordLink, 'candidates'>[]> {
   if (findRepositoryRoot(root) === undefined) return [];
-  const result = await findMatchingLines(root, CITED_PATH, DOCUMENTS).catch(onHubError(() => undefined));
+  const result = await findMatchingLines(root, CITED_PATH, NOT_CODE).catch(onHubError(() => undefined));
   if (result?.hasFailed !== false) warn('Skipped the paths that code cites, because "git grep" failed.');
   return (result?.lines ?? [])
     .filter(({ file }) => isCode(file) && !isTestPath(file) && !/fixture/i.test(file))

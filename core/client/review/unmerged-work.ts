@@ -31,13 +31,19 @@ function describeDisagreement(entry: EntryView, newest: StoredEntry | undefined)
   return [{ entry, why }];
 }
 
-/** Names the author and branch of each unmerged finding, and adds colleagues' drafts, which are the least urgent. */
-export async function addUnmergedWork(catalog: Catalog, findings: readonly Finding[]): Promise<readonly Finding[]> {
-  const { entries: localEntries } = await catalog.list({ source: 'local' });
+/**
+ * Names the author and branch of each unmerged finding, and adds colleagues' drafts, which are the least urgent.
+ * @param entries the project's
+ */
+export async function addUnmergedWork(
+  catalog: Catalog,
+  findings: readonly Finding[],
+  entries: readonly EntryView[],
+): Promise<readonly Finding[]> {
   // Loading the findings has already reported an unusable cache.
   const drafts = await catalog.listDrafts().catch(onHubError(() => []));
   const disagreements: Finding[] = [];
-  for (const entry of localEntries.filter(({ share_state: state }) => state === 'behind')) {
+  for (const entry of entries.filter(({ source, share_state: state }) => source === 'local' && state === 'behind')) {
     const newest = await catalog.getVersion(entry.newer_version?.sequence ?? 0).catch(onHubError(() => undefined));
     if (newest?.sequence === getNewestSequence(entry)) disagreements.push(...describeDisagreement(entry, newest));
   }
