@@ -5,7 +5,6 @@
 
 import type { Command } from 'commander';
 import type { ProgramIo } from '../core/base/program-io';
-import { repairMergeDriver } from '../core/client/project/merge-driver-setup';
 import { type CommandGroups, printError, createProgram, groupCommands } from '../core/command-line/program';
 import { warnIfHomeIsRelative } from '../core/machine/files/home-warning';
 import { createProcessIo } from '../core/machine/terminal/process-io';
@@ -116,7 +115,8 @@ export async function run(argv: readonly string[], io: ProgramIo = createProcess
     if (commandName !== 'mcp') warnIfHomeIsRelative(io);
     if (commandName === 'merge-file')
       return (await import('./commands/git-merge-driver')).runMergeDriver(commandArgs, io.cwd);
-    if (['status', 'sync', 'doctor'].includes(commandName)) repairMergeDriver(io.cwd);
+    if (['status', 'sync', 'doctor'].includes(commandName))
+      (await import('../core/client/project/merge-driver-setup')).repairMergeDriver(io.cwd);
     await (await buildProgram(args, context)).parseAsync(args, { from: 'user' });
     return context.exit.code;
   } catch (error) {

@@ -131,12 +131,12 @@ export async function syncBeforeRead(
       connection,
       createNoticePrinter(io),
     ).catch(() => undefined);
-    if (await lastSync?.isStillCurrent(timeoutMs / 4).catch(() => false)) return promote();
+    if (await lastSync?.isStillCurrent(timeoutMs / 4)) return promote();
     const startedAtMs = performance.now();
-    const idleBeforeMs = performance.nodeTiming.idleTime;
-    const syncResult = await (await import('./hub-operations')).trySync(paths.root, io, timeoutMs);
+    const { trySync } = await import('./hub-operations');
+    const sync = () => trySync(paths.root, io, timeoutMs);
+    const syncResult = await (lastSync?.record(sync) ?? sync());
     const durationMs = performance.now() - startedAtMs;
-    await lastSync?.record(syncResult.snapshot, performance.nodeTiming.idleTime - idleBeforeMs).catch(() => undefined);
     ({ failure } = syncResult);
     if (syncResult.snapshot?.isLeaderless === true) io.stderr(`ctx: warning: ${LEADERLESS_WARNING}\n`);
     if (failure === undefined) return promote();

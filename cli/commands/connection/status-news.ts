@@ -34,7 +34,11 @@ async function checkSources(paths: ProjectPaths, isOnline: boolean, { env, signa
   return { gitSources, outdatedSources };
 }
 
-export async function collectNews(paths: ProjectPaths, isOnline: boolean, io: ProgramIo) {
+export async function collectNews(
+  paths: ProjectPaths,
+  { isOnline, mayHaveDropped }: Readonly<Record<'isOnline' | 'mayHaveDropped', boolean>>,
+  io: ProgramIo,
+) {
   const page = await loadUserFeed(await openCatalog(paths, io), { limit: MAX_COUNTED_ENTRIES }).catch(
     onHubError(({ message }) => {
       createNoticePrinter(io)(message);
@@ -46,7 +50,7 @@ export async function collectNews(paths: ProjectPaths, isOnline: boolean, io: Pr
     unreadItems: items.filter((item) => page?.isUnread(item)),
     hasMore,
     flags,
-    dropped: await findDroppedEntries(paths, io.env),
+    dropped: mayHaveDropped ? await findDroppedEntries(paths, io.env) : [],
     otherFolders: await findWaitingFolders(paths, io.env),
     ...(await checkSources(paths, isOnline, io)),
   };

@@ -6,16 +6,18 @@
 import { Option, type Command } from 'commander';
 import { HubError, onHubError } from '../../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
+import type { ProgramIo } from '../../../core/base/program-io';
+import { loadLastSync } from '../../../core/client/cache/not-modified-check';
 import { readCursor, readSyncProgress } from '../../../core/client/cache/project-cache';
 import { fetchWithheldRules } from '../../../core/client/follow/withheld-rules';
 import { promoteDrafts } from '../../../core/client/operations/promote-drafts';
-import { viewOutbox } from '../../../core/client/outbox/outbox-view';
+import { mayHaveDropped, viewOutbox } from '../../../core/client/outbox/outbox-view';
 import { requireHubProject } from '../../../core/client/setup/reader-project';
 import { isLeftToMirror, isOwnBusiness } from '../../../core/client/share-states/project-item';
 import { type ProjectStates, usesRules } from '../../../core/client/share-states/project-states';
-import { readUnsettledStates } from '../../../core/client/share-states/unsettled-states';
-import { getClientId, requireConnection } from '../../../core/client/state/connection-file';
-import { ensureHubFolder } from '../../../core/client/state/hub-folder';
+import { readIndexedVersions, readUnsettledStates } from '../../../core/client/share-states/unsettled-states';
+import { type Connection, getClientId, requireConnection } from '../../../core/client/state/connection-file';
+import { ensureHubFolder, type HubFolder } from '../../../core/client/state/hub-folder';
 import { openProjectSession } from '../../../core/client/transport/address-failover';
 import { withSession } from '../../../core/client/transport/hub-session';
 import { getTitle } from '../../../core/entry/entry';
@@ -66,6 +68,20 @@ const omitLeftToMirror = (states: ProjectStates): ProjectStates => ({
   items: states.items.filter((item) => !isLeftToMirror(item) || item.leftOutSections !== undefined),
 });
 
+/** A sync reads the whole ledger, so it is skipped if neither the hub nor the project's files have changed since the last. */
+async function receiveUnlessCurrent(
+  folder: HubFolder,
+  connection: Connection,
+  { hello }: HubProbe,
+  io: ProgramIo,
+): ReturnType<typeof trySync> {
+  // The sync reports an unusable cache.
+  const lastSync = await loadLastSync(folder, io.env, connection, createNoticePrinter(io)).catch(() => undefined);
+  if (await lastSync?.isCurrentAt(hello)) return {};
+  const receive = () => trySync(folder.project.root, io, getWaitMs(io.env, SYNC_TIMEOUT_MS), true);
+  return lastSync?.record(receive) ?? receive();
+}
+
 /**
  * Collects the data for both status commands.
  * @param isBrief true for `ctx status`, which syncs before it compares entries
@@ -91,11 +107,12 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
   const needsFreshHistory =
     isBrief || (cursor === undefined && (await readStates()).items.some(({ state }) => state === 'local'));
   const shouldSync = needsFreshHistory && !(hub instanceof HubError) && !isRestored(hub);
-  const syncResult = shouldSync ? await trySync(paths.root, io, getWaitMs(io.env, SYNC_TIMEOUT_MS), true) : undefined;
+  const syncResult = shouldSync ? await receiveUnlessCurrent(folder, connection, hub, io) : undefined;
   if (syncResult?.failure !== undefined) createNoticePrinter(io)(syncResult.failure);
   // A timeout doesn't matter if there was nothing to receive.
   const isHarmlessTimeout = syncResult?.isTimeout === true && !(hub instanceof HubError) && getLag(hub, cursor) === 0;
-  if (isBrief && !(hub instanceof HubError) && (await usesRules(folder))) {
+  const readVersions = () => readIndexedVersions(folder, connection.project);
+  if (isBrief && !(hub instanceof HubError) && (await usesRules(folder, await readVersions()))) {
     for (const { message } of await fetchWithheldRules({ paths, env, signal })) createNoticePrinter(io)(message);
   }
   const isCurrent = syncResult !== undefined && syncResult.failure === undefined;
@@ -116,7 +133,11 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
     states: omitLeftToMirror(await readStates()),
     mirror: mirrors.find(({ project }) => project === connection.project),
     staleImports: omitRecords(staleImports, isMirrored),
-    news: await collectNews(paths, !(hub instanceof HubError), io),
+    news: await collectNews(
+      paths,
+      { isOnline: !(hub instanceof HubError), mayHaveDropped: mayHaveDropped(await readVersions()) },
+      io,
+    ),
     /** The number of outbox lines that weren't signed with this user's key. */
     unverifiedCount: (await outbox.listUnverifiedLines()).length,
   };

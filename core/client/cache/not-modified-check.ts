@@ -14,6 +14,7 @@ import { type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
 import { openTls } from '../../machine/tls-pinning';
 import { parseHubAddress } from '../../protocol/hub-address';
+import type { Hello } from '../../protocol/responses';
 import type { SyncSnapshot } from '../../sync/sync-state';
 import type { Connection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
@@ -66,32 +67,47 @@ export async function loadLastSync(
     ]),
   );
   const file = path.join(folder.backupDir, 'last-session');
+  /** Whether the last sync is still current. Rejects if no sync was recorded. */
+  async function check(hasEtag: (etag: string) => boolean | Promise<boolean>): Promise<boolean> {
+    const [savedFingerprint, etag = ''] = fs.readFileSync(file, 'utf8').split(' ');
+    if (savedFingerprint !== localFingerprint || !(await hasEtag(etag))) return false;
+    if (!isSyncTimeFresh(progress)) await entries.beginSync(undefined, true);
+    return true;
+  }
+
+  /**
+   * @param finalSnapshot the final state of a completed sync. If this is omitted, the next command skips the not-modified
+   * check.
+   * @param waitMs excludes this process's own work, or the large projects that gain most would never get the check
+   */
+  async function save(finalSnapshot: SyncSnapshot | undefined, waitMs: number): Promise<void> {
+    const isComplete =
+      finalSnapshot?.outbox === 0 &&
+      finalSnapshot.isAwaitingApproval !== true &&
+      finalSnapshot.isLeaderless !== true &&
+      exportPosition === formatExportPosition(progress?.epoch, progress?.cursor, progress);
+    // Record the sync only if it used the primary address, because a fallback node may be cut off from its cluster.
+    const wasFastOnPrimary = waitMs < FAST_SESSION_MS && finalSnapshot?.address === connection.hub_addr;
+    if (!isComplete || !wasFastOnPrimary || finalSnapshot.etag === undefined)
+      await fs.promises.rm(file, { force: true });
+    else await fs.promises.writeFile(file, `${localFingerprint} ${finalSnapshot.etag}`, { mode: PRIVATE_FILE_MODE });
+  }
+
   return {
-    /** Whether the last sync is still current. Rejects if no sync was recorded or the hub doesn't respond. */
-    async isStillCurrent(timeoutMs: number): Promise<boolean> {
-      const [savedFingerprint, etag = ''] = fs.readFileSync(file, 'utf8').split(' ');
-      const signal = AbortSignal.timeout(Math.min(timeoutMs, FAST_SESSION_MS));
-      if (savedFingerprint !== localFingerprint || !(await isUnchanged(connection, etag, signal))) return false;
-      if (!isSyncTimeFresh(progress)) await entries.beginSync(undefined, true);
-      return true;
-    },
-    /**
-     * Records a sync.
-     * @param finalSnapshot the final state of a completed sync. If this is omitted, the next command skips the not-modified
-     * check.
-     * @param waitMs excludes this process's own work, or the large projects that gain most would never get the check
-     */
-    async record(finalSnapshot: SyncSnapshot | undefined, waitMs: number): Promise<void> {
-      const isComplete =
-        finalSnapshot?.outbox === 0 &&
-        finalSnapshot.isAwaitingApproval !== true &&
-        finalSnapshot.isLeaderless !== true &&
-        exportPosition === formatExportPosition(progress?.epoch, progress?.cursor, progress);
-      // Record the sync only if it used the primary address, because a fallback node may be cut off from its cluster.
-      const wasFastOnPrimary = waitMs < FAST_SESSION_MS && finalSnapshot?.address === connection.hub_addr;
-      if (!isComplete || !wasFastOnPrimary || finalSnapshot.etag === undefined)
-        await fs.promises.rm(file, { force: true });
-      else await fs.promises.writeFile(file, `${localFingerprint} ${finalSnapshot.etag}`, { mode: PRIVATE_FILE_MODE });
+    /** Asks the hub whether the last sync is still current. */
+    isStillCurrent: (timeoutMs: number): Promise<boolean> =>
+      check((etag) => isUnchanged(connection, etag, AbortSignal.timeout(Math.min(timeoutMs, FAST_SESSION_MS)))).catch(
+        () => false,
+      ),
+    /** Like `isStillCurrent`, for a caller that has just received the hub's `hello`. */
+    isCurrentAt: (hello: Pick<Hello, 'etag'>): Promise<boolean> =>
+      check((etag) => etag === hello.etag).catch(() => false),
+    /** Runs a sync, and records it for the next check. */
+    async record<T extends { readonly snapshot?: SyncSnapshot }>(sync: () => Promise<T>): Promise<T> {
+      const idleBeforeMs = performance.nodeTiming.idleTime;
+      const result = await sync();
+      await save(result.snapshot, performance.nodeTiming.idleTime - idleBeforeMs).catch(() => undefined);
+      return result;
     },
   };
 }

@@ -53,6 +53,9 @@ export function isSettled({ sha256 }: IndexedEntry, versions: readonly EntryVers
   return newest?.sequence !== undefined && newest.redacted !== true && newest.sha256 === sha256;
 }
 
+/** 0.4.0 and earlier could send a commented-out entry along with another. See `mayBeOvershared`. */
+const hasComment = ({ entry }: EntryVersion): boolean => entry?.content.includes('<!--') === true;
+
 /** Most of a ledger is the text of settled entries, which no reader needs from there. */
 async function readLeanVersions(folder: HubFolder, entries: readonly IndexedEntry[]): Promise<EntryVersion[]> {
   const index = await readVersions(folder);
@@ -60,7 +63,9 @@ async function readLeanVersions(folder: HubFolder, entries: readonly IndexedEntr
   const unsettled = new Set<unknown>();
   for (const entry of entries) (isSettled(entry, index.get(entry.id)) ? settled : unsettled).add(index.get(entry.id));
   return [...new Set(index.values())].flatMap((chain) =>
-    settled.has(chain) && !unsettled.has(chain) ? chain.map((version) => ({ ...version, entry: undefined })) : chain,
+    settled.has(chain) && !unsettled.has(chain) && !chain.some(hasComment)
+      ? chain.map((version) => ({ ...version, entry: undefined }))
+      : chain,
   );
 }
 
@@ -120,7 +125,7 @@ const indexesByFile = new Map<string, LocalIndex>();
 export class LocalIndex {
   /** In the order of `listContextFiles`. */
   readonly entries: readonly IndexedEntry[];
-  /** Undefined if the ledger can't be read. The versions of a settled entry lack their text. */
+  /** Undefined if the ledger can't be read. The versions of a settled entry may lack their text. */
   readonly versions: VersionIndex | undefined;
 
   private constructor(

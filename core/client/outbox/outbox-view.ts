@@ -1,6 +1,6 @@
 import { getTitle } from '../../entry/entry';
 import type { HubFolder } from '../state/hub-folder';
-import { readVersions } from './entry-versions';
+import { readVersions, type VersionIndex } from './entry-versions';
 import { Outbox } from './outbox';
 import { readLedger } from './share-ledger';
 
@@ -14,6 +14,12 @@ export interface DroppedEntry {
   readonly sequence: number;
   readonly title: string;
 }
+
+/** Whether {@link listDroppedEntries} may find any. A queued version hides the ledger's record of the same ID. */
+export const mayHaveDropped = (versions: VersionIndex): boolean =>
+  [...versions.values()].some((chain) =>
+    chain.some(({ dropped, sequence }) => dropped === true || sequence === undefined),
+  );
 
 /** Lists the entries that a repair dropped from the hub, unless the hub has a newer version. */
 export async function listDroppedEntries(folder: HubFolder): Promise<readonly DroppedEntry[]> {

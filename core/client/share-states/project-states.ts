@@ -32,10 +32,13 @@ export interface ProjectStates {
 
 type EntryFacts = ComparedEntry & Pick<ProjectItem, 'location' | 'blocker' | 'declaredStage'> & LeftOutText;
 
-/** Whether the project has rule files or has ever shared a rule or an adoption entry. */
-export async function usesRules(folder: HubFolder): Promise<boolean> {
+/**
+ * Whether the project has rule files or has ever shared a rule or an adoption entry.
+ * @param versions the project's, if the caller has them already
+ */
+export async function usesRules(folder: HubFolder, versions?: VersionIndex): Promise<boolean> {
   if (hasRuleFiles(folder.project.root)) return true;
-  return [...(await readVersions(folder)).keys()].some((id) => comesFromRuleFiles({ id }));
+  return [...(versions ?? (await readVersions(folder))).keys()].some((id) => comesFromRuleFiles({ id }));
 }
 
 /** Whether a retracted entry has new text, which is shared only if the user asks for it by the entry's ID. */
@@ -153,8 +156,12 @@ export async function readProjectEntryStates(
   return { ...states, overshared: findOversharedEntries(localEntries, versions) };
 }
 
-export async function addRuleStates(folder: HubFolder, entryStates: ProjectStates): Promise<ProjectStates> {
-  if (!(await usesRules(folder))) return entryStates;
+export async function addRuleStates(
+  folder: HubFolder,
+  entryStates: ProjectStates,
+  versions?: VersionIndex,
+): Promise<ProjectStates> {
+  if (!(await usesRules(folder, versions))) return entryStates;
   const { items, conflicts } = await (await import('./rule-states')).readRuleStates(folder);
   return {
     ...entryStates,

@@ -1,12 +1,14 @@
 /** Reads the share states that `ctx status` reports from the local index, so that unchanged files aren't parsed. */
 
-import { type IndexedEntry, toFileEntry } from '../local-index/indexed-entry';
+import { sha256Hex } from '../../machine/files/sha256';
+import { type IndexedEntry, type IndexedFile, toFileEntry } from '../local-index/indexed-entry';
 import { isSettled, LocalIndex } from '../local-index/local-index';
 import { readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { readContextFile } from '../project/context-file';
 import { findClashingIds } from '../project/duplicate-ids';
 import { getLocalId } from '../project/local-entries';
 import type { HubFolder } from '../state/hub-folder';
+import { IndexPart } from '../state/index-folder';
 import { findLeftOutText, type LeftOutText } from './left-out-text';
 import { findOversharedEntries, mayBeOvershared, type OversharedEntry } from './overshared-text';
 import { addRuleStates, compareEntries, type ProjectStates } from './project-states';
@@ -41,24 +43,51 @@ async function readOvershared(
   return overshared;
 }
 
-/** @returns by ID, the entries that sections follow, and the sections that are parsed as entries */
-async function readLeftOutText(
-  { files }: LocalIndex,
-  project: string,
-  versions: VersionIndex,
-): Promise<ReadonlyMap<string, LeftOutText>> {
-  const leftOutById = new Map<string, LeftOutText>();
-  // The index has a warning for each file with such a section.
-  for (const { file, type } of files.filter(({ warning }) => warning !== undefined)) {
+type LeftOutById = readonly (readonly [id: string, leftOut: LeftOutText])[];
+
+/** Finding such text takes a parse of the whole file, and it may stay there for months. */
+const leftOutPart = new IndexPart<{ readonly key: string; readonly leftOutById: LeftOutById }>('left-out');
+
+async function parseLeftOutText(files: readonly IndexedFile[], project: string, versions: VersionIndex) {
+  const leftOutById: [string, LeftOutText][] = [];
+  for (const { file, type } of files) {
     const source = await readContextFile(file, type);
     if (source === undefined) continue;
     for (const entry of source.document.entries) {
       const leftOut = findLeftOutText({ entry, source }, project, versions);
       if ((leftOut.leftOutSections ?? leftOut.ownerId) !== undefined)
-        leftOutById.set(getLocalId(entry, project), leftOut);
+        leftOutById.push([getLocalId(entry, project), leftOut]);
     }
   }
   return leftOutById;
+}
+
+/** @returns the entries that sections follow, and the sections that are parsed as entries */
+async function readLeftOutText(
+  folder: HubFolder,
+  index: LocalIndex,
+  project: string,
+  versions: VersionIndex,
+): Promise<LeftOutById> {
+  // The index has a warning for each file with such a section.
+  const files = index.files.filter(({ warning }) => warning !== undefined);
+  if (files.length === 0) return [];
+  const key = sha256Hex(
+    JSON.stringify([project, files.map(({ file, sha256 }) => [file, sha256]), [...versions.keys()]]),
+  );
+  const known = leftOutPart.read(folder.project, folder.env);
+  if (known?.key === key) return known.leftOutById;
+  const leftOutById = await parseLeftOutText(files, project, versions);
+  // An earlier version of ctx may have shared the sections, and ctx must not keep a copy of retracted text.
+  const isRetracted = leftOutById.some(([id]) => versions.get(id)?.some(({ redacted }) => redacted === true) === true);
+  const isUnchanged = (await LocalIndex.load(folder.project, project, folder.env)) === index;
+  if (isUnchanged && !isRetracted) await leftOutPart.write(folder.project, folder.env, { key, leftOutById });
+  return leftOutById;
+}
+
+/** Like `readVersions`, but it needn't read an unchanged ledger. The versions of a settled entry may lack their text. */
+export async function readIndexedVersions(folder: HubFolder, project: string): Promise<VersionIndex> {
+  return (await LocalIndex.load(folder.project, project, folder.env)).versions ?? readVersions(folder);
 }
 
 /**
@@ -70,10 +99,9 @@ export async function readUnsettledStates(folder: HubFolder, project: string): P
   await index.save();
   // A skipped file's entries would seem deleted, so fail with the error from reading it.
   for (const { file, type, isSkipped } of index.files) if (isSkipped === true) await readContextFile(file, type);
-  // The index's versions lack the text that was sent, which shows whether an entry was overshared.
-  const versions = await readVersions(folder);
   const blockers = findBlockers(index);
-  const leftOutById = await readLeftOutText(index, project, versions);
+  const versions = index.versions ?? (await readVersions(folder));
+  const leftOutById = new Map(await readLeftOutText(folder, index, project, versions));
   const needsState = (entry: IndexedEntry): boolean =>
     blockers.has(entry) || leftOutById.has(entry.id) || !isSettled(entry, versions.get(entry.id));
   const settledIds = index.entries.filter((entry) => !needsState(entry)).map(({ id }) => id);
@@ -85,5 +113,5 @@ export async function readUnsettledStates(folder: HubFolder, project: string): P
     declaredStage: entry.state === undefined ? entry.declaredStage : undefined,
   }));
   const states = await compareEntries({ folder, project, versions, settledIds }, entries);
-  return addRuleStates(folder, { ...states, overshared: await readOvershared(index, project, versions) });
+  return addRuleStates(folder, { ...states, overshared: await readOvershared(index, project, versions) }, versions);
 }

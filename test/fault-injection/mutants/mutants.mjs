@@ -988,6 +988,21 @@ export const mutants = [
     edits: [['updateIndex', '!isOutdated && indexedCount >= totalCount', '!isOutdated']],
   },
   {
+    name: "the feed's stored counts miss a new import",
+    tests: ['test/unit/core/machine/cache-db/partial-indexes.test.ts'],
+    edits: [['selectCountedSequence', "=== state['added']", '!== null']],
+  },
+  {
+    name: 'the feed needs its indexes, even on a read-only disk',
+    tests: ['test/unit/core/machine/cache-db/partial-indexes.test.ts'],
+    edits: [['fromIndex', '.length > 0', '.length >= 0']],
+  },
+  {
+    name: 'the status skips its sync although the hub has changed',
+    tests: ['test/integration/cli/connection/not-modified-check.test.ts'],
+    edits: [['loadLastSync', 'etag === hello.etag', 'true']],
+  },
+  {
     name: "a retraction leaves an entry's term counts in the cache",
     tests: ['test/unit/core/machine/cache-db/term-counts.test.ts'],
     edits: [['TERM_COUNTS_SCHEMA', 'delete from term_counts where sequence = old.sequence;', '']],

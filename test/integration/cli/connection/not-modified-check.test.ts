@@ -85,6 +85,34 @@ describe('after a search that found nothing new', () => {
     await until('a search after a slow one opens no session', skipsNextSession, 100_000);
   });
 
+  it('the status reads an unchanged ledger no more, but verifies it after any change', async () => {
+    succeeded(await own.ctx(['add', 'decision', 'Invoices are PDFs', ...DECISION_FIELDS, '--share']));
+    const { ledger } = ensureHubFolder(projectPaths(own.dir), own.env);
+    const preload = path.join(own.dir, 'watch.cjs');
+    fs.writeFileSync(
+      preload,
+      `const fs = require('node:fs'), { openSync } = fs;
+      fs.openSync = (file, ...args) => {
+        if (file === ${JSON.stringify(ledger.file)}) fs.writeSync(2, 'Opened the ledger');
+        return openSync(file, ...args);
+      };`,
+    );
+    const env = { ...own.env, NODE_OPTIONS: `--require ${JSON.stringify(preload)}` };
+    const status = async () => succeeded(await start(['status'], { cwd: own.dir, env }).finished);
+    const first = await status();
+    assert.match(first.stderr, /Opened the ledger/);
+    await until('a status leaves the ledger alone', async () => (await status()).stderr === '', 100_000);
+    assert.equal((await status()).stdout, first.stdout);
+
+    fs.appendFileSync(ledger.file, '{"id":"stray","type":"task","sequence":1,"sha256":""}\n');
+    assert.match((await status()).stderr, /1 line without a valid signature/);
+  });
+
+  it('the next status counts a new entry', async () => {
+    await share('Status needs news');
+    assert.match(succeeded(await own.ctx(['status'])).stdout, /1 decision from shop/);
+  });
+
   it('the next search sends pending entries', async () => {
     await new Outbox(ensureHubFolder(projectPaths(own.dir), own.env)).add([shared('promised')]);
     await search();

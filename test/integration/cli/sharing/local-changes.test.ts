@@ -155,6 +155,12 @@ describe('local changes to shared entries (needs Git)', () => {
       assert.match(await status(shop), /: connected\n[^]*ctx share --id Kafka\n.*\n.*The section "Notes"/);
       const { stdout } = succeeded(await shop.ctx(['status', '--json']));
       assert.match(stdout, /"left_out_sections":\[\{"id":"Kafka",.*"sections":\["Notes"\]/);
+      // The second time, the section comes from the index.
+      const readSections = async (): Promise<unknown> =>
+        (JSON.parse(succeeded(await shop.ctx(['status', '--json'])).stdout) as Record<string, unknown>)[
+          'left_out_sections'
+        ];
+      assert.deepEqual(await readSections(), await readSections());
       assert.match(succeeded(await shop.ctx(['share'])).stdout, /1 edit is not shared/);
       // A bulk share has nothing to hold back.
       for (const args of [['--changed'], ['--type', 'decision'], ['--merged']]) {
