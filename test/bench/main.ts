@@ -22,6 +22,7 @@ import { postgresGroup } from './groups/postgres';
 import { projectHomeGroup } from './groups/project-home';
 import { promptsGroup } from './groups/prompts';
 import { publishGroup } from './groups/publish';
+import { readsGroup } from './groups/reads';
 import { recallGroup } from './groups/recall';
 import { recordsGroup } from './groups/records';
 import { recoveryGroup } from './groups/recovery';
@@ -44,6 +45,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   memory: memoryGroup,
   startup: startupGroup,
   commands: commandsGroup,
+  reads: readsGroup,
   check: checkGroup,
   editor: editorGroup,
   'whats-new': whatsNewGroup,

@@ -8,9 +8,6 @@ import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { updateReadMark } from '../../../core/client/cache/read-marks';
-import { projectPaths } from '../../../core/client/project/project-directory';
-import type { StampedEntry } from '../../../core/entry/entry';
 import type { EntryList } from '../../../core/protocol/web-api';
 import { connectAgent } from '../../support/agent-client';
 import { fillLog } from '../../support/fill-log';
@@ -22,14 +19,12 @@ import { atMost, figureRow, type Row } from '../report';
 import { type RunIn, runNode } from '../run-node';
 import { median } from '../statistics';
 import { signIn } from './page';
-import { readDevelopers } from './recall';
-import { entry } from './search';
+import { loadTexts, type Texts } from './texts';
 
 const FEW = 3_000;
 const MANY = 300_000;
 const PROJECTS = 10;
 const RUNS = 15;
-const UNREAD = 40;
 /** The number of requests per measurement. The first half of the requests serve as a warm-up. */
 const ANSWERS = 120;
 /**
@@ -76,32 +71,6 @@ function costOf(args: readonly string[], { cwd, env }: RunIn, input = ''): Promi
 
 const row = (name: string, ours: number, unit: string, most?: number): Row =>
   figureRow({ group: 'commands', name, ours, unit, durability: '', ...(most && { goal: atMost(most) }) });
-
-interface Texts {
-  readonly entryAt: (number: number) => StampedEntry;
-  /** Returns a query in two forms: a user's question and an agent's keywords. */
-  readonly askedAt: (number: number) => { readonly question: string; readonly words: string };
-}
-
-function texts(): Texts {
-  const dir = path.join(process.env['CTX_SAMPLES'] ?? '', 'retrieval-dev');
-  const { entries = [], asked = [] } = fs.existsSync(dir) ? readDevelopers(dir) : {};
-  return {
-    entryAt: (number) => {
-      const { id, timestamp, client, ...generated } = entry(number);
-      const { type, content, origin } = entries[number % entries.length] ?? generated;
-      const round = Math.floor(number / (entries.length || Infinity));
-      return { id, type, content, timestamp, client, origin: `${origin}-${round % PROJECTS}` };
-    },
-    askedAt: (number) => {
-      const words = entry(number + 1)
-        .content.split(/\s+/)
-        .slice(2, 8)
-        .join(' ');
-      return asked[number % asked.length] ?? { question: words, words };
-    },
-  };
-}
 
 const mibIn = (dir: string): number =>
   fs
@@ -218,31 +187,11 @@ async function hubAgentRow({ port, token }: Hub, { askedAt }: Texts): Promise<Ro
   return row('hub /mcp, per response', median(times.slice(ANSWERS / 2)), 'ms', 50);
 }
 
-/**
- * Compares `ctx feed` with `ctx search` in alternating runs. The other entries arrived since the user last looked, and
- * are old enough to count as an import, so the feed has to pass over all of them.
- */
-async function feedRows(place: RunIn, { askedAt }: Texts, count: number, publish: () => Promise<unknown>) {
-  for (let index = 0; index < UNREAD; index++) await publish();
-  await runNode([CTX, 'sync'], place);
-  await updateReadMark(projectPaths(place.cwd), place.env, () => ({ upTo: 1, beyond: [] }));
-  const feedTimes: number[] = [];
-  const searchTimes: number[] = [];
-  for (let run = 0; run < RUNS; run++) {
-    feedTimes.push((await costOf([CTX, 'feed'], place)).ms);
-    searchTimes.push((await costOf([CTX, 'search', askedAt(run).question], place)).ms);
-  }
-  return [
-    row('ctx feed', median(feedTimes), 'ms'),
-    row('… / ctx search', median(feedTimes) / median(searchTimes), '', count > FEW ? 1.5 : 1),
-  ];
-}
-
 async function rowsFor(count: number, bench: Bench): Promise<readonly Row[]> {
   bench.say(`commands with ${count} entries`);
   const home = bench.place.dir('commands');
   const dataDir = bench.place.dir('hub');
-  const given = texts();
+  const given = loadTexts();
   fs.writeFileSync(path.join(home, 'meter.cjs'), METER);
   await fillLog(dataDir, 1, count, given.entryAt);
   const hub = await startHub(dataDir);
@@ -253,7 +202,6 @@ async function rowsFor(count: number, bench: Bench): Promise<readonly Row[]> {
     const search = (question: string): string[] => ['search', question];
     rows.push(...(await commandRows('ctx search, with one new entry', place, given, search, publish)));
     rows.push(...(await commandRows('ctx show', place, given, () => ['show', '12'])));
-    rows.push(...(await feedRows(place, given, count, publish)));
     rows.push(...(await agentRows(place, given, count)), ...(await pageRows(hub, given, count)));
     rows.push(await hubAgentRow(hub, given));
     await hub.close();

@@ -1,0 +1,132 @@
+/**
+ * Measures whether reading costs what it shows: everyday commands in a large project, and the feed after an import of
+ * ten times as many entries. The things that are compared run in turns.
+ */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import { updateReadMark } from '../../../core/client/cache/read-marks';
+import { projectPaths } from '../../../core/client/project/project-directory';
+import { fillLog } from '../../support/fill-log';
+import { type Bench, Closer, type Group } from '../bench';
+import { runIn } from '../command-cost';
+import { CTX, type Hub, startHub } from '../hub';
+import { atMost, figureRow, type Row } from '../report';
+import { median } from '../statistics';
+import { loadTexts } from './texts';
+
+const OWN_ENTRIES = 3_000;
+const OTHER_ENTRIES = 1_000;
+const IMPORT_SIZES = [3_000, 30_000] as const;
+const UNREAD = 40;
+const MAX_GROWTH = 1.3;
+const WARM_UP_ROUNDS = 3;
+/** Each command, and its goal as a multiple of an empty process. */
+const COMMANDS = [
+  [['search', 'how do we manage certificates'], 8],
+  [['feed'], 8],
+  [['status'], 11],
+  [['review'], 45],
+] as const;
+
+const FIRST_FEED = path.resolve('dist-test/bench/first-feed.js');
+
+const row = (name: string, ours: number, unit: string, most?: number): Row =>
+  figureRow({ group: 'reads', name, ours, unit, durability: '', ...(most && { goal: atMost(most) }) });
+
+const runCtx = (tree: string, ...args: readonly string[]): string => runIn(tree, [process.execPath, CTX, ...args]);
+
+function timeNode(tree: string, args: readonly string[]): number {
+  const startMs = performance.now();
+  runIn(tree, [process.execPath, ...args]);
+  return performance.now() - startMs;
+}
+
+/** @returns the median of each measurement */
+function measureInTurns({ quick }: Bench, measurements: readonly (() => number)[]): number[] {
+  const rounds = Array.from({ length: WARM_UP_ROUNDS + (quick ? 3 : 9) }, () =>
+    measurements.map((measure) => measure()),
+  ).slice(WARM_UP_ROUNDS);
+  return measurements.map((_, index) => median(rounds.map((round) => round[index] ?? NaN)));
+}
+
+/** Starts a hub that already has some entries, and connects a new project to it. */
+async function startProject({ place }: Bench, closer: Closer, count: number): Promise<{ hub: Hub; tree: string }> {
+  const dataDir = place.dir('hub');
+  await fillLog(dataDir, 1, count, loadTexts().entryAt);
+  const hub = closer.add(await startHub(dataDir));
+  const tree = path.join(place.dir('reads'), 'shop');
+  fs.mkdirSync(tree);
+  fs.writeFileSync(path.join(tree, '../.gitconfig'), '[user]\nname = ada\nemail = ada@example.org\n');
+  runIn(tree, ['git', 'init', '-q', '-b', 'main']);
+  runCtx(tree, 'init');
+  const token = ['--token-file', path.join(dataDir, 'admin.token')];
+  runCtx(tree, 'connection', 'register', `127.0.0.1:${hub.port}`, ...token, '--no-input');
+  return { hub, tree };
+}
+
+function formatDecisions(): string {
+  const { entryAt } = loadTexts();
+  const entries = Array.from({ length: OWN_ENTRIES }, (_, index) => {
+    const [title, ...lines] = entryAt(OTHER_ENTRIES + index).content.split('\n');
+    // The text must not start another entry, or hide the next one.
+    const body = lines.join('\n').replaceAll(/^#+ |```|~~~|<!--|-->|^(?:-{3,}|={3,})$/gm, '');
+    return `## [2024-01-31-093000] ${title}\n\n<!-- ctx:id=own-${index} -->\n${body}\n\n---\n\n`;
+  });
+  return `# Decisions\n\n${entries.join('')}`;
+}
+
+async function measureLargeProject(bench: Bench, closer: Closer): Promise<Row[]> {
+  const { tree } = await startProject(bench, closer, OTHER_ENTRIES);
+  fs.writeFileSync(path.join(tree, '.context/DECISIONS.md'), formatDecisions());
+  runIn(tree, ['git', 'add', '-A']);
+  runIn(tree, ['git', 'commit', '-qm', 'Add decisions']);
+  runCtx(tree, 'share', '--type', 'decision');
+  runCtx(tree, 'sync');
+  return COMMANDS.flatMap(([args, goal]) => {
+    const [emptyMs = NaN, ms = NaN] = measureInTurns(bench, [
+      () => timeNode(tree, ['-e', '0']),
+      () => timeNode(tree, [CTX, ...args]),
+    ]);
+    return [row(`ctx ${args[0]}`, ms, 'ms'), row('… / node -e 0', ms / emptyMs, '', goal)];
+  });
+}
+
+/** The imported entries arrived since the user last looked, so the feed has to account for all of them. */
+async function importEntries(bench: Bench, closer: Closer, count: number): Promise<string> {
+  const { hub, tree } = await startProject(bench, closer, count);
+  const { publish } = await hub.openSession();
+  for (let index = 0; index < UNREAD; index++) await publish();
+  runCtx(tree, 'sync');
+  await updateReadMark(projectPaths(tree), { HOME: path.dirname(tree) }, () => ({ upTo: 1, beyond: [] }));
+  return tree;
+}
+
+async function measureFeeds(bench: Bench, closer: Closer): Promise<Row[]> {
+  const trees: string[] = [];
+  for (const count of IMPORT_SIZES) trees.push(await importEntries(bench, closer, count));
+  const feeds = {
+    'ctx feed': (tree: string) => timeNode(tree, [CTX, 'feed']),
+    "the editor's first feed": (tree: string) => Number(runIn(tree, [process.execPath, FIRST_FEED])),
+  };
+  return Object.entries(feeds).flatMap(([name, measure]) => {
+    const [fewMs = NaN, manyMs = NaN] = measureInTurns(
+      bench,
+      trees.map((tree) => () => measure(tree)),
+    );
+    return [
+      row(`${name}, ${IMPORT_SIZES[0]} imported`, fewMs, 'ms'),
+      row(`${name}, ${IMPORT_SIZES[1]} imported`, manyMs, 'ms'),
+      row('… ratio', manyMs / fewMs, '', MAX_GROWTH),
+    ];
+  });
+}
+
+export const readsGroup: Group = async (bench) => {
+  const closer = new Closer();
+  try {
+    return [...(await measureLargeProject(bench, closer)), ...(await measureFeeds(bench, closer))];
+  } finally {
+    await closer.closeAll();
+  }
+};
