@@ -53,7 +53,7 @@ function formatLink(hub: LinkedHub, heading: string | undefined): string | undef
 /** @param editorLink works for a teammate who has joined the hub */
 const LocalLinkCaveat = ({ editorLink }: { readonly editorLink: string | undefined }): JSX.Element => (
   <p>
-    This link works only on this computer.{' '}
+    Copied. This link works only on this computer.{' '}
     {editorLink === undefined ? null : (
       <button type="button" class="accent" onClick={() => void copy('editor', editorLink, notice.peek())}>
         {copiedButtonId.value === 'editor' ? 'Copied' : 'Copy one for a teammate’s editor'}

@@ -65,7 +65,7 @@ function SearchField(): JSX.Element {
         ref={input}
         type="search"
         value={state.filters.value.q}
-        placeholder={`Search ${project ?? counts}`}
+        placeholder={`Search ${project === undefined ? counts : 'this project'}`}
         aria-label="Search entries and guides"
         aria-keyshortcuts="/"
         autocomplete="off"

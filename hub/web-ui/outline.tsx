@@ -44,9 +44,15 @@ export function Outline({ children }: RenderableProps<object>): JSX.Element {
       currentTitle.value = current?.textContent ?? '';
       items.scrollTop = (current?.offsetTop ?? 0) - items.clientHeight / 2;
     };
+    const closeIfOutside = ({ target }: Event): void => {
+      if (items.parentElement?.contains(target as Node) !== true) isOpen.value = false;
+    };
     markPlace();
-    pane.addEventListener('scroll', markPlace);
-    return () => pane.removeEventListener('scroll', markPlace);
+    const listeners = new AbortController();
+    const { signal } = listeners;
+    pane.addEventListener('scroll', markPlace, { signal });
+    for (const type of ['pointerdown', 'focusin']) addEventListener(type, closeIfOutside, { signal });
+    return () => listeners.abort();
   }, [children]);
   const closeOnEscape = (event: KeyboardEvent): void => {
     if (event.key !== 'Escape' || !isOpen.value) return;

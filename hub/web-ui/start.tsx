@@ -25,7 +25,7 @@ export function StartSections(): JSX.Element {
         <ul>
           {projects.slice(0, MAX_PROJECTS).map(({ project, entries, guides }) => (
             <li key={project}>
-              <Link href={state.projectHref(project)} title={project}>
+              <Link href={state.projectHref(project)}>
                 <b>{project}</b> <small>{formatContents(entries, guides)}</small>
               </Link>
             </li>

@@ -92,6 +92,12 @@ export const mirrorPassMutants = [
     edits: [['toCheckedText', 'guide.facts ?? {}', '{}']],
   },
   {
+    name: 'mirrored guides: the tree skips a folder whose name tells its guides from the others',
+    tests: ['test/unit/core/guides/guide-tree.test.ts'],
+    grep: 'only wraps the guides',
+    edits: [['findWrapper', 'subfolders.length === 1', 'true']],
+  },
+  {
     name: 'mirrored guides: a draft is published because another field is invalid',
     tests: ['test/unit/core/guides/find-guides.test.ts'],
     grep: 'however that is written',

@@ -148,6 +148,8 @@ describe('a handbook in the web UI', () => {
     assert.deepEqual(await listAccessibilityViolations(page), []);
     await page.setViewportSize({ width: 390, height: 720 });
     await outline.getByRole('button', { name: 'On this page' }).click();
+    await page.getByText('Have cake.').dispatchEvent('pointerdown');
+    await outline.getByRole('button', { expanded: false }).click();
     await outline.getByRole('link', { name: 'Deploy' }).click();
     await waitForFocus(page, 'Deploy');
     await waitUntilInView(outline.getByRole('button', { name: 'On this page Deploy', expanded: false }));

@@ -124,7 +124,7 @@ describe("a project's pages", () => {
     await page.getByRole('link', { name: 'Use bikes' }).click();
     await page.reload();
     await page.locator('.list [aria-current]', { hasText: 'Use bikes' }).waitFor();
-    await expectRows(page, 'Decision records', rows);
+    await expectRows(page, 'Decision records', ['ADR-1 Use bikes Current', 'ADR-2 Use vans (check status) Current']);
     await page.keyboard.press('j');
     await page.locator('article .notice', { hasText: 'the fleet plan' }).waitFor();
     assert.doesNotMatch(await page.locator('.facts').innerText(), /Accepted/);
