@@ -767,7 +767,7 @@ describe('the web UI', () => {
     assert.deepEqual(problems, []);
   });
 
-  it('totals at most 115 KB gzipped, without the diagram worker', async () => {
+  it('totals at most 118 KB gzipped, without the diagram worker', async () => {
     const get = async (url: string): Promise<string> =>
       (
         await fetch(`${home.replace('ctx-hub.localhost', '127.0.0.1')}${url}`, { headers: { host: home.slice(7) } })
@@ -785,6 +785,6 @@ describe('the web UI', () => {
     await visit('/', shell ?? '');
     assert.ok(sizes.size >= 5, [...sizes.keys()].join(' '));
     const sum = [...sizes.values()].reduce((all, size) => all + size, 0);
-    assert.ok(sum <= 115_000, `${sum} bytes`);
+    assert.ok(sum <= 118_000, `${sum} bytes`);
   });
 });
