@@ -9,6 +9,7 @@ import { loadGuideTargets } from '../../core/client/catalog/local-paths';
 import { findCitations } from '../../core/code-links/citations';
 import { splitIntoParts } from '../../core/code-links/mentions';
 import type { GuideView } from '../../core/guides/guide';
+import { mayHaveImage } from '../../core/page/list-images';
 import type { EntryView } from '../../core/view/entry-view';
 import type { WorkspaceProjects } from '../project/projects';
 import { readAccess } from '../project/query-access';
@@ -86,7 +87,8 @@ export function createGuideLoader(projects: WorkspaceProjects, uri: vscode.Uri, 
         later: later && { guide: later, href: buildGuideHref({ ...address, title: later.title, isLocal: false }) },
       });
       const links = { ...NO_LINKS, paths: toPathLinks(targets, page), findCited: createMentionFinder(citable, page) };
-      const findImage = isLocal ? undefined : await images.load(access, { project: origin, path });
+      const findImage =
+        isLocal || !mayHaveImage(guide.document) ? undefined : await images.load(access, { project: origin, path });
       return { parts, links: { ...links, findImage } };
     },
     invalidate() {

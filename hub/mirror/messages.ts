@@ -228,6 +228,8 @@ interface MirrorCalls {
   readonly peek: (request: InClone & Remote & { branch: string; blobs?: readonly string[] }) => Promise<void>;
   /** Deletes what a forced push has left behind in the clone. */
   readonly prune: (request: InClone) => Promise<void>;
+  /** Reads an image. Starting Git would block the hub's own thread. */
+  readonly blob: (request: InClone & { blob: string }) => Promise<Buffer | undefined>;
   readonly survey: (request: InClone & { hasBlobs: boolean }) => Promise<Survey>;
   readonly inspect: (request: InClone & Pick<MirrorSettings, 'url' | 'folder'>) => Promise<ProjectInfo>;
   readonly plan: (request: PlanRequest) => Promise<PassPlan>;

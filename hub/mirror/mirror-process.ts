@@ -44,6 +44,7 @@ const TIME_LIMITS: Readonly<Record<CallName, typeof READ_LIMIT>> = {
   check: { timeoutMs: CHECK_TIMEOUT_MS, problem: "The repository's server didn't respond within" },
   fetch: FETCH_LIMIT,
   peek: FETCH_LIMIT,
+  blob: { timeoutMs: CHECK_TIMEOUT_MS, problem: 'Reading an image took longer than' },
   prune: READ_LIMIT,
   survey: READ_LIMIT,
   inspect: READ_LIMIT,
@@ -63,6 +64,8 @@ export class MirrorProcess {
   /** A server that hangs costs nothing, so its call gives up the slot after a moment. */
   private readonly networkSlots = new Slots(8, 2_000);
   private readonly readSlots = new Slots(2);
+  /** A reader's images don't wait for passes or fetches. */
+  private readonly blobSlots = new Slots(2);
 
   /** @param onCrash gets the end of the process's error output */
   constructor(private readonly onCrash: (output: string) => void) {}
@@ -74,6 +77,7 @@ export class MirrorProcess {
     const send = (limitedSignal: AbortSignal): Promise<unknown> => this.send({ name, request } as Call, limitedSignal);
     const run = (): Promise<CallResult<Name>> =>
       withTimeout(timeoutMs, createTimeoutError, signal, send) as Promise<CallResult<Name>>;
+    if (name === 'blob') return this.blobSlots.run(run);
     if (TIME_LIMITS[name] === READ_LIMIT) return this.readSlots.run(run);
     return this.networkSlots.run(() => this.backoff.run(request as Remote, run));
   }

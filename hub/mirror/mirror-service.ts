@@ -35,6 +35,7 @@ import { describePause } from './pauses';
 import { PendingMirrors } from './pending-mirrors';
 import { type MirrorPreview, previewMirror, type PreviewRequest } from './preview';
 import { PublishedGuides } from './published-guides';
+import type { CloneReader } from './published-images';
 import type { PassResult } from './run-pass';
 import { createMirrorKind } from './sharing/list-kinds';
 import { createReachWarner } from './sharing/reach';
@@ -134,7 +135,11 @@ export class MirrorService {
     const mirrors = new StoredList(createMirrorKind(state), state, (changed) => this.applyChanges(changed));
     const onOutdated = (project: string): void => this.outdate(project);
     const clones = new Clones(path.join(state.dataDir, 'mirrors'));
-    const guides = new PublishedGuides(hub, guideStore, () => mirrors.all, clones.getPath, state, onOutdated, onError);
+    const cloneReader: CloneReader = {
+      getPath: clones.getPath,
+      readBlob: (clone, blob) => this.context.process.call('blob', { clone, blob }, this.closing.signal),
+    };
+    const guides = new PublishedGuides(hub, guideStore, () => mirrors.all, cloneReader, state, onOutdated, onError);
     const restoreWatch = new RestoreWatch(state, () => this.pauseAll());
     const lists = [mirrors, organizations.list, guides.holds];
     this.sharing = new Sharing(state, lists, restoreWatch, () => this.switchSharing(), onError);

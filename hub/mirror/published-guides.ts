@@ -21,10 +21,9 @@ import type { SharedPass } from '../state/records';
 import { type LogLine, parseMark } from '../store/log-reader';
 import { isReleasedHold } from '../withholding/guide-releases';
 import type { KeptLines } from '../withholding/kept-lines';
-import type { CloneSource } from './clones';
 import { rememberGuide } from './guide-lines';
 import type { GuideRequest, GuideUpdate } from './messages';
-import { PublishedImages } from './published-images';
+import { type CloneReader, PublishedImages } from './published-images';
 import { createHoldKind } from './sharing/list-kinds';
 import type { SharedState } from './sharing/shared-state';
 import { loadOnce, StoredList } from './sharing/stored-list';
@@ -66,7 +65,7 @@ export class PublishedGuides {
     private readonly hub: Pick<HubContext, 'engine' | 'hiddenEntries'>,
     private readonly store: GuideStore,
     private readonly listMirrors: () => readonly StoredMirror[],
-    getClone: (source: CloneSource) => string,
+    { getPath, readBlob }: CloneReader,
     private readonly sharing: SharedState,
     private readonly onOutdated: (project: string) => void,
     private readonly onError: (error: unknown) => void,
@@ -75,9 +74,10 @@ export class PublishedGuides {
       listMirrors().filter(({ project, publisher }) => hub.engine.clients.findMirror(project)?.id === publisher);
     this.holds = new StoredList(createHoldKind(listOwnMirrors), sharing, (changed) => this.applyHolds(changed));
     this.images = new PublishedImages(hub, {
+      readBlob,
       findClone(project) {
         const mirror = listMirrors().find((candidate) => candidate.project === project);
-        return mirror?.images === true && store.isPublished(project) ? getClone(mirror) : undefined;
+        return mirror?.images === true && store.isPublished(project) ? getPath(mirror) : undefined;
       },
       listActiveHolds: (project) => this.listActiveHolds(project),
     });

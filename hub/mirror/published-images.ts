@@ -5,21 +5,22 @@
 
 import { onHubError } from '../../core/base/errors';
 import { entryKey } from '../../core/entry/entry';
-import { readBlob } from '../../core/git/committed-tree';
-import { type ImageFile, type ImagePage, type ListedImage, MAX_IMAGE_BYTES } from '../../core/protocol/images';
+import type { ImageFile, ImagePage, ListedImage } from '../../core/protocol/images';
 import { storeHashes } from '../engine/remember-lines';
 import type { HubContext } from '../server/hub-context';
 import type { ImageSource } from '../server/image-routes';
 import type { GuideHold } from '../state/guide-holds';
 import { ErasedHashes, listHashGroups } from '../withholding/erased-hashes';
 import { listImageTexts, omitRemembered, type PageBlobs, type PageKey } from '../withholding/withheld-images';
+import type { CloneSource } from './clones';
 import { HELD_IMAGE, type ImagePlan, type ImageRequest } from './messages';
-import { Slots } from './slots';
 
-/** Each read is a Git process, and searches need the other cores. */
-const MAX_CONCURRENT_READS = 2;
+export interface CloneReader {
+  readonly getPath: (source: CloneSource) => string;
+  readonly readBlob: (clone: string, blob: string) => Promise<Buffer | undefined>;
+}
 
-interface ImageMirrors {
+interface ImageMirrors extends Pick<CloneReader, 'readBlob'> {
   /** @returns undefined unless the project publishes images */
   readonly findClone: (project: string) => string | undefined;
   readonly listActiveHolds: (project: string) => readonly GuideHold[];
@@ -29,7 +30,6 @@ export class PublishedImages implements ImageSource {
   private readonly pages = new Map<string, ImagePlan['pages']>();
   /** By project, the images of withheld pages whose hashes aren't stored yet. */
   private readonly unstored = new Map<string, PageBlobs>();
-  private readonly reads = new Slots(MAX_CONCURRENT_READS);
 
   constructor(
     private readonly hub: Pick<HubContext, 'engine' | 'hiddenEntries'>,
@@ -52,11 +52,9 @@ export class PublishedImages implements ImageSource {
     );
   }
 
-  read(project: string, { blob }: ImageFile): Promise<Buffer | undefined> {
-    return this.reads.run(async () => {
-      const clone = this.mirrors.findClone(project);
-      return clone === undefined ? undefined : readBlob(clone, blob, MAX_IMAGE_BYTES);
-    });
+  async read(project: string, { blob }: ImageFile): Promise<Buffer | undefined> {
+    const clone = this.mirrors.findClone(project);
+    return clone === undefined ? undefined : this.mirrors.readBlob(clone, blob);
   }
 
   /** Gathers what the mirror process needs to plan a project's images. */

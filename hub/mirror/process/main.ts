@@ -4,6 +4,8 @@
  */
 
 import { isMainThread, parentPort } from 'node:worker_threads';
+import { readBlob } from '../../../core/git/committed-tree';
+import { MAX_IMAGE_BYTES } from '../../../core/protocol/images';
 import type { Call, CallOutcome, HubMessage, ProcessMessage } from '../messages';
 import { checkBranch, fetchBranch, peekAtBranch, pruneClone } from './clone';
 import { gitProcesses } from './git';
@@ -14,6 +16,7 @@ const toOutcome = (work: Promise<unknown>): Promise<CallOutcome> => work.then((r
 function runCall(call: Call, signal: AbortSignal): Promise<CallOutcome> {
   if (call.name === 'check') return toOutcome(checkBranch(call.request, signal));
   if (call.name === 'peek') return toOutcome(peekAtBranch(call.request, signal));
+  if (call.name === 'blob') return toOutcome(readBlob(call.request.clone, call.request.blob, MAX_IMAGE_BYTES));
   if (call.name === 'prune') return toOutcome(pruneClone(call.request, signal));
   return call.name === 'fetch' ? toOutcome(fetchBranch(call.request, signal)) : runInWorker(call, signal);
 }
