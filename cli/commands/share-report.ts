@@ -64,9 +64,18 @@ export function getShareExitCode(outcomes: readonly ShareOutcome[]): number {
 
 /**
  * Prints each outcome, with a single warning for all pending entries.
+ * @param steps tell which outcomes are retirements that go with a replacement
  * @returns the exit code
  */
-export function reportShares(outcomes: readonly ShareOutcome[], io: ProgramIo, isJson = false): number {
+export function reportShares(
+  outcomes: readonly ShareOutcome[],
+  io: ProgramIo,
+  isJson = false,
+  steps: ChangeResult['steps'] = [],
+): number {
+  const replacedIds = new Set(
+    steps.filter(({ awaitedId }) => awaitedId !== undefined).map(({ outcome }) => outcome?.id),
+  );
   const isPrivate = outcomes.some((outcome) => outcome.kind === 'shared' && outcome.isPrivate === true);
   const audience = isPrivate
     ? 'only projects on this machine can see it, because the hub is private'
@@ -77,7 +86,8 @@ export function reportShares(outcomes: readonly ShareOutcome[], io: ProgramIo, i
     if (kind === 'shared' && !isJson) {
       const { sequence, number = sequence, draft } = outcome;
       const ending = draft === undefined ? suffix : `, ${formatDraftNote(draft)}.`;
-      io.stdout(`Shared as #${number}${CUSTOM_ID_PATTERN.test(id) ? ` (${id})` : ''}${ending}\n`);
+      const name = `#${number}${CUSTOM_ID_PATTERN.test(id) ? ` (${id})` : ''}`;
+      io.stdout(`Shared ${replacedIds.has(id) ? `that ${name} is replaced` : `as ${name}`}${ending}\n`);
     }
     if (kind === 'refused')
       io.stderr(`ctx: entry ${id} was rejected (${outcome.error.code}): ${outcome.error.message}\n`);

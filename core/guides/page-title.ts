@@ -1,5 +1,6 @@
 /** Reduces a page's heading or stated title to one line of plain text. No I/O. */
 
+import { decodeEntities } from '../entry/text-symbols';
 import { toPlainText } from '../records/plain-text';
 
 export const MAX_TITLE_LENGTH = 200;
@@ -25,13 +26,14 @@ export function toTitle(markdown: string): string {
     .slice(0, 10 * MAX_TITLE_LENGTH)
     .replaceAll('\0', '')
     .replaceAll(CODE_SPAN, (_span, _ticks, code: string) => `\0${codes.push(code.trim()) - 1}\0`);
-  return toPlainText(marked.replaceAll(IMAGE, ''))
+  const plain = toPlainText(marked.replaceAll(IMAGE, ''))
     .replaceAll(EMPTY_LINK, '')
     .replaceAll(TEMPLATE_CODE, '')
     .trim()
     .replaceAll(ATTRIBUTES, '')
     .replace(ONLY_VARIABLE, '')
-    .replaceAll('`', '')
+    .replaceAll('`', '');
+  return decodeEntities(plain)
     .replaceAll(CODE_MARK, (_mark, index: string) => codes[Number(index)] ?? '')
     .replaceAll(/\s+/g, ' ')
     .trim()

@@ -1,11 +1,11 @@
-/** What `ctx hub invite` offers around an invitation: opening a private hub, and one file per entry. */
+/** What `ctx hub invite` offers around an invitation: opening a private hub, a first mirror, and one file per entry. */
 
 import { onHubError } from '../../core/base/errors';
 import { enableOneFilePerEntry, ONE_FILE_OFFER, takeOneFileOffer } from '../../core/client/project/entry-files';
 import { findProject } from '../../core/client/project/project-directory';
 import { userHome } from '../../core/machine/files/platform';
 import { findLocalHub } from '../../core/machine/local-hub/control-client';
-import { formatOpenAdvice, planOpening } from '../../core/machine/local-hub/private-hub';
+import { formatOpenAdvice, planOpening, readLocalStatus } from '../../core/machine/local-hub/private-hub';
 import { readSavedStart } from '../../core/machine/local-hub/saved-start';
 import { createPrompter } from '../../core/machine/terminal/prompts';
 import { startDaemon } from '../runtime/serve';
@@ -52,6 +52,14 @@ export async function warnAboutPrivateHub(run: InviteRun): Promise<void> {
     "ctx: warning: this hub listens only on this machine, so the invitation won't work from other machines. " +
       `${advice}\nThen create a new invitation.\n`,
   );
+}
+
+/** Only the hub's machine can add a mirror. The invitation is already made, so a failed check is no error. */
+export async function suggestMirror(run: InviteRun): Promise<void> {
+  const hub = await findAddressedHub(run);
+  const status = hub && (await readLocalStatus(run.dataDir, hub).catch(onHubError(() => undefined)));
+  if (status !== undefined && status.mirrors === undefined)
+    run.io.stderr('To give readers whatever is merged, mirror a repository: ctx hub mirror <url>\n');
 }
 
 export async function offerOneFilePerEntry({ io, flags }: InviteRun): Promise<void> {

@@ -76,7 +76,7 @@ export function formatImages({ images }: GuideReport, settings: MirrorSettings, 
   const count = pluralize(images.count, 'image');
   if (settings.images !== true) return images.count === 0 ? [] : [`Not published without --images: ${count}`];
   return [
-    `Publishes ${count}. ctx can't check a screenshot for secrets.`,
+    `Publishes ${count}.${images.count === 0 ? '' : " ctx can't check a screenshot for secrets."}`,
     ...formatList('Images held back:', images.held.map(formatProblem), limit),
     ...formatList('Images not shown:', images.skipped.map(formatProblem), limit),
   ];

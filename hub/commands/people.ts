@@ -30,7 +30,7 @@ import { parseDuration } from '../config/cluster-config';
 import { addHubCommand, type HubCommandContext, type CommandRun, formatTable } from './command-helpers';
 import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
 import { parseInviteFile } from './invite-file';
-import { offerOneFilePerEntry, offerToOpenHub, warnAboutPrivateHub } from './invite-offers';
+import { offerOneFilePerEntry, offerToOpenHub, suggestMirror, warnAboutPrivateHub } from './invite-offers';
 import { requestMark } from './redact-and-hide';
 
 function parseRole(text: string): Role {
@@ -117,7 +117,7 @@ async function inviteUser(run: CommandRun<InviteFlags>, name: string): Promise<v
     io.stderr(
       `\nSend ${name} the command (for a terminal) or the link (for VS Code). In Cursor or VSCodium, paste either one into "Connect to a Hub…". The invitation works once, until ${formatUtcTime(expires_at)}.\n`,
     );
-    io.stderr("To give readers whatever is merged, run this on the hub's machine: ctx hub mirror <url>\n");
+    await suggestMirror(run);
   }
   if (adoptedClients.length > 0) {
     io.stderr(

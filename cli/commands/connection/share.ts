@@ -365,7 +365,7 @@ async function sendAndPrintOutcomes(plan: Plan, context: ShareContext, jsonField
     : checkout.apply(plan, createAnswers(flags)));
   const { outcomes } = result;
   reportSuperseded(result, io);
-  if (flags.json !== true) reportShares(outcomes, io);
+  if (flags.json !== true) reportShares(outcomes, io, false, result.steps);
   else io.stdout(formatJsonOutput('shared', { entries: outcomes.map(shareOutcomeToJson), ...jsonFields }));
   reportHeld(result, io);
   await offerToClearFlags(checkout, outcomes, flags, io);

@@ -49,6 +49,17 @@ describe('the clones of a mirrored project', () => {
       origin === project && !client.startsWith('repository') ? [meta?.draft] : [],
     );
 
+  it('suggests mirroring with an invitation only until the hub has a mirror', async () => {
+    const empty = await startHub();
+    try {
+      assert.match((await hubCommand(empty.dataDir, 'invite', 'dee')).stderr, /ctx hub mirror <url>/);
+    } finally {
+      await empty.stop();
+    }
+    await mirror('first');
+    assert.doesNotMatch(succeeded(await hubCommand(hub.dataDir, 'invite', 'dee')).stderr, /ctx hub mirror/);
+  });
+
   it('tells the author that a draft counts once it is merged, and never promotes or accepts it', async () => {
     const { repository, ada } = await mirror('drafts');
     const output = await ada.print('add', 'decision', 'Rail', '-m', 'Use trains.', '--id', 'rail', '--share');
@@ -64,6 +75,17 @@ describe('the clones of a mirrored project', () => {
     succeeded(await hubCommand(hub.dataDir, 'mirror', '--now'));
     assert.deepEqual(await readDecisions(reader, 'drafts'), ['current: Use trains.', 'current: Use trucks.']);
     assert.match(await ada.print('status'), /: up to date\nThis project is mirrored from main at \w{7}\.\n(?!\nYour)/);
+  });
+
+  it('says which shared record is the replaced one', async () => {
+    const { repository, ada } = await mirror('replacements');
+    fs.mkdirSync(path.dirname(path.join(ada.cwd, RECORD)), { recursive: true });
+    fs.writeFileSync(path.join(ada.cwd, RECORD), formatAdr('1. Cron'));
+    await repository.merge(hub, ada);
+    await ada.print('sync');
+    await ada.print('add', 'decision', 'Queue', '-m', 'Jobs overlap.', '--adr', '--replaces', 'ADR-1');
+    const output = await ada.print('share', '--id', 'ADR-2');
+    assert.match(output, /^Shared as #\d+, as a draft.*\nShared that #\d+ is replaced, as a draft/m);
   });
 
   it('says that it is mirrored before it is connected, with or without .context', async () => {

@@ -13,6 +13,14 @@ const CRON = { 'docs/adr/0001-cron.md': formatAdr('Run jobs with cron') };
 describe('a team that has only ADRs', () => {
   after(removeTempDirs);
 
+  it("doesn't call a decision log a folder", async () => {
+    const log = ['Use cron', 'Use UTC'].map(
+      (title, index) => `## ADR-${index + 1}: ${title}\n\nStatus: Accepted\n\nIt is simple.\n`,
+    );
+    const shop = createRepository({ 'docs/DECISIONS.md': `# Decisions\n\n${log.join('\n')}` });
+    assert.match(await shop.print('status'), /2 decision records in docs\/DECISIONS\.md\. /);
+  });
+
   it('gets a status, and is told what other commands really lack', async () => {
     const shop = createRepository(CRON);
     assert.match(await shop.print('status'), /1 decision record in docs\/adr.*\n.*hub/);

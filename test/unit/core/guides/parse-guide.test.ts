@@ -99,6 +99,7 @@ describe('reading a guide', () => {
       ['# Use `{{ page.name }}`, `<%= a %>` and `m[i][j]` { #use }', 'Use {{ page.name }}, <%= a %> and m[i][j]'],
       ['# Blocks such as {#if} and {{ .Values }}', 'Blocks such as {#if} and {{ .Values }}'],
       ['# Shop {{< badge >}}', 'Shop'],
+      ['# Caf&eacute; `&#x20;`&#x20;', 'Café &#x20;'],
       ['# {{ title }}\n\nText.', 'Load tests'],
     ];
     for (const [text = '', title] of rows) assert.equal(parse('load_tests/README.md', text).title, title, text);
