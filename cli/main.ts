@@ -12,7 +12,10 @@ const loadCommandModule = (argv?: readonly string[]) => loadCommands(argv) as ty
 
 let commandModule: typeof Commands | undefined;
 /** Runs a command in the current process, for tests that import this file. */
-export const run: Program = (argv, io) => (commandModule ??= loadCommandModule()).run(argv, io);
+export const run: Program = (argv, io) => {
+  commandModule ??= loadCommandModule();
+  return commandModule.run(argv, io);
+};
 
 /** Starts a command. The hub and the MCP server are long-running, so they skip the main bundle to save memory. */
 function start(argv: readonly string[]): Promise<number> {

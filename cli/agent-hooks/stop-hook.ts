@@ -74,7 +74,8 @@ export async function startTurn(
 export async function runStopHook(context: HookContext): Promise<string> {
   const { input, state, warn } = context;
   // If no other hook has run, all uncommitted changes count as the agent's.
-  const turn = (state.turn ??= { startedAt: 0, roots: [], baselines: [], status: 'working' });
+  state.turn ??= { startedAt: 0, roots: [], baselines: [], status: 'working' };
+  const { turn } = state;
   // Not every agent reports that it was sent back, so the saved status also prevents a loop.
   const mustStop = input.mustStop || turn.status === 'sent-back';
   turn.status = 'idle';

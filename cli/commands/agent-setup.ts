@@ -151,7 +151,7 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
 }
 
 function formatConfigSnippet(config: AgentConfigFile): string {
-  const [{ path: steps, value } = { path: [], value: {} }] = config.values;
+  const { path: steps, value } = config.values[0] ?? { path: [], value: {} };
   const [parent, name] = steps.map(String);
   if (config.format === 'yaml') return `${parent}:\n  ${name}: ${formatInlineJson(value)}\n`;
   if (config.format === 'script') return `#!/bin/sh\n${Object.values(value).join('\n')}\n`;

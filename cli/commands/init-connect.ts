@@ -73,7 +73,12 @@ export async function connectToHub(
   const register = (commandIo: ProgramIo, ...address: readonly string[]): Promise<number> =>
     run(['register', ...address, '--no-input', ...projectArgs], commandIo);
   let errorOutput = '';
-  const exitCode = await register({ ...io, stderr: (text) => void (errorOutput += text) });
+  const exitCode = await register({
+    ...io,
+    stderr: (text) => {
+      errorOutput += text;
+    },
+  });
   // A usage error means that there is no single hub to use.
   const addresses =
     exitCode === USAGE_EXIT_CODE ? (await readJoinedHubs(io.env)).map((hub) => hub.addresses[0] ?? '') : [];

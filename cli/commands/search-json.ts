@@ -19,7 +19,7 @@ const isKeywordMatch = ({ via }: Hit<EntryView>): boolean => via === undefined;
 async function findDisplacedHits({ entries, hasMore }: Answer, searchKeywords: () => Promise<Answer>) {
   const displacedCount = entries.length - entries.filter(isKeywordMatch).length;
   if (!hasMore || displacedCount === 0) return [];
-  const getKey = ({ entry: { origin = '', id } }: Hit<EntryView>): string => entryKey({ origin, id });
+  const getKey = ({ entry }: Hit<EntryView>): string => entryKey({ origin: entry.origin ?? '', id: entry.id });
   const shownKeys = new Set(entries.map(getKey));
   return (await searchKeywords()).entries.filter((hit) => !shownKeys.has(getKey(hit))).slice(0, displacedCount);
 }

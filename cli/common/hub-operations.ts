@@ -69,7 +69,8 @@ export function keepInSync(
   };
   return async (timeoutMs) => {
     clearTimeout(idleTimer);
-    const activeClient = (client ??= startClient());
+    client ??= startClient();
+    const activeClient = client;
     idleTimer = setTimeout(() => {
       void client?.close();
       client = undefined;

@@ -36,9 +36,10 @@ async function checkResponses(
   const agentEnv = getAgentEnv(env);
   // Agents share most commands, so each command runs only once.
   const outcomesByTrial = new Map<string, ReturnType<typeof runTrial>>();
-  const trials = changes.flatMap(({ target: { readers, config = { values: [] } } }) =>
-    readers.flatMap((agent) => listTrials(config, agent, env).map((trial) => ({ agent, trial }))),
-  );
+  const trials = changes.flatMap(({ target }) => {
+    const { readers, config = { values: [] } } = target;
+    return readers.flatMap((agent) => listTrials(config, agent, env).map((trial) => ({ agent, trial })));
+  });
   const results = await Promise.all(
     trials.map(async ({ agent, trial }) => {
       const key = JSON.stringify(trial);

@@ -1,5 +1,6 @@
 /** Lets an agent read one section of a guide or a record instead of the whole page. No I/O. */
 
+import { countFitting } from '../base/count-fitting';
 import { utf8Length } from '../entry/entry';
 import { escapeLine, toSingleLine } from '../entry/untrusted-text';
 import type { GuideView } from '../guides/guide';
@@ -53,8 +54,10 @@ function formatOutline(sections: readonly Section[], maxBytes: number): string {
         ({ level, anchor }) => `${'  '.repeat(levels.indexOf(level))}#${toSingleLine(anchor, MAX_REFERENCE_LENGTH)}`,
       );
   const count = levels.findLastIndex((_, index) => utf8Length(formatLevels(index + 1).join('\n')) <= maxBytes) + 1;
-  let room = maxBytes;
-  const lines = formatLevels(Math.max(1, count)).filter((line) => (room -= utf8Length(line) + 1) >= -1);
+  const allLines = formatLevels(Math.max(1, count));
+  // The last line has no line break.
+  const lineCount = countFitting(allLines, (line) => utf8Length(line) + 1, maxBytes + 1);
+  const lines = allLines.slice(0, lineCount);
   const omitted = lines.length === sections.length ? [] : [`and ${sections.length - lines.length} more`];
   return ["The page's sections:", ...lines, ...omitted].join('\n');
 }

@@ -13,7 +13,8 @@ const ADVICE = [
 
 export function formatReminder(decisions: readonly LinkedEntry<ChangeLink>[]): string {
   if (decisions.length === 0) return '';
-  const items = decisions.slice(0, MAX_CHANGE_DECISIONS).map(({ entry: { id, label = id, title, content }, links }) => {
+  const items = decisions.slice(0, MAX_CHANGE_DECISIONS).map(({ entry, links }) => {
+    const { id, label = id, title, content } = entry;
     const lines = [`${toTitleLine(title)} (${label})`, extractSentences(content), describeChangeLinks(links)];
     return lines.filter((line) => line !== '').join('\n  ');
   });

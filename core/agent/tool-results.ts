@@ -3,6 +3,7 @@
  * exceeds the size limit. No I/O.
  */
 
+import { countFitting } from '../base/count-fitting';
 import { HubError } from '../base/errors';
 import { pluralize } from '../base/units';
 import { utf8Length, entryKey } from '../entry/entry';
@@ -77,9 +78,7 @@ export async function toToolResult(runTool: () => Promise<string>) {
 
 /** Returns as many parts as fit within the size limit, starting with the first. */
 function fitToBudget(parts: readonly string[]): readonly string[] {
-  let remainingBytes = MAX_ENTRIES_BYTES;
-  const overflowIndex = parts.findIndex((part) => (remainingBytes -= utf8Length(part)) < 0);
-  return overflowIndex === -1 ? parts : parts.slice(0, overflowIndex);
+  return parts.slice(0, countFitting(parts, utf8Length, MAX_ENTRIES_BYTES));
 }
 
 const describeRule = ({ file, isFollowed }: RuleProvenance): string[] => [

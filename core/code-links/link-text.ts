@@ -58,9 +58,10 @@ const MAX_LISTED_PLACES = 3;
 
 /** Lists where an entry's links are, such as `src/pool.ts:5`. Each file is listed once. */
 function formatPlaces(links: readonly ChangeLink[], quote = (text: string): string => toSingleLine(text, 200)): string {
-  const places = [...groupBy(links, ({ file }) => file)].map(([file, [{ lines } = {}]]) =>
-    lines === undefined || lines.start < 1 ? file : `${file}:${lines.start}`,
-  );
+  const places = [...groupBy(links, ({ file }) => file)].map(([file, [firstLink]]) => {
+    const line = firstLink?.lines?.start ?? 0;
+    return line < 1 ? file : `${file}:${line}`;
+  });
   const overflow =
     places.length > MAX_LISTED_PLACES ? ` and ${pluralize(places.length - MAX_LISTED_PLACES, 'more file')}` : '';
   return (
@@ -74,6 +75,7 @@ function formatPlaces(links: readonly ChangeLink[], quote = (text: string): stri
 /** Says why an entry applies to a change, by its strongest kind of link, such as `Cited in src/pool.ts:5`. */
 export function describeChangeLinks(links: readonly ChangeLink[], quote?: (text: string) => string): string {
   const getVerb = ({ kind }: ChangeLink): string => (kind === 'citation' ? 'Cited in' : 'About');
-  const [[verb, strongestLinks] = ['', []]] = groupBy(links, getVerb);
+  const [strongestGroup] = groupBy(links, getVerb);
+  const [verb, strongestLinks] = strongestGroup ?? ['', []];
   return `${verb} ${formatPlaces(strongestLinks, quote)}`;
 }

@@ -23,7 +23,8 @@ export class DiagramWorker {
   private send(request: DiagramRequest): Promise<DiagramResult> {
     return new Promise((resolve) => {
       const isReady = this.worker !== undefined;
-      const worker = (this.worker ??= this.startWorker());
+      this.worker ??= this.startWorker();
+      const { worker } = this;
       let timer: ReturnType<typeof setTimeout> | undefined;
       const finish = (result: DiagramResult): void => {
         clearTimeout(timer);

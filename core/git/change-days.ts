@@ -20,7 +20,8 @@ async function* listChanges(repository: string, prefix: string, commits: string)
   const args = [...PLAIN_LOG, ...format, `--max-count=${MAX_COMMITS}`, `--relative=${prefix}`, commits, '--'];
   const decoder = new TextDecoder();
   let rest = '';
-  let [day, commit] = ['', ''];
+  let day = '';
+  let commit = '';
   for await (const chunk of streamGit(repository, args)) {
     const fields = (rest + decoder.decode(chunk, { stream: true })).split('\0');
     rest = fields.pop() ?? '';

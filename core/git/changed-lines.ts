@@ -70,9 +70,13 @@ export async function readChangedLines(
     if (hasRemoval && file !== undefined && sign !== '+' && sign !== '-' && sign !== '\\')
       addLine(file, line - 1, line);
     if (sign !== '\\') hasRemoval = !isInHeader && sign === '-';
-    if (row.startsWith('diff ')) [file, isInHeader] = [undefined, true];
-    else if (row.startsWith('@@')) [line, isInHeader] = [Number(/\+(\d+)/.exec(row)?.[1]), false];
-    else if (isInHeader && /^(?:---|\+\+\+) /.test(row)) file = files.get(parseFileName(row.slice(4)) ?? '') ?? file;
+    if (row.startsWith('diff ')) {
+      file = undefined;
+      isInHeader = true;
+    } else if (row.startsWith('@@')) {
+      line = Number(/\+(\d+)/.exec(row)?.[1]);
+      isInHeader = false;
+    } else if (isInHeader && /^(?:---|\+\+\+) /.test(row)) file = files.get(parseFileName(row.slice(4)) ?? '') ?? file;
     else if (!isInHeader && file !== undefined && (sign === '+' || sign === '-' || sign === ' ')) {
       if (isWanted(text)) file.lines.push({ sign, text, line });
       if (sign === '+') addLine(file, line, line);

@@ -38,10 +38,11 @@ export const findMainRemote = async (cwd: string): Promise<string | undefined> =
 export async function listMainRemoteUrls(cwd: string): Promise<readonly string[]> {
   const remote = await findMainRemote(cwd);
   if (remote === undefined) return [];
-  const [[written = ''], rewritten] = await Promise.all([
+  const [writtenUrls, rewritten] = await Promise.all([
     readGitLines(cwd, ['config', '--get-all', `remote.${remote}.url`]),
     readGitLines(cwd, ['remote', 'get-url', '--', remote]),
   ]);
+  const [written = ''] = writtenUrls;
   return parseRemoteUrl(written)?.hostname.includes('.') === true ? [written, ...rewritten] : rewritten;
 }
 

@@ -56,8 +56,10 @@ export async function sampleDiffLines(
   let totalLength = 0;
   let isInHeader = true;
   for await (const line of streamGitLines(cwd, [...diffArgs, '--unified=0', '--', ...toPathspecs(excludedPatterns)])) {
-    if (line.startsWith('diff ')) [fileLength, isInHeader] = [0, true];
-    else if (line.startsWith('@@')) isInHeader = false;
+    if (line.startsWith('diff ')) {
+      fileLength = 0;
+      isInHeader = true;
+    } else if (line.startsWith('@@')) isInHeader = false;
     if (isInHeader || !/^[+-]/.test(line)) continue;
     if (line.startsWith('-')) onRemovedLine?.(line.slice(1));
     if (fileLength + line.length > MAX_SAMPLE_PER_FILE || totalLength > MAX_SAMPLE) continue;

@@ -108,8 +108,10 @@ export async function findRemovedFiles(cwd: string, args: readonly string[]): Pr
   for (const [, date, seconds, kind = '', file = '', newPath] of log.matchAll(
     /^(?:\u0001(\S+) (\d+)|([DR])\d*\t([^\t\n]+)(?:\t(.+))?)$/gm,
   )) {
-    if (date !== undefined) [day, timeMs] = [date, Number(seconds) * 1_000];
-    else
+    if (date !== undefined) {
+      day = date;
+      timeMs = Number(seconds) * 1_000;
+    } else
       removedFiles.push({
         path: file,
         day,

@@ -34,7 +34,8 @@ export function buildLineMap(document: string, source: string): LineMap {
   const lines = document.split('\n');
   const sourceLines = source.split('\n');
   const pairs = pairLines(lines, sourceLines);
-  const [[firstIndex = 0, firstPartner = 0] = []] = pairs;
+  const [firstPair] = pairs;
+  const [firstIndex = 0, firstPartner = 0] = firstPair ?? [];
   const map: [number, number][] = [];
   let shift = firstPartner - firstIndex;
   for (const index of lines.keys()) {

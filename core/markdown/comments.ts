@@ -81,7 +81,10 @@ export function removeComments(
       (nextStart < endIndex || isInside(endIndex, codeRanges)) &&
       /\w[ "'(]+$/.test(text.slice(Math.max(0, index - 3), index)) &&
       text.slice(index, nextStart).includes('\n\n');
-    if (!isMention) [output, copiedOffset] = [output + text.slice(copiedOffset, index), endIndex + end.length];
+    if (!isMention) {
+      output += text.slice(copiedOffset, index);
+      copiedOffset = endIndex + end.length;
+    }
   }
   return output + text.slice(copiedOffset);
 }

@@ -14,8 +14,10 @@ export function findConflicts(text: string): readonly Span[] {
   let hasSeparator = false;
   for (const [lineStart, lineEnd] of findLineSpans(text, 0, text.length)) {
     const marker = /^(?:<{7}|={7}|>{7})(?= |$)/.exec(text.slice(lineStart, Math.min(lineEnd, lineStart + 8)))?.[0];
-    if (marker === '<<<<<<<') [start, hasSeparator] = [lineStart, false];
-    else if (marker === '=======' && start !== undefined) hasSeparator = true;
+    if (marker === '<<<<<<<') {
+      start = lineStart;
+      hasSeparator = false;
+    } else if (marker === '=======' && start !== undefined) hasSeparator = true;
     else if (marker === '>>>>>>>' && start !== undefined && hasSeparator) {
       conflicts.push({ start, end: lineEnd });
       start = undefined;

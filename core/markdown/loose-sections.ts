@@ -149,7 +149,8 @@ function findSplitCause(
   isMarked: boolean,
 ): SplitOffTitle['cause'] {
   if (next.writtenDate === undefined) return isMarked ? 'fields' : undefined;
-  const [ownTitle, nextTitle] = [getHeadingText(text, own.heading), getHeadingText(text, next.heading)];
+  const ownTitle = getHeadingText(text, own.heading);
+  const nextTitle = getHeadingText(text, next.heading);
   // ctx puts an entry's date in brackets, but some files have a style of their own.
   const hasBareDate = (title: string): boolean => startsWithDate(title) && !hasBracketedDate(title);
   return hasBareDate(nextTitle) && !hasBareDate(ownTitle) ? 'date' : undefined;
@@ -177,7 +178,8 @@ function readTail(
     continuesFields(parts.flatMap(listFieldPositions), getAt(entries, nextIndex), text)
   )
     parts.push(getAt(entries, nextIndex++));
-  const [next, nextEntry] = [entryHeadings[nextIndex], entries[nextIndex]];
+  const next = entryHeadings[nextIndex];
+  const nextEntry = entries[nextIndex];
   const { sections, reachesNext, unreadTitle } = readSections(text, own, next, outline);
   const firstWithText = sections.find(({ heading, end }) => end > heading.end);
   const findSplitOff = (): EntryTail['splitOff'] => {

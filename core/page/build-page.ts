@@ -293,7 +293,8 @@ function buildFrontMatter(properties: readonly FrontMatterRow[], scope: Scope): 
 }
 
 /** A value expands its definitions if no other field uses one of them. */
-function buildDefinitions({ unusedDefinitions, source: { form, context = '' } }: Scope): PageNode {
+function buildDefinitions({ unusedDefinitions, source }: Scope): PageNode {
+  const { form, context = '' } = source;
   if (unusedDefinitions.length === 0) return [];
   const labels = new Set(context.toLowerCase().match(/\[[^[\]]+\](?!:)/g));
   const isOpen = form === 'value' && unusedDefinitions.some(({ tag }) => !labels.has(`[${tag}]`));

@@ -31,7 +31,8 @@ export class Footnotes {
   /** A footnote that nothing refers to comes last, because agents read it too. */
   buildList(build: (tokens: readonly Token[]) => PageNode): PageNode {
     // The map grows while it is read, if a footnote uses another.
-    const items = Array.from(this.numbers, ([{ tokens = [] }, number]) => {
+    const items = Array.from(this.numbers, ([footnote, number]) => {
+      const { tokens = [] } = footnote;
       const link = { href: `#${toAnchorId(`fnref-${number}`)}`, 'aria-label': 'Back to the text' };
       return element('li', { id: toAnchorId(`fn-${number}`) }, build(tokens), ' ', element('a', link, '↩\uFE0E'));
     });

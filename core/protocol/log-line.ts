@@ -336,3 +336,12 @@ export interface Cursor {
   /** The digest of the line at `sequence`, or of the empty log if `sequence` is 0. */
   readonly digest: string;
 }
+
+/** Lists where each line starts and ends, without its line feed. Bytes after the last line feed aren't a line. */
+export function* findLogLines(bytes: Uint8Array): Generator<readonly [start: number, end: number]> {
+  let start = 0;
+  for (let end = bytes.indexOf(LF); end !== -1; end = bytes.indexOf(LF, start)) {
+    yield [start, end];
+    start = end + 1;
+  }
+}

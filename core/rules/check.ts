@@ -188,7 +188,9 @@ function scanText(
   const regions = createFileRegions(path, text, getLines, isGenerated);
   const file: ScannedFile = { path, text, getLines, regions, ...search(text, getLines) };
   const skipCounts: Partial<Record<SkipReason, number>> = {};
-  const countSkipped = (reason: SkipReason): void => void (skipCounts[reason] = (skipCounts[reason] ?? 0) + 1);
+  const countSkipped = (reason: SkipReason): void => {
+    skipCounts[reason] = (skipCounts[reason] ?? 0) + 1;
+  };
   let findings = rules.flatMap((rule) => findRuleViolations(rule, file, countSkipped));
   if (IGNORE_MARKER.test(text)) findings = applyIgnores(findings, getLines());
   if (findings.length === 0) return { lines: [], findings, skipped: skipCounts };

@@ -196,7 +196,8 @@ class Search<E extends Searchable> {
   }
 
   private getVocabulary(): readonly string[] {
-    return (this.vocabulary ??= listVocabulary(this.listVisibleTexts()));
+    this.vocabulary ??= listVocabulary(this.listVisibleTexts());
+    return this.vocabulary;
   }
 
   /** Spellings are shown to the reader, so they come only from entries that could be results. */

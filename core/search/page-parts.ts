@@ -82,7 +82,10 @@ function splitParts(document: string): Part[] {
     }
     const start = open?.blocks[0]?.start ?? 0;
     const isFull = block.start - start >= MAX_PART_LENGTH / 2 && block.end - start > MAX_PART_LENGTH;
-    if (open === undefined || isFull || block.openingLine !== undefined) parts.push((open = { headings, blocks: [] }));
+    if (open === undefined || isFull || block.openingLine !== undefined) {
+      open = { headings, blocks: [] };
+      parts.push(open);
+    }
     open.blocks.push(block);
   }
   return parts;

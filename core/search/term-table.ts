@@ -59,7 +59,10 @@ export class TermTableBuilder {
     const { indexesByTerm, cells } = this;
     for (const [term, count] of counts) {
       let index = indexesByTerm.get(term);
-      if (index === undefined) indexesByTerm.set(term, (index = indexesByTerm.size));
+      if (index === undefined) {
+        index = indexesByTerm.size;
+        indexesByTerm.set(term, index);
+      }
       cells.push(index * (MAX_COUNT + 1) + Math.min(count, MAX_COUNT));
     }
     this.rowEnds.push(cells.length);

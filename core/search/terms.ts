@@ -33,7 +33,10 @@ function stemRussian(term: string): string {
     .replaceAll(/[ёє]/g, 'е')
     .replaceAll(/[ії]/g, 'и');
   // Snowball can take the end of a bare stem for an ending: `система` gives `систем`, but `систем` gives `сист`.
-  for (let previousStem = ''; stem !== previousStem;) [previousStem, stem] = [stem, runRussianStemmer(stem)];
+  for (let previousStem = ''; stem !== previousStem;) {
+    previousStem = stem;
+    stem = runRussianStemmer(stem);
+  }
   // Snowball doesn't handle the vowel that only some forms have: `копеек` and `копейка`, `список` and `списка`.
   return stem.replace(/(?<=..[аео])ек$/, 'йк').replace(/(?<=...)[оеь]к$/, 'к');
 }

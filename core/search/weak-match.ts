@@ -28,7 +28,7 @@ function findKeywords({ entry, match, corrections = [] }: Hit<Searchable>, text 
 function isStrong(hit: Hit<Searchable>): boolean {
   const { keywords, weights, content } = hit.match;
   const weigh = (words: readonly Keyword[]): number =>
-    words.reduce((sum, { terms: [term = ''] }) => sum + (weights.get(term) ?? 0), 0);
+    words.reduce((sum, { terms }) => sum + (weights.get(terms[0] ?? '') ?? 0), 0);
   const isTelling = (words: readonly Keyword[]): boolean =>
     words.length >= MIN_PARAGRAPH_WORDS && weigh(words) >= MIN_PARAGRAPH_WEIGHT;
   const found = findKeywords(hit);

@@ -78,11 +78,13 @@ export function stemWord(word: string): string {
  */
 export function createSplitter(buildPattern: (letterClass: string) => string): (text: string) => readonly string[] {
   const latinPattern = new RegExp(buildPattern(LATIN_LETTER_OR_DIGIT), 'g');
-  let unicodePattern: RegExp | undefined;
-  return (text) =>
-    (NON_LATIN_CHARACTER.test(text)
-      ? text.normalize('NFC').match((unicodePattern ??= new RegExp(buildPattern(UNICODE_LETTER_OR_DIGIT), 'gu')))
-      : text.match(latinPattern)) ?? [];
+  const getUnicodePattern = lazy(() => new RegExp(buildPattern(UNICODE_LETTER_OR_DIGIT), 'gu'));
+  return (text) => {
+    const words = NON_LATIN_CHARACTER.test(text)
+      ? text.normalize('NFC').match(getUnicodePattern())
+      : text.match(latinPattern);
+    return words ?? [];
+  };
 }
 
 /** Splits text into words without normalizing them. */
@@ -137,7 +139,8 @@ export function memoizeByWord<T>(compute: (word: string) => T): (word: string) =
     let result = cache.get(word);
     if (result !== undefined) return result;
     if (cache.size >= MAX_CACHED_WORDS) cache.clear();
-    cache.set(word, (result = compute(word)));
+    result = compute(word);
+    cache.set(word, result);
     return result;
   };
 }

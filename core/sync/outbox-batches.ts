@@ -1,5 +1,6 @@
 /** Selects outbox batches to send and interprets the hub's responses. No I/O. */
 
+import { countFitting } from '../base/count-fitting';
 import { HubError, type ErrorCode } from '../base/errors';
 import { shellCommand } from '../base/shell-quote';
 import { utf8Length, type PublishedEntry } from '../entry/entry';
@@ -47,12 +48,14 @@ export function selectNextBatch(
   pendingEntries: readonly PublishedEntry[],
   limits: Pick<HubLimits, 'batch_entries' | 'frame_bytes'>,
 ): readonly PublishedEntry[] {
-  let messageBytes = ENVELOPE_BYTES;
   const batch = pendingEntries.slice(0, limits.batch_entries);
-  const overflowIndex = batch.findIndex(
-    (entry) => (messageBytes += utf8Length(JSON.stringify(entry)) + 1) > limits.frame_bytes,
+  // Each entry also takes a comma.
+  const count = countFitting(
+    batch,
+    (entry) => utf8Length(JSON.stringify(entry)) + 1,
+    limits.frame_bytes - ENVELOPE_BYTES,
   );
-  return overflowIndex === -1 ? batch : batch.slice(0, Math.max(1, overflowIndex));
+  return batch.slice(0, Math.max(1, count));
 }
 
 /** Classifies a response that has per-entry results. An entry without a result stays in the outbox. */

@@ -1,5 +1,6 @@
 /** Finds the comments and strings in source code, in linear time and without parsing it. */
 
+import { getAt } from '../base/get-at';
 import { type Language, LANGUAGES } from './languages';
 import type { Mode, SyntaxKind, SyntaxToken } from './tokens';
 
@@ -129,7 +130,9 @@ function intersect(spans: readonly SyntaxSpan[], others: readonly (TextSpan & Pa
   const sharedSpans: SyntaxSpan[] = [];
   let index = 0;
   let otherIndex = 0;
-  for (let span = spans[0], other = others[0]; span && other; span = spans[index], other = others[otherIndex]) {
+  while (index < spans.length && otherIndex < others.length) {
+    const span = getAt(spans, index);
+    const other = getAt(others, otherIndex);
     const start = Math.max(span.start, other.start);
     const end = Math.min(span.end, other.end);
     if (start < end && span.kind === (other.kind ?? span.kind)) sharedSpans.push({ kind: span.kind, start, end });

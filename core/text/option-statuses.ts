@@ -19,7 +19,10 @@ export function findOptionStatuses(text: string, fields: readonly Field[]) {
   let optionsStart: number | undefined;
   let optionLevel = 0;
   let next = 0;
-  for (const [position, { 0: line, 1: { length: level } = '', index }] of headings.entries()) {
+  for (const [position, heading] of headings.entries()) {
+    const [line, marks = ''] = heading;
+    const { index } = heading;
+    const level = marks.length;
     if (optionLevel === 0 || level <= optionLevel) optionLevel = startsOption(line) ? level : 0;
     if (optionLevel === 0) continue;
     optionsStart ??= index;

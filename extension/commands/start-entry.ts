@@ -46,7 +46,8 @@ async function createDocument(
   typing: EarlyTyping,
 ): Promise<void> {
   const { text, cursor } = layOutDocument(type, options);
-  const { values: { title = '', section, priority } = {}, replaces } = options;
+  const { values = {}, replaces } = options;
+  const { title = '', section, priority } = values;
   const untouchedText = title === '' ? text : '';
   const { file } = await documents.create({ root: project.id, type, untouchedText, replaces, section, priority }, text);
   await startWriting(file, cursor, typing);
@@ -58,9 +59,10 @@ async function createDocument(
  */
 export async function placeDecision(
   project: Project,
-  { values: { title = '', ...fields } = {}, code, predecessor }: StartOptions,
+  { values = {}, code, predecessor }: StartOptions,
   typing: EarlyTyping,
 ): Promise<'record' | 'context' | undefined> {
+  const { title = '', ...fields } = values;
   const entry = { title, fields, about: [code?.file ?? []].flat(), replaces: predecessor && [{ id: predecessor.id }] };
   const checkout = await openEditorCheckout(project.paths);
   const place = await choosePlace(checkout, entry, typing);

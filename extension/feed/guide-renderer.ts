@@ -74,7 +74,8 @@ export function createGuideLoader(projects: WorkspaceProjects, uri: vscode.Uri, 
   return {
     async load(place) {
       if (address === undefined) return MISSING_GUIDE_MESSAGE;
-      const found = (loaded ??= await loadLinkedGuide(projects, address));
+      loaded ??= await loadLinkedGuide(projects, address);
+      const found = loaded;
       if (found === undefined) return MISSING_GUIDE_MESSAGE;
       const { guide, pages, access, page, targets, citable } = found;
       const { source, project: origin, path, isLocal } = address;

@@ -120,6 +120,8 @@ export function createPageWriter(
   let isDisposed = false;
   panel.onDidDispose(() => (isDisposed = true));
   return (body) => {
-    if (!isDisposed && body !== shownBody) panel.webview.html = toHtmlDocument((shownBody = body), prepare?.(body));
+    if (isDisposed || body === shownBody) return;
+    shownBody = body;
+    panel.webview.html = toHtmlDocument(body, prepare?.(body));
   };
 }

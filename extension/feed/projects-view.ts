@@ -243,7 +243,8 @@ export class ProjectsView implements vscode.Disposable {
     if (node !== undefined) await this.tree.reveal(node, { expand: true, focus: true });
   }
 
-  async select({ source, entry: { origin = '', sequence = 0, first_id: firstId } }: OpenEntry): Promise<boolean> {
+  async select({ source, entry }: OpenEntry): Promise<boolean> {
+    const { origin = '', sequence = 0, first_id: firstId } = entry;
     const project = this.listProjects().find(({ id }) => id === this.getProjectId(source, origin));
     if (project === undefined) return false;
     const category = (await this.loadOnce(project))
@@ -316,7 +317,8 @@ export class ProjectsView implements vscode.Disposable {
       const { counts, archivedProjects } = this.model.getPage(source);
       const guideCounts = this.guides.getCounts(source);
       for (const origin of new Set([...counts.keys(), ...guideCounts.keys()])) {
-        const [count = 0, guideCount = 0] = [counts.get(origin), guideCounts.get(origin)];
+        const count = counts.get(origin) ?? 0;
+        const guideCount = guideCounts.get(origin) ?? 0;
         const id = this.getProjectId(source, origin);
         const isOwn = this.projects.findOwner(source, origin) !== undefined;
         const isArchived = archivedProjects.includes(origin);

@@ -183,7 +183,8 @@ function findTails(textDocument: TextDocument, document: ContextDocument): Reado
 
 /** Returns the quick fix for the heading of a section that follows an entry. It joins the adjacent sections too. */
 export function getJoinActions(textDocument: TextDocument, document: ContextDocument, range: Range): CodeAction[] {
-  const [start, end] = [textDocument.offsetAt(range.start), textDocument.offsetAt(range.end)];
+  const start = textDocument.offsetAt(range.start);
+  const end = textDocument.offsetAt(range.end);
   const isSelected = ({ heading }: LooseSection): boolean => heading.start <= end && start <= heading.end;
   const tails = [...findTails(textDocument, document).values()].filter(({ sections }) => sections.some(isSelected));
   return tails.map((tail) => {

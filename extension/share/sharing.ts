@@ -93,7 +93,8 @@ async function confirmJoin({ title }: Step, sections: LeftOutSections): Promise<
   const { titles, file, line } = sections;
   const [pronoun, headings] = titles.length === 1 ? ['it', 'Its heading ends'] : ['them', 'Their headings end'];
   const detail = `${headings} the entry, so readers wouldn't get ${pronoun}. Joining moves the headings down, and shares the whole entry. To leave ${pronoun} out, add a "---" line above ${pronoun}.`;
-  const [join, show] = ['Join and Share', 'Show in File'];
+  const join = 'Join and Share';
+  const show = 'Show in File';
   const message = toMessageText(describeLeftOutSections(title, sections), 400);
   const choice = await vscode.window.showWarningMessage(message, { modal: true, detail }, join, show);
   const selection = new vscode.Range(line - 1, 0, line - 1, 0);

@@ -95,8 +95,10 @@ function formatAddition({ repository: { name, isArchived, isPrivate }, preview }
   return `${name}${settings.project === name ? '' : ` as ${settings.project}`}: ${facts.join(', ')}`;
 }
 
-const listDetails = ({ preview: { held, problems, leftOut = [] } }: Addition): string[] =>
-  [...held, ...problems, ...leftOut].slice(0, MAX_DETAILS).map(({ file, message }) => `  ${file}: ${message}`);
+function listDetails({ preview }: Addition): string[] {
+  const { held, problems, leftOut = [] } = preview;
+  return [...held, ...problems, ...leftOut].slice(0, MAX_DETAILS).map(({ file, message }) => `  ${file}: ${message}`);
+}
 
 function listGuideDetails({ preview: { settings, guides } }: Addition): string[] {
   if (settings.guides !== true || guides === undefined) return [];

@@ -17,8 +17,8 @@ export function parseGuidePath(text: string): string | undefined {
 }
 
 /** @returns undefined if the request can't be for a guide */
-export const parseGuideMark = ({ mark, of: { origin, id = '' } }: MarkRequest): GuideMark | undefined =>
-  guideMarkSchema.safeParse({ project: origin, path: parseGuidePath(id), mark }).data;
+export const parseGuideMark = ({ mark, of: target }: MarkRequest): GuideMark | undefined =>
+  guideMarkSchema.safeParse({ project: target.origin, path: parseGuidePath(target.id ?? ''), mark }).data;
 
 /** An entry's ID wins over a guide's path. */
 export async function findGuideMark(engine: LogEngine, request: MarkRequest): Promise<GuideMark | undefined> {

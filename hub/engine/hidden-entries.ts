@@ -71,7 +71,8 @@ export class HiddenEntries {
   /** Returns the redactions made on any node within the last hour. */
   listRecentRedactions() {
     const cutoffMs = Date.now() - HOUR_MS;
-    return (this.recentRedactions = this.recentRedactions.filter(({ redactedAtMs }) => redactedAtMs > cutoffMs));
+    this.recentRedactions = this.recentRedactions.filter(({ redactedAtMs }) => redactedAtMs > cutoffMs);
+    return this.recentRedactions;
   }
 
   private applyMarks(lines: readonly LogLine[]): void {

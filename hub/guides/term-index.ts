@@ -95,8 +95,11 @@ export class TermIndex {
   }
 
   private toId(term: string): number {
-    let id = this.idsByTerm.get(term);
-    if (id === undefined) this.idsByTerm.set(term, (id = this.vocabulary.push(term) - 1));
+    const knownId = this.idsByTerm.get(term);
+    if (knownId !== undefined) return knownId;
+    const id = this.vocabulary.length;
+    this.vocabulary.push(term);
+    this.idsByTerm.set(term, id);
     return id;
   }
 

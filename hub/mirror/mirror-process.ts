@@ -95,7 +95,8 @@ export class MirrorProcess {
 
   private async send(call: Call, signal: AbortSignal): Promise<unknown> {
     signal.throwIfAborted();
-    const child = (this.child ??= this.start());
+    this.child ??= this.start();
+    const { child } = this;
     const callId = ++this.callCount;
     // Sending fails only if the process is ending, which settles the call.
     const post = (message: HubMessage): void => void child.process.send(message, () => undefined);

@@ -89,7 +89,8 @@ export class RotatingFile {
 
   private open(): number {
     this.fd = fs.openSync(this.file, OPEN_FLAGS, PRIVATE_FILE_MODE);
-    this.fileBytes = this.bytesSinceRotation = fs.fstatSync(this.fd).size;
+    this.fileBytes = fs.fstatSync(this.fd).size;
+    this.bytesSinceRotation = this.fileBytes;
     return this.fd;
   }
 

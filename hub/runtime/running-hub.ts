@@ -160,7 +160,8 @@ export class RunningHub {
       deps.readerToken,
     );
     this.feed = new Feed(engine, hiddenEntries);
-    const sessions = (this.sessions = new SessionTable(log, () => this.feed.sendCursors()));
+    const sessions = new SessionTable(log, () => this.feed.sendCursors());
+    this.sessions = sessions;
     engine.onClients(() => sessions.recheck());
     engine.onClients(() => sessions.reportArchived());
     engine.onClients(() => sessions.reportHeld());
@@ -194,7 +195,8 @@ export class RunningHub {
       warn: (err) => log.error({ err }, 'the search index worker failed; it will restart on the next query'),
       report: (cause) => alerts.report('search index', cause),
     });
-    const semantic = (this.semantic = this.startSemanticSearch());
+    const semantic = this.startSemanticSearch();
+    this.semantic = semantic;
     this.guides.onWrite = (project) => semantic?.updateGuides(project);
     this.guides.onDiscard = (project) => semantic?.awaitGuides(project);
     const sharedState = new SharedState(context.engine, config.dataDir);

@@ -38,7 +38,8 @@ export class ModelProcess {
 
   /** @throws HubError if the process can't be started */
   constructor(options: ModelOptions, { onState, onWarning }: ModelListener) {
-    const child = (this.child = spawnModel(options));
+    const child = spawnModel(options);
+    this.child = child;
     // At a low priority, a busy machine would take minutes to load the model.
     const lowerPriorityWhenReady = (message: ModelMessage): void => {
       if (message.kind !== 'state' || message.state.state !== 'ready' || child.pid === undefined) return;

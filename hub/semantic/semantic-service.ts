@@ -160,10 +160,11 @@ export class SemanticService implements GuideModel {
     const { options, logger } = this.deps;
     let model: ModelProcess | undefined;
     try {
-      model = this.model = new ModelProcess(options, {
+      model = new ModelProcess(options, {
         onState: (state) => this.setState(state),
         onWarning: (text) => logger.warn(text),
       });
+      this.model = model;
       for (const project of listDirectory(options.guideFolder)) this.changedProjects.add(project);
       const failure = await Promise.race([this.sendLog(model), model.exited.then(() => undefined)]);
       model.kill();

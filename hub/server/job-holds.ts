@@ -110,7 +110,7 @@ export async function releaseJobHold(context: HubContext, project: string, name:
   if (!(await createHoldNames(context, project)).isGenuine(name))
     throw new HubError('usage', 'That hold is mistyped or out of date. Run the share job again, and copy its command.');
   // A new group would change the names.
-  const [{ by } = { by: 'operator' } as const] = listHashGroups(context.engine.clients.table, project);
+  const by = listHashGroups(context.engine.clients.table, project)[0]?.by ?? 'operator';
   await storeHashes(context.engine, project, by, [`release ${name}`]);
   context.audit.note('mirror_allow', { by: 'control', project, entry_id: name });
 }

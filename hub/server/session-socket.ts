@@ -37,7 +37,9 @@ export class SessionSocket {
   ) {
     stream.on('drain', this.wakeWaiters);
     ws.once('close', this.wakeWaiters);
-    const recordActivity = (): void => void (this.lastReceivedAt = performance.now());
+    const recordActivity = (): void => {
+      this.lastReceivedAt = performance.now();
+    };
     ws.on('message', recordActivity).on('pong', recordActivity).on('ping', recordActivity);
   }
 
@@ -48,7 +50,10 @@ export class SessionSocket {
   checkLiveness(nextCheckInMs: number): 'stalled' | 'silent' | undefined {
     const now = performance.now();
     const sentBytes = (this.stream.bytesWritten ?? 0) - this.stream.writableLength;
-    if (sentBytes !== this.sentBytes) [this.sentBytes, this.sentAt] = [sentBytes, now];
+    if (sentBytes !== this.sentBytes) {
+      this.sentBytes = sentBytes;
+      this.sentAt = now;
+    }
     // A ping can't get through a full socket, so the session counts as alive while data is still draining.
     if (this.unsentBytes() > 0) return now - this.sentAt > STALLED_LISTENER_MS ? 'stalled' : undefined;
     return now - this.lastReceivedAt > HEARTBEAT_TIMEOUT_MS - nextCheckInMs ? 'silent' : undefined;

@@ -55,7 +55,10 @@ export function serveFile(path: string, request: IncomingMessage, response: Serv
   const file = CTX_PAGE[path];
   if (file === undefined) return rejectUnknownUrl(request, response);
   let body = acceptsGzip(request) ? gzipCache.get(path) : Buffer.from(file.text);
-  if (body === undefined) gzipCache.set(path, (body = gzipSync(file.text, { level: 9 })));
+  if (body === undefined) {
+    body = gzipSync(file.text, { level: 9 });
+    gzipCache.set(path, body);
+  }
   sendFile(request, response, body, {
     'content-type': file.type,
     ...(path === '/' && { 'cache-control': 'no-cache' }),

@@ -77,7 +77,9 @@ class Partition {
     for (let index = fingerprint & mask; ; index = (index + 1) & mask) {
       const value = slots[index * 2 + 1] ?? 0;
       if (value === 0) return ordinals;
-      if (slots[index * 2] === fingerprint) (ordinals ??= []).push(value - 1);
+      if (slots[index * 2] !== fingerprint) continue;
+      ordinals ??= [];
+      ordinals.push(value - 1);
     }
   }
 }

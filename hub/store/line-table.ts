@@ -56,7 +56,8 @@ export class LineTable {
       }
       this.lengths[this.count] = length;
       block.end = ++this.count;
-      block.endOffset = this.length += length;
+      this.length += length;
+      block.endOffset = this.length;
       endOffset += length;
     }
     updateCrc();

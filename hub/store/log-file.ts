@@ -57,7 +57,10 @@ export class LogFile {
       await writeFully(this.file, batch, this.length);
     } catch (error) {
       await this.rollBack(error);
-      if (isDiskFull(error)) throw (this.diskFullError = createDiskFullError(error));
+      if (isDiskFull(error)) {
+        this.diskFullError = createDiskFullError(error);
+        throw this.diskFullError;
+      }
       const message = `The hub could not write ${this.path} (${getErrorMessage(error)}). Nothing was stored.`;
       throw new HubError('store_failed', message, { cause: error });
     }
@@ -100,7 +103,8 @@ export class LogFile {
       'Before you stop the hub, put the file back, or save the entries it can still serve: ctx connection listen --journal ' +
       '<file>. You can import them later with ctx hub import <file>.';
     const message = `${this.path} ${problem} while the hub had it open. Writing has stopped.`;
-    throw (this.fatalError = new HubError('store_failed', message, { advice, outcome: 'unknown' }));
+    this.fatalError = new HubError('store_failed', message, { advice, outcome: 'unknown' });
+    throw this.fatalError;
   }
 
   private async findPathProblem(): Promise<string | undefined> {
@@ -138,7 +142,8 @@ export class LogFile {
   fail(problem: string, cause: unknown): HubError {
     const message = `${this.path}: ${problem} (${getErrorMessage(cause)}). Writing has stopped.`;
     const options = { cause, outcome: 'unknown', advice: ALERTS.write_failed } as const;
-    return (this.fatalError = new HubError('store_failed', message, options));
+    this.fatalError = new HubError('store_failed', message, options);
+    return this.fatalError;
   }
 
   async read(start: number, end: number): Promise<Uint8Array> {

@@ -19,7 +19,8 @@ export class StoredLine implements LogLine {
     if (this.cachedParts !== undefined) return this.cachedParts;
     const parts = splitLine(this.bytes);
     if (typeof parts === 'string') throw new HubError('store_failed', `A line in the hub's log is corrupt: ${parts}.`);
-    return (this.cachedParts = parts);
+    this.cachedParts = parts;
+    return this.cachedParts;
   }
 
   get id(): string {

@@ -11,6 +11,7 @@ import {
   readAscii,
   CONTENT_HASH_CHARS,
   findStringEnd,
+  findLogLines,
   LF,
   type LineParts,
   readEntryName,
@@ -106,7 +107,7 @@ export async function redactCopy(disk: Disk, files: DataFiles, redactedSequences
   if (redactedSequences.size === 0) return;
   const locations: Range[] = [];
   for await (const { bytes, offset } of readFileChunks(disk, files.entries)) {
-    for (let start = 0, end = bytes.indexOf(LF); end !== -1; start = end + 1, end = bytes.indexOf(LF, start)) {
+    for (const [start, end] of findLogLines(bytes)) {
       const textStart = bytes.indexOf(CONTENT_PREFIX, start) + CONTENT_PREFIX.length;
       // Search for the next field rather than the closing quote, because the backslash before an escaped quote may
       // already be blanked.

@@ -348,7 +348,8 @@ export class IndexService {
 
   private async indexNewEntries(): Promise<void> {
     const { log } = this.deps;
-    let cursor = (this.cursor ??= await this.open());
+    this.cursor ??= await this.open();
+    let { cursor } = this;
     while (cursor.sequence < log.head().sequence && !this.isClosed) {
       const lines = await log.readAfter(cursor.sequence, PAGE_BYTES);
       const lastLine = lines.at(-1);
@@ -359,7 +360,8 @@ export class IndexService {
         this.worker.call('indexLines', cursor.sequence, nextCursor, this.concatVisibleLines(lines), withheld),
       );
       this.cursor = outcome === 'taken' ? nextCursor : undefined;
-      cursor = this.cursor ??= await this.open();
+      this.cursor ??= await this.open();
+      cursor = this.cursor;
     }
   }
 

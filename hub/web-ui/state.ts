@@ -148,8 +148,9 @@ const adoptionQuery = computed(() => {
 const responses = signal<ReadonlyMap<string, unknown>>(new Map());
 const responseFor = <T>(path: string): ReadonlySignal<T | null | undefined> =>
   computed(() => responses.value.get(path) as T | null | undefined);
-const storeResponse = (path: string, response: unknown): void =>
-  void (responses.value = new Map(responses.value).set(path, response));
+const storeResponse = (path: string, response: unknown): void => {
+  responses.value = new Map(responses.value).set(path, response);
+};
 
 const SIGN_IN_PATH = '/v1/page/sign-in';
 const ENTRIES_PATH = '/v1/entries';

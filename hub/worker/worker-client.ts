@@ -56,7 +56,8 @@ export class IndexWorker<Index extends Methods<Index>> {
   call<K extends keyof Index & string>(kind: K, ...args: Parameters<Index[K]>): Promise<Awaited<ReturnType<Index[K]>>> {
     // A worker started during shutdown would keep the process alive.
     if (this.isClosed) return Promise.reject(STOPPING_ERROR);
-    const worker = (this.worker ??= this.start());
+    this.worker ??= this.start();
+    const { worker } = this;
     const callId = ++this.callCount;
     const buffers = args.flatMap((arg: unknown) => (arg instanceof Uint8Array ? [arg.buffer as ArrayBuffer] : []));
     return new Promise<unknown>((resolve, reject) => {

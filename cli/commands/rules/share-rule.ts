@@ -27,7 +27,7 @@ export async function shareAddedRule(
   // A teammate may have shared a rule with this name.
   await checkout.receive(REQUEST_TIMEOUT_MS);
   const plan = await checkout.plan({ kind: 'share', ids: [toRuleEntryId(name, sha256Hex)], isDeliberate: true });
-  const [{ refusal } = {}] = plan.steps;
+  const refusal = plan.steps[0]?.refusal;
   if (refusal !== undefined) throw toError(refusal);
   return (await checkout.apply(plan)).outcomes[0];
 }

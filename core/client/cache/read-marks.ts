@@ -89,7 +89,8 @@ export async function startReadMarks(
 /** Continues from version 0.3, in which an entry was unread for a day, or until it was listed. */
 async function estimateMark(paths: ProjectPaths, env: Env, cache: ProjectCache): Promise<StoredReadMark | undefined> {
   const { values = [] } = (await findHubFolder(paths, env)?.readSequences.read()) ?? {};
-  const [{ sequences = [] } = {}] = values as readonly { readonly sequences?: readonly number[] }[];
+  const [saved] = values as readonly { readonly sequences?: readonly number[] }[];
+  const sequences = saved?.sequences ?? [];
   return cache.entries.read((sql) => {
     if (selectSyncProgress(sql)?.cursor === undefined) return undefined;
     const upTo = selectSequenceAt(sql, new Date(Date.now() - DAY_MS).toISOString());

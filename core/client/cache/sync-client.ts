@@ -116,7 +116,8 @@ export class SyncClient {
    * @param graceMs how long to wait for an unresponsive hub
    */
   close(graceMs?: number): Promise<void> {
-    return (this.closeTask ??= this.shutDown(graceMs));
+    this.closeTask ??= this.shutDown(graceMs);
+    return this.closeTask;
   }
 
   private async shutDown(graceMs: number | undefined): Promise<void> {

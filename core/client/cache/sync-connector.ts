@@ -163,7 +163,8 @@ export class SyncConnector {
       await writer?.close();
       this.preferredAddresses = [];
       const { folder, outbox } = this;
-      this.writer = writer = await CacheWriter.open({ ...this.options, folder, connection, outbox });
+      writer = await CacheWriter.open({ ...this.options, folder, connection, outbox });
+      this.writer = writer;
     }
     // Use the read limits that applied when the cached entries were received.
     this.connection.value = { ...connection, access: writer.connection.access };

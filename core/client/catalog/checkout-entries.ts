@@ -75,7 +75,7 @@ export function createCheckoutEntries(
     find(name) {
       if (name.origin !== origin) return undefined;
       // A file has the first version's ID, while another entry refers to whichever version its author read.
-      const [{ supersedes: missingFirstId = '' } = {}] = sharedVersions?.get(name.id) ?? [];
+      const missingFirstId = sharedVersions?.get(name.id)?.[0]?.supersedes ?? '';
       const [entry] = [...listIds(name.id), missingFirstId].flatMap((id) => indexEntries().get(id) ?? []);
       if (entry === undefined) return undefined;
       const versions: Versions = versionsByEntry.get(entry) ?? [toVersion(entry)];

@@ -73,7 +73,9 @@ export async function createGuideLink(
 ): Promise<SharedLink> {
   const mayAsk = access !== undefined && access.state !== 'not_offered';
   let reason = "The hub doesn't publish this guide.";
-  const noteFailure = onHubError(({ message }) => void (reason = message));
+  const noteFailure = onHubError(({ message }) => {
+    reason = message;
+  });
   const isPublished =
     guide.file === undefined || (mayAsk && (await readMirroredCopy(guide, pages, access).catch(noteFailure)));
   if (isPublished) {

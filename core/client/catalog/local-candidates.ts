@@ -150,8 +150,10 @@ class Selection {
   private takeMatching(positions: readonly number[], limit: number): number[] {
     const matches: number[] = [];
     // The batches grow, so that a test that few entries pass takes few queries.
-    for (let start = 0, size = limit; start < positions.length && matches.length < limit; start += size, size *= 2) {
+    let start = 0;
+    for (let size = limit; start < positions.length && matches.length < limit; size *= 2) {
       const batch = positions.slice(start, start + size);
+      start += size;
       this.describe(batch);
       for (const position of batch) if (this.request.isMatch(getAt(this.views, position))) matches.push(position);
     }

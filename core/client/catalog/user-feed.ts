@@ -71,8 +71,10 @@ async function loadFeedReader({ paths, reader: readerProject, options: { env } }
 
 export const isSmallImport = ({ count }: Backlog): boolean => count <= MAX_LISTED_BACKLOG;
 
-const listKinds = ({ connection: { types = ENTRY_TYPES } }: CacheSummary, kind?: EntryKind): EntryKind[] =>
-  ENTRY_KINDS.filter((name) => name === (kind ?? name) && types.includes(toEntryType(name)));
+function listKinds({ connection }: CacheSummary, kind?: EntryKind): EntryKind[] {
+  const types = connection.types ?? ENTRY_TYPES;
+  return ENTRY_KINDS.filter((name) => name === (kind ?? name) && types.includes(toEntryType(name)));
+}
 
 /**
  * @returns `undefined` if nothing has been received yet

@@ -40,7 +40,8 @@ interface Provenance {
   readonly repository?: string | undefined;
 }
 
-export function getProvenance({ id, content, meta: { via = '', tool } = {} }: PublishedEntry): Provenance {
+export function getProvenance({ id, content, meta }: PublishedEntry): Provenance {
+  const { via = '', tool } = meta ?? {};
   if (via === VIA_NO_FILE) return { source: 'no file' };
   const fileVia = parseFileVia(via);
   if (fileVia !== undefined) return { source: 'file', repository: fileVia.repository };

@@ -162,7 +162,9 @@ export class Outbox {
       let entry = edit;
       const tombstones: Omit<ReplacedVersion, 'replacement'>[] = [];
       // Earlier releases queued every version of an entry.
-      for (let old; (old = unsentById.get(entry.supersedes ?? '')) !== undefined;) {
+      for (;;) {
+        const old = unsentById.get(entry.supersedes ?? '');
+        if (old === undefined) break;
         // A draft may never be merged, so readers still need the text that counts.
         if (isDraft(entry) && !isDraft(old)) break;
         // If the retirement is unqueued, only this version shows that the entry was never accepted.
@@ -309,7 +311,7 @@ export class Outbox {
       this.cache = { stamp: getFileStamp(outbox.file), contents };
       // An edit is rejected under the first version's ID if the folder didn't know yet that the hub has the entry.
       await this.dropRejections(
-        new Set(sharedResults.flatMap(({ entry: { id, supersedes = id } }) => [id, supersedes])),
+        new Set(sharedResults.flatMap(({ entry }) => [entry.id, entry.supersedes ?? entry.id])),
       );
       const duplicates = sharedResults.filter(({ duplicate }) => duplicate);
       if (duplicates.length === 0) return;

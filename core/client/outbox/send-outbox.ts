@@ -66,7 +66,11 @@ export async function sendOutbox(outbox: Outbox, options: SendOptions): Promise<
   /** A node's response after it has waited for an election in vain. Cleared once another node accepts entries. */
   let noLeaderError: HubError | undefined;
   const onBatch = (outcome: BatchOutcome): void => {
-    if (outcome.sharedResults.length > 0) [failureCount, hasShared, noLeaderError] = [0, true, undefined];
+    if (outcome.sharedResults.length > 0) {
+      failureCount = 0;
+      hasShared = true;
+      noLeaderError = undefined;
+    }
     options.onBatch(outcome);
   };
   const sendToNode = async (signal: AbortSignal) => {

@@ -46,7 +46,9 @@ export function refreshStamps(
     const stamp = readStamp(file);
     if (stamp !== '' && stamp === oldStamp) continue;
     if (readDigest(file) !== digest) return undefined;
-    if (stamp !== oldStamp) (refreshed ??= [...watched])[index] = [name, stamp, digest];
+    if (stamp === oldStamp) continue;
+    refreshed ??= [...watched];
+    refreshed[index] = [name, stamp, digest];
   }
   return refreshed ?? watched;
 }

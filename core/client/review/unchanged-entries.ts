@@ -20,7 +20,7 @@ export async function keepUnchangedEntries(
   const changedEntries = new Set(entries.filter(({ isRecord, path = '' }) => isRecord === true && isChanged(path)));
   const localEntries = entries.filter(({ source, isRecord }) => source === 'local' && isRecord !== true);
   for (const [file, fileEntries] of groupBy(localEntries, (entry) => toRelativePath(root, entry.file))) {
-    const [{ type } = {}] = fileEntries;
+    const type = fileEntries[0]?.type;
     if (type === undefined || !isChanged(file)) continue;
     const baseText = await showCommittedFile(root, base, file).catch(onHubError(() => ''));
     const baseContents = new Set(parseContext(type, baseText).entries.map(({ content }) => content));

@@ -75,7 +75,11 @@ export interface ProjectCheck extends ChangeFindings {
  */
 function selectNewFindings<T extends RuleViolation | RuleIgnore>(findings: readonly T[], file: string) {
   const copiedLines: string[] = [];
-  const copyLine = (text: string, line: number): string => text && (copiedLines[line] ??= Buffer.from(text).toString());
+  const copyLine = (text: string, line: number): string => {
+    if (text === '') return text;
+    copiedLines[line] ??= Buffer.from(text).toString();
+    return copiedLines[line];
+  };
   return findings
     .filter(({ isNew }) => isNew)
     .map((finding) => ({

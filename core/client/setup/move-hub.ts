@@ -101,7 +101,13 @@ async function fetchHello(hubId: string, { address, trust, tokens }: Place, time
   let rejection: HubError | undefined;
   for (const token of tokens) {
     const session = await openSession({ address, token, trust, hubId, timeoutMs, signal }).catch(
-      onHubError((error) => void (rejection ??= error), 'unauthenticated', 'sign_in_expired'),
+      onHubError(
+        (error) => {
+          rejection ??= error;
+        },
+        'unauthenticated',
+        'sign_in_expired',
+      ),
     );
     session?.terminate();
     if (session !== undefined) return session.hello;
@@ -169,8 +175,9 @@ async function moveProject(
     if (connection !== undefined) await writeConnection(folder.project, env, connection);
     let sentCount = 0;
     // The `duplicate` field is also set for a new entry that had to be sent twice, so compare the positions instead.
-    const onShared = ({ sharedResults }: BatchOutcome): void =>
-      void (sentCount += sharedResults.filter(({ sequence }) => sequence > (hello?.head.sequence ?? 0)).length);
+    const onShared = ({ sharedResults }: BatchOutcome): void => {
+      sentCount += sharedResults.filter(({ sequence }) => sequence > (hello?.head.sequence ?? 0)).length;
+    };
     const { snapshot } = await catchUp(dir, { env, signal, onShared, log: () => undefined });
     return { dir, sentCount, error: snapshot.outbox > 0 ? snapshot.outboxError : undefined };
   } catch (error) {
@@ -257,7 +264,9 @@ async function identifyFirst({ addresses, trust, hub_id: joinedId }: MoveTarget,
   let failure: unknown;
   for (const address of hubs.length === 0 || isFirstUse ? [] : candidates) {
     const server = await identifyServer(address, trust, hubs, signal).catch(
-      onHubError((error) => void (failure ??= error)),
+      onHubError((error) => {
+        failure ??= error;
+      }),
     );
     if (server !== undefined) return server;
   }
@@ -315,7 +324,9 @@ export async function followHub(request: MoveTarget, options: MoveOptions): Prom
   for (const hubId of new Set(hubs.map((hub) => hub.hubId))) {
     const records = hubs.filter((hub) => hub.hubId === hubId);
     const result = await moveRecords(records, server, move, options.signal).catch(
-      onHubError((error) => void (failure ??= error)),
+      onHubError((error) => {
+        failure ??= error;
+      }),
     );
     if (result !== undefined) return result;
   }

@@ -33,7 +33,8 @@ export class EvidenceCache {
   }
 
   async get(id: string, inputValues: readonly unknown[], gather: () => Promise<Evidence>): Promise<Evidence> {
-    const { results } = await (this.record ??= this.read());
+    this.record ??= this.read();
+    const { results } = await this.record;
     const inputs = sha256Hex(JSON.stringify([EVIDENCE_VERSION, inputValues]));
     const cachedResult = results[id];
     if (cachedResult?.inputs === inputs) return cachedResult.evidence;

@@ -240,7 +240,8 @@ export class VersionHistory {
       text.sha256 === chain.at(-1)?.sha256 ||
       (isMissingHere(text) && (isOlderVersion || includesNewestChange(text.content, comparison)));
     const { project } = this.folder;
-    const stashes = await (this.stashCommits ??= listStashCommits(project.root));
+    this.stashCommits ??= listStashCommits(project.root);
+    const stashes = await this.stashCommits;
     const stashed = stashes.length === 0 ? [] : await this.listCommits(localText, chain, [...stashes, '^HEAD']);
     if (stashed.some(isMissingHere)) return 'older';
     // After an amend or a rebase, this branch's remote copy still has the original commit.

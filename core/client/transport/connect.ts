@@ -123,7 +123,9 @@ export function dialWithTimeout(
   signal: AbortSignal | undefined,
 ): Promise<net.Socket> {
   let step: ConnectStep = 'dns';
-  const onStep = (nextStep: ConnectStep): void => void (step = nextStep);
+  const onStep = (nextStep: ConnectStep): void => {
+    step = nextStep;
+  };
   const createTimeoutError = (): HubError => createConnectTimeoutError(address.text, step, timeoutMs);
   return withTimeout(timeoutMs, createTimeoutError, signal, (dialSignal) =>
     dialHub({ address, trust, signal: dialSignal, onStep }),

@@ -80,7 +80,9 @@ export async function openSession(options: SessionOptions): Promise<HubSession> 
   const { token, trust = CERTIFICATE_AUTHORITY } = splitTrust(options.token);
   const { timeoutMs = REQUEST_TIMEOUT_MS, openTimeoutMs = timeoutMs, hubId } = options;
   let step: ConnectStep = 'dns';
-  const onStep = (currentStep: ConnectStep): void => void (step = currentStep);
+  const onStep = (currentStep: ConnectStep): void => {
+    step = currentStep;
+  };
   const createTimeoutError = (): HubError => createConnectTimeoutError(address.text, step, openTimeoutMs);
   try {
     return await withTimeout(openTimeoutMs, createTimeoutError, options.signal, async (signal) => {

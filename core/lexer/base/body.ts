@@ -58,7 +58,8 @@ const FENCE_LINE = outsideCode(/^[ \t]*(?<marks>:{3,9}|\/{3,9})(?<rest>.*)/);
 
 /** Reads a block that is fenced with colons or slashes. One inside it may have a fence of the same length. */
 export const readFencedBody = (match: RegExpExecArray, fence: string, lexer: DialectLexer): Body =>
-  readBody(match, lexer, FENCE_LINE, ({ groups: { marks = '', rest = '' } = {} }) => {
+  readBody(match, lexer, FENCE_LINE, ({ groups }) => {
+    const { marks = '', rest = '' } = groups ?? {};
     if (rest.trim() === '') return marks.startsWith(fence) ? -1 : 0;
     return marks === fence && !rest.trimEnd().endsWith(fence) ? 1 : 0;
   });

@@ -18,7 +18,8 @@ const toHtml = (raw: string, block: boolean): Tokens.HTML => ({ type: 'html', ra
 const component: Rule = {
   pattern: new RegExp(`^ {0,3}${START}`),
   read(match, lexer) {
-    const { 0: start, groups: { name = '', list = '', slash = '' } = {}, input } = match;
+    const { 0: start, input } = match;
+    const { name = '', list = '', slash = '' } = match.groups ?? {};
     const getStep = ({ groups }: RegExpExecArray): number => {
       if (groups?.['name'] !== name) return 0;
       return groups['end'] === '' ? 1 : -1;
@@ -35,7 +36,8 @@ const component: Rule = {
 /** `<Badge text="New" />` */
 const labeled: Rule = {
   pattern: new RegExp(`^${START}`),
-  read({ 0: raw, groups: { name = '', list = '', slash = '' } = {} }, lexer) {
+  read({ 0: raw, groups }, lexer) {
+    const { name = '', list = '', slash = '' } = groups ?? {};
     const options = slash === '' || !isKnownName(name) ? undefined : parseArguments(list);
     if (options === undefined || findValue(options, /^(?:text|label|title)$/) === undefined) return undefined;
     return toSpan(raw, lexer.inlineTokens(formatArguments(options)));

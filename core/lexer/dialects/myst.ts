@@ -18,12 +18,12 @@ const FIELD_OPTIONS = /((?::[\w-]{1,30}:(?: .*)?(?:\n|$))+)/;
 const OPTIONS = new RegExp(`^\n(?:${YAML_OPTIONS.source}|${FIELD_OPTIONS.source})`);
 
 function splitOptions(text: string): readonly [options: Argument[], markdown: string] {
-  const [{ length } = '', yaml, lines = yaml ?? ''] = OPTIONS.exec(text) ?? [];
+  const [source = '', yaml, lines = yaml ?? ''] = OPTIONS.exec(text) ?? [];
   const options = Array.from(lines.matchAll(/^:?([\w-]+):(.*)/gm), ([, key = '', value = '']): Argument => [
     key === 'name' || key === 'label' ? 'id' : key,
     value.trim(),
   ]);
-  return [options, text.slice(length)];
+  return [options, text.slice(source.length)];
 }
 
 function readDirective(name: string, title: string, { raw, text }: Body, lexer: DialectLexer): Token {

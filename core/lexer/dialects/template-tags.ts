@@ -15,7 +15,8 @@ const rawTag: Rule = { pattern: /^\{%-? ?(?:end)?raw ?-?%\}/, read: ([raw]) => t
 const block: Rule = {
   pattern: new RegExp(`^ {0,3}${TAG}`),
   read(match, lexer) {
-    const { 0: start, groups: { hugo, end, name = '', list = '' } = {}, input } = match;
+    const { 0: start, input } = match;
+    const { hugo, end, name = '', list = '' } = match.groups ?? {};
     const options = parseArguments(list);
     const src = hugo !== undefined && name === 'figure' && options ? findValue(options, /^src$/) : undefined;
     if (options && src !== undefined)

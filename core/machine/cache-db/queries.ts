@@ -1,5 +1,6 @@
 /** Queries the local cache by number, ID, recency or search terms. */
 
+import { countFitting } from '../../base/count-fitting';
 import { lazy } from '../../base/lazy';
 import { type EntryType, type StoredEntry, getTitle } from '../../entry/entry';
 import type { EntryKind } from '../../entry/entry-kind';
@@ -338,10 +339,11 @@ function buildMatchExpressions(terms: readonly TermLookup[]): readonly string[] 
    * Takes terms in order of rarity until their combined entry count would exceed `limit`. Always takes at least one.
    */
   const selectRarestTerms = (limit: number, startIndex = 0): string[] => {
-    let totalCount = 0;
-    const rarestTerms = indexedTerms
-      .slice(startIndex)
-      .filter(({ count }, index) => ((totalCount += count) <= limit && count < MAX_SELECTIVE_COUNT) || index === 0);
+    const terms = indexedTerms.slice(startIndex);
+    const fittingCount = countFitting(terms, ({ count }) => count, limit);
+    const rarestTerms = terms.filter(
+      ({ count }, index) => index === 0 || (index < fittingCount && count < MAX_SELECTIVE_COUNT),
+    );
     return rarestTerms.map(({ match }) => match);
   };
   const selectiveTerms = selectRarestTerms(MAX_SELECTIVE_COUNT);

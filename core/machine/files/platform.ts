@@ -143,7 +143,8 @@ export function machineId(): string {
   if (cachedMachineId !== undefined) return cachedMachineId;
   const bootId = readLinuxValue(() => fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim());
   const pidNamespace = readLinuxValue(() => fs.readlinkSync('/proc/self/ns/pid'));
-  return (cachedMachineId = `${os.hostname()}/${bootId}/${pidNamespace}`);
+  cachedMachineId = `${os.hostname()}/${bootId}/${pidNamespace}`;
+  return cachedMachineId;
 }
 
 /**

@@ -88,9 +88,11 @@ export interface ParsedBytes<T> {
 export function createParseCache<T>(): (key: string, bytes: Buffer, parse: (previous?: ParsedBytes<T>) => T) => T {
   const cache = new Map<string, ParsedBytes<T>>();
   return (key, bytes, parse) => {
-    let cachedFile = cache.get(key);
-    if (cachedFile?.bytes.equals(bytes) !== true) cache.set(key, (cachedFile = { bytes, value: parse(cachedFile) }));
-    return cachedFile.value;
+    const cachedFile = cache.get(key);
+    if (cachedFile?.bytes.equals(bytes) === true) return cachedFile.value;
+    const value = parse(cachedFile);
+    cache.set(key, { bytes, value });
+    return value;
   };
 }
 

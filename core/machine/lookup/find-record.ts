@@ -32,7 +32,7 @@ function createAmbiguityError(text: string, candidates: readonly EntryView[], pr
 export async function findRecord(source: EntrySource, text: string): Promise<EntryView | undefined> {
   const { project = '', toProjectPath = (file: string) => file } = source.checkout ?? {};
   const references = parseRecordReferences(text);
-  const [{ path: typedPath } = {}] = references;
+  const typedPath = references[0]?.path;
   const here = `${toProjectPath('.')}/`;
   const isOwn = ({ origin = project, isRecord }: EntryView): boolean => origin === project || isRecord === true;
   const readings: RecordReference[] =

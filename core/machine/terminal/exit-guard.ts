@@ -5,7 +5,9 @@ const MAX_DELAY_MS = 8_000;
 const SIGNALS: readonly NodeJS.Signals[] = process.platform === 'win32' ? ['SIGINT'] : ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
 /** Shared through the global object, because one process can load this module in several bundles. */
-const pendingTasks = ((globalThis as { ctxExitGuards?: Set<Promise<void>> }).ctxExitGuards ??= new Set());
+const sharedState = globalThis as { ctxExitGuards?: Set<Promise<void>> };
+sharedState.ctxExitGuards ??= new Set();
+const pendingTasks = sharedState.ctxExitGuards;
 
 /** Resolves once no guarded work is left. */
 export async function waitUntilSafeToExit(): Promise<void> {

@@ -80,7 +80,8 @@ export function createProcessIo(): ProgramIo {
       return process.stderr.isTTY;
     },
     get signal() {
-      return (signal ??= createInterruptSignal());
+      signal ??= createInterruptSignal();
+      return signal;
     },
   };
 }

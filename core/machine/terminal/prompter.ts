@@ -33,7 +33,8 @@ export class Prompter {
    */
   async ask(question: string): Promise<string | undefined> {
     if (this.hasEnded) return this.answers.shift();
-    const input = (this.input ??= await this.open());
+    this.input ??= await this.open();
+    const { input } = this;
     const timer = setTimeout(() => this.giveUpIfUnattended(), this.firstKeyTimeoutMs);
     input.setPrompt(question);
     input.prompt(true);

@@ -109,7 +109,10 @@ class Preprocessor {
     else if (this.conditions.at(-1) === false) this.hiddenLines.push(line);
     else if (block === undefined) this.readText(line);
     else {
-      if (line === block.delimiter) [this.block, this.style] = [undefined, ''];
+      if (line === block.delimiter) {
+        this.block = undefined;
+        this.style = '';
+      }
       if (block.isComment && line !== '') this.hiddenLines.push(line);
       else if (!block.isComment || block.delimiter === '')
         this.lines.push(/subs=.*attributes/.test(this.style) ? this.expand(line) : line);

@@ -49,13 +49,19 @@ function readGridTable(lines: readonly string[], start: number): RstTable {
           .replaceAll(/^\||\|$/g, '')
           .split('|')
           .map((text, column) => ({ column, text: cut(text, 0) }));
-    if (GRID_BORDER.test(line)) [openCells, row] = [[], undefined];
-    else
+    if (GRID_BORDER.test(line)) {
+      openCells = [];
+      row = undefined;
+    } else
       for (const { column, text } of pieces) {
-        if (/^[-=]{2,}$/.test(text)) [openCells[column], row] = [undefined, undefined];
-        else if (openCells[column] === undefined) {
+        if (/^[-=]{2,}$/.test(text)) {
+          openCells[column] = undefined;
+          row = undefined;
+        } else if (openCells[column] === undefined) {
           row ??= rows[rows.push(edges.slice(1).map(() => [])) - 1] ?? [];
-          openCells[column] = row[column] = [text];
+          const cell = [text];
+          row[column] = cell;
+          openCells[column] = cell;
         } else openCells[column].push(text);
       }
   }

@@ -1,5 +1,6 @@
 /** Names a new record like the others in its folder. No I/O. */
 
+import { countFitting } from '../../base/count-fitting';
 import { getNameNumber } from '../number';
 import { findMostCommon } from './status-style';
 
@@ -175,8 +176,9 @@ function toSlug(title: string, slugs: readonly string[]): string {
   const words = (keepsCase ? plainTitle : plainTitle.toLowerCase()).match(/[\p{L}\p{N}][\p{L}\p{N}\p{M}]{0,59}/gu) ?? [
     'decision',
   ];
-  let length = -1;
-  return words.filter((word, index) => (length += word.length + 1) <= MAX_SLUG_LENGTH || index === 0).join(joiner);
+  // The last word has no joiner.
+  const wordCount = countFitting(words, (word) => word.length + 1, MAX_SLUG_LENGTH + 1);
+  return words.slice(0, Math.max(1, wordCount)).join(joiner);
 }
 
 /**

@@ -26,7 +26,8 @@ function toForm(value: string, identity: Identity): string {
   for (const [index, part] of listParts(identity).entries()) {
     const start = part ? form.indexOf(part) : -1;
     if (!part || start === -1) continue;
-    const [before, after] = [form.slice(0, start), form.slice(start + part.length)];
+    const before = form.slice(0, start);
+    const after = form.slice(start + part.length);
     if (!/\d$/.test(before) && !/^[\da-z]/i.test(after))
       form = before + String.fromCodePoint(FIRST_SLOT + index) + after;
   }

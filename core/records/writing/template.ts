@@ -43,8 +43,12 @@ const OPENING = '';
 const LEGAL_SECTION = /^(?:notice|licen[cs]e|copyright(?: waiver)?)$/i;
 
 function listTopSections({ sections }: Outline): readonly Section[] {
-  let level = Infinity;
-  return sections.filter(({ heading }) => heading.level <= (level = Math.min(level, heading.level)));
+  const topSections: Section[] = [];
+  for (const section of sections) {
+    const topLevel = topSections.at(-1)?.heading.level ?? Infinity;
+    if (section.heading.level <= topLevel) topSections.push(section);
+  }
+  return topSections;
 }
 
 /** Lists a section, and those that it is part of. */

@@ -22,7 +22,11 @@ export interface ConfigListEdit {
 function createItem(document: Document, item: ConfigItem) {
   const fields = Object.entries(item).filter(([, value]) => value !== undefined && value.length > 0);
   const node = document.createNode(Object.fromEntries(fields));
-  visit(node, { Seq: (_key, list) => void (list.flow = true) });
+  visit(node, {
+    Seq: (_key, list) => {
+      list.flow = true;
+    },
+  });
   return node;
 }
 

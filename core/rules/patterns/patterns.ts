@@ -39,7 +39,8 @@ function estimateSize(tokens: readonly string[]): number {
   for (const token of tokens) {
     if (token === '(') {
       outerSizes.push(size);
-      size = lastAtomSize = 0;
+      size = 0;
+      lastAtomSize = 0;
     } else if (token === ')') {
       lastAtomSize = size;
       size += outerSizes.pop() ?? 0;

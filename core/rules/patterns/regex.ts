@@ -53,7 +53,8 @@ export function compileRegex(source: string, flags: number): Regex {
     const isMatch = regex.test(text);
     const addedBytes = measureCacheBytes(engine.lazyDFA) - initialBytes;
     if (addedBytes !== 0) {
-      cachedAutomata.add((automatonRef ??= new WeakRef(engine.lazyDFA)));
+      automatonRef ??= new WeakRef(engine.lazyDFA);
+      cachedAutomata.add(automatonRef);
       cachedBytes += addedBytes;
       if (cachedBytes > MAX_REGEX_CACHE_BYTES) clearCaches();
     }

@@ -177,7 +177,8 @@ export class RuleFeatures {
     }));
   }
 
-  async execute({ command, arguments: [args] = [] }: ExecuteCommandParams): Promise<void> {
+  async execute({ command, arguments: allArguments }: ExecuteCommandParams): Promise<void> {
+    const args: unknown = allArguments?.[0];
     const editor = this.server.getEditor();
     try {
       if (command === RULE_COMMANDS.ignore) await this.ignore(args as IgnoreArguments);

@@ -61,7 +61,9 @@ const PING_INTERVAL_MS = 1_000;
 /** Calls `onTimeout` when the peer goes quiet. The dialing side sends pings to keep an idle connection alive. */
 export function watchPeerHeartbeat(ws: WebSocket, side: 'dial' | 'accept', onTimeout: () => void): void {
   let lastReceivedAt = performance.now();
-  const recordActivity = (): void => void (lastReceivedAt = performance.now());
+  const recordActivity = (): void => {
+    lastReceivedAt = performance.now();
+  };
   const heartbeatTimer = setInterval(() => {
     if (performance.now() - lastReceivedAt > PEER_SILENCE_MS) onTimeout();
     else if (side === 'dial') ws.ping();

@@ -44,7 +44,8 @@ export class MemoryLog {
     this.entries = [...entries];
     this.stableIndex = this.lastIndex;
     this.commitIndex = Math.max(commitIndex, base.index);
-    this.applyingIndex = this.appliedIndex = base.index;
+    this.applyingIndex = base.index;
+    this.appliedIndex = base.index;
     invariant(
       entries.every((entry, offset) => entry.index === base.index + 1 + offset),
       () => `log entries do not follow index ${base.index} without a gap`,
@@ -163,7 +164,8 @@ export class MemoryLog {
     this.replacedEntries = [...this.replacedEntries, ...this.getUncommittedEntries()];
     this.base = { term, index };
     this.entries = [];
-    this.stableIndex = this.commitIndex = index;
+    this.stableIndex = index;
+    this.commitIndex = index;
     this.pendingSnapshot = snapshot;
   }
 

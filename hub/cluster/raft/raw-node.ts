@@ -217,7 +217,8 @@ export class RawNode {
     const hasTermOrVoteChanged =
       previousHardState.term !== this.state.term || previousHardState.vote !== this.state.vote;
     const mustSync = hasTermOrVoteChanged || unstablePart.entries.length > 0 || unstablePart.snapshot !== undefined;
-    const persist = { ...unstablePart, number: (this.writeCount += 1), hardState, mustSync };
+    this.writeCount += 1;
+    const persist = { ...unstablePart, number: this.writeCount, hardState, mustSync };
     this.activeWrite = { persist, selfMessages: this.state.outbox.toSelf.splice(0) };
     return persist;
   }

@@ -266,7 +266,10 @@ export class PgConnectionPool {
       const connection = await previousAttempt?.catch(() => undefined);
       if (connection?.isLost === false) return connection;
       // If several callers are waiting for this connection, only one of them reopens it.
-      if (this.connections[slot] === previousAttempt) return (this.connections[slot] = this.connect(slot));
+      if (this.connections[slot] === previousAttempt) {
+        this.connections[slot] = this.connect(slot);
+        return this.connections[slot];
+      }
     }
   }
 

@@ -279,7 +279,9 @@ export class PostgresLog implements SharedLog {
     await this.readPool.read((connection) => connection.run(probeQuery));
   };
 
-  readonly onWake = (listener: () => void): void => void (this.wakeListener = listener);
+  readonly onWake = (listener: () => void): void => {
+    this.wakeListener = listener;
+  };
 
   readonly close = async (): Promise<void> => {
     clearInterval(this.pollTimer);

@@ -181,14 +181,15 @@ class SharedEngine {
    * start all share that read.
    */
   catchUp(): Promise<void> {
-    return (this.pendingCatchUp ??= new Promise((resolve) => {
+    this.pendingCatchUp ??= new Promise((resolve) => {
       this.loop.schedule(async () => {
         this.pendingCatchUp = undefined;
         const catchUpPromise = this.applyRemoteChanges(this.options.log.statements);
         resolve(catchUpPromise);
         await catchUpPromise.catch((error: unknown) => this.handleLogError(error));
       });
-    }));
+    });
+    return this.pendingCatchUp;
   }
 
   /**

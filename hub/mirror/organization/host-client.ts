@@ -182,7 +182,9 @@ export async function locateOrganization(url: string, token: string, signal: Abo
   let denial: HubError | undefined;
   for (const location of listLocations(url)) {
     // A server responds to another kind's route with a page, or a demand to sign in.
-    const skip = (error: HubError): undefined => void (denial ??= error.code === 'forbidden' ? error : undefined);
+    const skip = (error: HubError): undefined => {
+      if (error.code === 'forbidden') denial ??= error;
+    };
     const client = new HostClient(location, token, signal);
     const name = await client
       .findName()

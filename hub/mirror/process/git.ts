@@ -111,7 +111,11 @@ export async function runGit(
   // The data directory may be inside another repository, whose settings must not apply.
   const env = { ...baseEnv, ...GIT_VARIABLES, GIT_CEILING_DIRECTORIES: path.dirname(cwd) };
   let gitPid = 0;
-  const onStart = (pid: number): void => void gitProcesses.emit('change', [...runningPids.add((gitPid = pid))]);
+  const onStart = (pid: number): void => {
+    gitPid = pid;
+    runningPids.add(pid);
+    gitProcesses.emit('change', [...runningPids]);
+  };
   const { stopReason, exitCode, description, stdout, stderr } = await runGitWithLimits(
     { program, cwd, args: [...SETTINGS, ...args], env, input, isDetached: true, onStart },
     { timeoutMs: TIMEOUT_MS, maxOutputBytes: MAX_OUTPUT_BYTES, signal },

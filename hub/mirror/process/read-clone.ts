@@ -21,7 +21,7 @@ import { sha256 } from '../../../core/machine/files/sha256';
 import { transliterate, normalizeProjectName } from '../../../core/machine/lookup/typed-names';
 import { findLinkFolder } from '../../../core/markdown/linked-paths';
 import { isDerivedId } from '../../../core/markdown/model';
-import { LF } from '../../../core/protocol/log-line';
+import { findLogLines } from '../../../core/protocol/log-line';
 import { listCandidates } from '../../../core/records/candidates';
 import { listRecordContents } from '../../../core/records/content';
 import { isImportable } from '../../../core/records/formats/source-locations';
@@ -71,7 +71,7 @@ function parseLog({ lines, withheldIds }: ProjectLog): ProjectChains {
   const bytes = Buffer.from(lines.buffer, lines.byteOffset, lines.length);
   const withheld = new Set(withheldIds);
   const versions: LoggedVersion[] = [];
-  for (let start = 0, end = bytes.indexOf(LF); end !== -1; start = end + 1, end = bytes.indexOf(LF, start)) {
+  for (const [start, end] of findLogLines(bytes)) {
     const version = JSON.parse(bytes.toString('utf8', start, end)) as StoredEntry;
     const isWithheld = withheld.has(version.id);
     const hiddenContent = isWithheld ? version.content.trim() : undefined;

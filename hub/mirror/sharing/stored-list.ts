@@ -142,7 +142,8 @@ export class StoredList<Item> {
   }
 
   private async setItems(items: readonly Item[]): Promise<void> {
-    const [before, after] = [new Set(this.items), new Set(items)];
+    const before = new Set(this.items);
+    const after = new Set(items);
     const changed = [...this.items.filter((item) => !after.has(item)), ...items.filter((item) => !before.has(item))];
     this.items = items;
     if (changed.length > 0) await this.onChange?.(changed);

@@ -146,7 +146,8 @@ class LogScanner {
   private ensureOpenRegion(offset: number, reason: string): OpenRegion {
     const { lineNumber } = this;
     const { expectedSequence } = this.checker;
-    return (this.openRegion ??= { offset, lineNumber, reason, expectedSequence, lastLaterSequence: 0 });
+    this.openRegion ??= { offset, lineNumber, reason, expectedSequence, lastLaterSequence: 0 };
+    return this.openRegion;
   }
 
   /**
