@@ -11,7 +11,7 @@ import { utf8Length } from '../../core/entry/entry';
 import { compareNewestFirst } from '../../core/entry/entry-time';
 import { getShareNote } from '../../core/entry/share-notes';
 import { formatBranch, formatDraftName, NO_DRAFTS_NOTICE, WITHDRAWAL_NOTE } from '../../core/entry/stage-notes';
-import { isRetiredWithoutSuccessor, getDeclaredStage } from '../../core/entry/status';
+import { isRetiredButNotSuperseded, getDeclaredStage } from '../../core/entry/status';
 import { escapeLine, wrapInFence, renderFencedEntry, toSingleLine } from '../../core/entry/untrusted-text';
 import { findSecret } from '../../core/protocol/secret-scanner';
 import { removeQuestions } from '../../core/text/edit';
@@ -222,7 +222,7 @@ export async function updateAndDescribe(checkout: Checkout, update: EntryUpdate)
   if (!isChanged) return `${place} is already up to date.${sharingNote}`;
   const { formatLineDiff } = await import('../common/line-diff');
   const diff = formatLineDiff(`${contents.before}\n`, `${contents.after}\n`).trimEnd();
-  const replacedEntries = isRetiredWithoutSuccessor({ type, content: contents.after })
+  const replacedEntries = isRetiredButNotSuperseded({ type, content: contents.after })
     ? await checkout.listSuperseded([id])
     : [];
   const restoreNotes = replacedEntries.map(

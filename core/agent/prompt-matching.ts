@@ -32,16 +32,16 @@ const GENERIC_TERMS: ReadonlySet<string> = new Set(
 );
 
 /** The search terms of a whole prompt, or of one of its sentences. */
-interface Passage extends Query {
+interface PromptPart extends Query {
   readonly isQuestion: boolean;
 }
 
-export interface PromptQuery extends Passage {
+export interface PromptQuery extends PromptPart {
   /** Empty if the prompt has only one sentence. */
-  readonly sentences: readonly Passage[];
+  readonly sentences: readonly PromptPart[];
 }
 
-function toPassage(text: string): Passage {
+function toPromptPart(text: string): PromptPart {
   const terms = extractQueryTerms(text).filter((term) => !GENERIC_TERMS.has(term));
   return { terms: terms.slice(0, MAX_TERMS), phrases: [], isQuestion: /[?？]$/.test(text) };
 }
@@ -49,8 +49,8 @@ function toPassage(text: string): Passage {
 /** Extracts search terms from a prompt. */
 export function extractQuery(prompt: string): PromptQuery {
   const text = prompt.slice(0, MAX_PROMPT_LENGTH).trim();
-  const sentences = text.split(/(?<=[.!?])\s|(?<=[。！？])|\n/).map((sentence) => toPassage(sentence.trim()));
-  const whole = toPassage(text);
+  const sentences = text.split(/(?<=[.!?])\s|(?<=[。！？])|\n/).map((sentence) => toPromptPart(sentence.trim()));
+  const whole = toPromptPart(text);
   if (sentences.length === 1) return { ...whole, sentences: [] };
   return { ...whole, isQuestion: false, sentences: sentences.filter(({ terms }) => terms.length > 1) };
 }

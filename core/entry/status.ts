@@ -25,7 +25,8 @@ export function getDeclaredStage({ content, superseded_by, type, declaredStage }
   return type === 'task' && findFinishedState(content) !== undefined ? 'obsolete' : parseEntryText(content).getStage();
 }
 
-export const isRetiredWithoutSuccessor = (entry: { readonly type: EntryType; readonly content: string }): boolean =>
+/** "Superseded by the new API" counts as superseded, although it refers to no entry. */
+export const isRetiredButNotSuperseded = (entry: { readonly type: EntryType; readonly content: string }): boolean =>
   getDeclaredStage(entry) === 'obsolete' && !isSuperseded(entry.content);
 
 export const isSuperseded = (content: string): boolean =>

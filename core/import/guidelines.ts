@@ -28,7 +28,7 @@ function areSeparateRules(lines: readonly string[]): boolean {
 }
 
 /** A paragraph together with any code, table or steps below it. */
-interface Passage {
+interface ParagraphGroup {
   /** Empty if the text doesn't start with a paragraph. */
   readonly paragraph: string;
   readonly fullText: string;
@@ -38,7 +38,7 @@ interface Passage {
  * Converts short paragraphs or lines to a list of rules. Returns `undefined` for explanatory prose, which shouldn't be
  * split.
  */
-function convertToRuleList(passages: readonly Passage[]): string | undefined {
+function convertToRuleList(passages: readonly ParagraphGroup[]): string | undefined {
   const [firstPassage] = passages;
   if (firstPassage === undefined || passages.some(({ paragraph, fullText }) => paragraph !== fullText))
     return undefined;

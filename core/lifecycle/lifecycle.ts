@@ -81,7 +81,7 @@ const isAccepted = hasStage('current');
 const isProposed = hasStage('proposed');
 const isRetired = hasStage('obsolete');
 /** Whether a version retires its entry without a reference to follow. Its status may name a successor in words. */
-const isPlainRetirement = (version: Version | undefined): boolean =>
+const isRetiredWithoutReference = (version: Version | undefined): boolean =>
   version !== undefined && isRetired(version) && findSuccessorReference(version.content) === undefined;
 const listFinal = (versions: Versions): Version[] => versions.filter((version) => !isDraft(version));
 
@@ -214,7 +214,7 @@ export class Lifecycles {
     const counted = this.findCounted(versions);
     const end = this.findEnd(versions);
     // In a cycle, the entry that wins may still say that it was superseded. No other retirement is undone.
-    const hasWon = end === versions && this.findStep(versions) !== undefined && !isPlainRetirement(counted);
+    const hasWon = end === versions && this.findStep(versions) !== undefined && !isRetiredWithoutReference(counted);
     const draftEnds = findDraftEnds(versions, this.nowMs);
     const newest =
       versions.findLast((version) => !draftEnds.has(version)) ??
@@ -332,7 +332,7 @@ export class Lifecycles {
   );
 
   private isRetiredAndUnreplaced(versions: Versions): boolean {
-    if (!isPlainRetirement(this.findCounted(versions))) return false;
+    if (!isRetiredWithoutReference(this.findCounted(versions))) return false;
     return !this.listClaims(versions).some(({ target }) => target[0].origin === versions[0].origin);
   }
 

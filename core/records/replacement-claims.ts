@@ -86,7 +86,7 @@ function isClaimField(field: string): boolean {
   return new RegExp(`^(?: ${IN_PART})?(?: (?:${PREPOSITION}))?(?:: | ${LEAD_IN})$`).test(`${rest}: `);
 }
 
-interface Passage {
+interface ClaimSource {
   readonly place: ReplacementClaim['place'];
   readonly field: string | undefined;
   /** The field's name, if it is a part of the claim. */
@@ -95,7 +95,7 @@ interface Passage {
 }
 
 function readClaims(
-  { place, field, label, text }: Passage,
+  { place, field, label, text }: ClaimSource,
   match: RegExpExecArray,
   links: LinkResolver,
 ): readonly ReplacementClaim[] {
@@ -153,7 +153,7 @@ function readClaims(
 }
 
 /** Finds an item such as "The login parts of ADR 94" in a list of replaced records. */
-function findReplacedParts({ place, field, text }: Passage, links: LinkResolver): readonly ReplacementClaim[] {
+function findReplacedParts({ place, field, text }: ClaimSource, links: LinkResolver): readonly ReplacementClaim[] {
   return [...(place === 'prose' ? [] : text.matchAll(/\b(?:parts?|sections?|portions?) of /gi))].map(
     ({ 0: words, index }) => {
       const rest = text.slice(index + words.length, index + MAX_LOOKAHEAD);
@@ -170,7 +170,7 @@ function findReplacedParts({ place, field, text }: Passage, links: LinkResolver)
   );
 }
 
-function toPassage(field: string, value: string): Passage {
+function toClaimSource(field: string, value: string): ClaimSource {
   if (!isClaimField(field)) {
     const place = field === 'status' ? field : LINKS_FIELD.test(field) ? 'metadata' : 'prose';
     return { place, field, label: '', text: value };
@@ -184,7 +184,7 @@ export function findClaims(
   { title, fields, body = '' }: Pick<ParsedEntry, 'title' | 'fields' | 'body'>,
   links: LinkResolver,
 ): readonly ReplacementClaim[] {
-  const passages = Object.entries(fields).map(([field, value]) => toPassage(field, value));
+  const passages = Object.entries(fields).map(([field, value]) => toClaimSource(field, value));
   // Without sections, the text above the fields is the whole record.
   const [introduction = ''] = body.split(/^#+ /m, 1);
   passages.push(

@@ -32,16 +32,16 @@ const countWords = (text: string): number => text.split(' ').length + (text.matc
 const endSentence = (text: string): string =>
   /[.!?。…]["”)]?$/.test(text) ? text : `${text.replace(/ ?[,;:：]$/, '')}.`;
 
-interface Passage {
+interface SectionBlock {
   readonly kind: 'paragraph' | 'item' | 'heading' | 'other';
   readonly text: string;
 }
 
 /** Lists a section's paragraphs and top-level items, without the subsections about other options. */
-function listPassages(section: string): readonly Passage[] {
+function listSectionBlocks(section: string): readonly SectionBlock[] {
   const source = section.slice(0, MAX_SCANNED_LENGTH).replaceAll(/^ {0,3}> ?/gm, '');
   let skippedLevel = Infinity;
-  return scanBlocks(source).flatMap((block): Passage | readonly [] => {
+  return scanBlocks(source).flatMap((block): SectionBlock | readonly [] => {
     if (block.kind === 'heading' && block.level <= skippedLevel) {
       const heading = toPlainText(source.slice(block.textStart, block.textEnd));
       skippedLevel = OTHER_TOPIC.test(heading) && !CHOSEN.test(heading) ? block.level : Infinity;
@@ -88,17 +88,18 @@ function completeLeadIn(leadIn: string, items: readonly string[]): string {
 }
 
 function listSentences(section: string): readonly string[] {
-  const passages = listPassages(section);
+  const sectionBlocks = listSectionBlocks(section);
   const sentences: string[] = [];
-  for (let index = 0; index < passages.length; index++) {
-    const { kind, text = '' } = passages[index] ?? {};
+  for (let index = 0; index < sectionBlocks.length; index++) {
+    const { kind, text = '' } = sectionBlocks[index] ?? {};
     // Without its heading, a subsection's text could pass for more of the decision.
     if (kind === 'heading' && sentences.some((sentence) => DECIDES.test(sentence))) break;
     const own = [...splitSentences(text)];
     const last = own.at(-1) ?? '';
     if (POINTS_AHEAD.test(last) || /\b(?:because|will|to|that|are|is)$/.test(last)) {
       const items: string[] = [];
-      while (kind === 'paragraph' && passages[index + 1]?.kind === 'item') items.push(passages[++index]?.text ?? '');
+      while (kind === 'paragraph' && sectionBlocks[index + 1]?.kind === 'item')
+        items.push(sectionBlocks[++index]?.text ?? '');
       const isOtherTopic = OTHER_TOPIC.test(last) && !DECIDES.test(last) && !INTENDS.test(last);
       own[own.length - 1] = isOtherTopic
         ? ''

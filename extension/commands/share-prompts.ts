@@ -118,14 +118,16 @@ class EntryPrompts {
       options.saved.value = (await typing.stop()) || options.saved.value;
       return undefined;
     }
-    for (let takeEarlyText: EarlyTyping['stop'] | undefined = typing.stop; ; takeEarlyText = undefined) {
-      const { code } = this;
-      const buttons = [...(options.buttons ?? []), ...(code === undefined ? [] : [OMIT_CODE_BUTTON]), EDITOR_BUTTON];
+    const ask = (takeEarlyText?: TakeEarlyText): Promise<PromptAnswer | undefined> => {
+      const codeButtons = this.code === undefined ? [] : [OMIT_CODE_BUTTON];
+      const buttons = [...(options.buttons ?? []), ...codeButtons, EDITOR_BUTTON];
       const prompt = `${audience}${this.describeCode()}${moreNote}`;
-      const answer = await askText({ ...options, prompt, buttons, shiftEnterButton: EDITOR_BUTTON, takeEarlyText });
-      if (answer?.button !== OMIT_CODE_BUTTON) return answer;
-      this.code = undefined;
-    }
+      return askText({ ...options, prompt, buttons, shiftEnterButton: EDITOR_BUTTON, takeEarlyText });
+    };
+    const answer = await ask(typing.stop);
+    if (answer?.button !== OMIT_CODE_BUTTON) return answer;
+    this.code = undefined;
+    return ask();
   }
 
   private describeCode(): string {

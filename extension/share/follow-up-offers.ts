@@ -2,7 +2,7 @@
 
 import type { ChangeResult, ShareOutcome } from '../../core/client/operations/change';
 import { readVersionIds } from '../../core/client/outbox/outbox-view';
-import { isRetiredWithoutSuccessor } from '../../core/entry/status';
+import { isRetiredButNotSuperseded } from '../../core/entry/status';
 import { formatFlag, toPlainTitle } from '../../core/entry/untrusted-text';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
 import { openEditorCheckout } from '../project/open-checkout';
@@ -45,7 +45,7 @@ export async function showRestoreOffer(
 export async function showFollowUpOffers(project: Project, { steps, outcomes }: ChangeResult): Promise<void> {
   const retirements = steps.filter(
     ({ version, outcome }) =>
-      version !== undefined && outcome?.kind !== 'refused' && isRetiredWithoutSuccessor(version),
+      version !== undefined && outcome?.kind !== 'refused' && isRetiredButNotSuperseded(version),
   );
   const versions = retirements.length === 0 ? undefined : await readVersionIds(project.folder);
   const retiredIds = retirements.flatMap(({ id }) => (versions?.get(id) ?? []).map((version) => version.id));

@@ -41,7 +41,7 @@ import { createMirrorKind } from './sharing/list-kinds';
 import { createReachWarner } from './sharing/reach';
 import { RestoreWatch } from './sharing/restore-watch';
 import type { SharedState } from './sharing/shared-state';
-import { Sharing } from './sharing/sharing';
+import { ListReplication } from './sharing/sharing';
 import { type RunnerNode, SilentNodes } from './sharing/silent-nodes';
 import { loadOnce, StoredList } from './sharing/stored-list';
 import { Takeover } from './takeover';
@@ -83,7 +83,7 @@ export class MirrorService {
   readonly context: PassContext;
   readonly passes: PassScheduler;
   readonly follower: Follower;
-  readonly sharing: Sharing;
+  readonly sharing: ListReplication;
   readonly nodes: SilentNodes;
   private readonly takeover: Takeover;
   private readonly closing = new AbortController();
@@ -142,7 +142,7 @@ export class MirrorService {
     const guides = new PublishedGuides(hub, guideStore, () => mirrors.all, cloneReader, state, onOutdated, onError);
     const restoreWatch = new RestoreWatch(state, () => this.pauseAll());
     const lists = [mirrors, organizations.list, guides.holds];
-    this.sharing = new Sharing(state, lists, restoreWatch, () => this.switchSharing(), onError);
+    this.sharing = new ListReplication(state, lists, restoreWatch, () => this.switchSharing(), onError);
     this.context = {
       hub,
       organizations,

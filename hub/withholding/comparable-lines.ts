@@ -40,16 +40,16 @@ const isGenerated = (line: string): boolean =>
   GENERATED_FIELDS.includes(readLabelKey(line)) || line.includes(REMOVED_STATUS) || line.includes('Superseded by (');
 
 /** A line, or a list item or paragraph of several. Those are the same however they are wrapped. */
-export interface Passage {
+export interface ComparableText {
   readonly reduced: string;
   /** Its first line, as written. */
   readonly lineText: string;
-  readonly parts: readonly Passage[];
+  readonly parts: readonly ComparableText[];
   /** They may span its lines, and still match after it is split or extended. */
-  readonly sentences?: readonly Passage[];
+  readonly sentences?: readonly ComparableText[];
 }
 
-const flatten = (passage: Passage): Passage[] => [
+const flatten = (passage: ComparableText): ComparableText[] => [
   ...passage.parts.flatMap(flatten),
   passage,
   ...(passage.sentences ?? []),
@@ -61,14 +61,14 @@ function startsItem(line: string): boolean {
   return /^(?:(?:[-*+]|\d+[.)])\s|\|)/.test(text) || readLabelKey(text) !== '';
 }
 
-function enclose(parts: readonly Passage[], text: string, lineText: string): readonly Passage[] {
+function enclose(parts: readonly ComparableText[], text: string, lineText: string): readonly ComparableText[] {
   const reduced = reduceLine(text);
   if (Buffer.byteLength(reduced) < MIN_LINE_BYTES) return parts;
   return parts.length === 1 && parts[0]?.reduced === reduced ? parts : [{ reduced, lineText, parts }];
 }
 
 /** `reduceLine` keeps the names of HTML tags, so a text that has any also counts without them. */
-function toPassages(lines: readonly string[], parts: readonly Passage[] = []): readonly Passage[] {
+function toPassages(lines: readonly string[], parts: readonly ComparableText[] = []): readonly ComparableText[] {
   const [lineText = ''] = lines;
   const text = lines.join(' ');
   const passages = enclose(parts, text, lineText);
@@ -76,9 +76,10 @@ function toPassages(lines: readonly string[], parts: readonly Passage[] = []): r
   return withoutTags === text ? passages : enclose(passages, withoutTags, lineText);
 }
 
-const listLinePassages = (lines: readonly string[]): readonly Passage[] => lines.flatMap((line) => toPassages([line]));
+const listLinePassages = (lines: readonly string[]): readonly ComparableText[] =>
+  lines.flatMap((line) => toPassages([line]));
 
-function listItemPassages(lines: readonly string[]): readonly Passage[] {
+function listItemPassages(lines: readonly string[]): readonly ComparableText[] {
   const passages = toPassages(lines, lines.length === 1 ? [] : listLinePassages(lines));
   const prose = lines.join('\n').replaceAll(CELL_END, '|').replaceAll(PLAIN_TAG, ' ');
   const sentences = listSentences(prose).map(({ text, lineIndex }) => ({
@@ -92,7 +93,7 @@ function listItemPassages(lines: readonly string[]): readonly Passage[] {
   });
 }
 
-function listBlockPassages(lines: readonly string[]): readonly Passage[] {
+function listBlockPassages(lines: readonly string[]): readonly ComparableText[] {
   if (lines.length === 0) return [];
   const items: string[][] = [];
   for (const line of lines) {
@@ -105,7 +106,7 @@ function listBlockPassages(lines: readonly string[]): readonly Passage[] {
 }
 
 /** @param content an entry's content, or a document */
-export function listPassages(content: string): readonly Passage[] {
+export function listPassages(content: string): readonly ComparableText[] {
   const record = parseRecordContent(content);
   const { frontMatter, body } = splitDocument(record?.document ?? content);
   // In code, `#` starts a comment.
@@ -128,7 +129,7 @@ export function listPassages(content: string): readonly Passage[] {
 }
 
 /** Lists the passages together with their parts and sentences. */
-export const listAllPassages = (content: string): readonly Passage[] => listPassages(content).flatMap(flatten);
+export const listAllPassages = (content: string): readonly ComparableText[] => listPassages(content).flatMap(flatten);
 
 export const listComparableLines = (content: string): string[] =>
   listAllPassages(content).map(({ reduced }) => reduced);

@@ -5,7 +5,7 @@
 
 import { findSecret, findSecrets } from '../../core/protocol/secret-scanner';
 import { parseRecordContent } from '../../core/text/record-content';
-import { listPassages, type Passage } from './comparable-lines';
+import { listPassages, type ComparableText } from './comparable-lines';
 import { createLineFinder } from './line-finder';
 import type { WithheldText } from './withheld-text';
 
@@ -54,7 +54,10 @@ function listWithheldLines({ kind, text }: Candidate, withheld: WithheldText): r
   if (withheld.isEmpty) return [];
   const findings: RawFinding[] = [];
   /** @returns whether the passage has no part that is new to the operator */
-  const visit = ({ reduced, lineText, parts, sentences = [] }: Passage, enclosing: readonly string[]): boolean => {
+  const visit = (
+    { reduced, lineText, parts, sentences = [] }: ComparableText,
+    enclosing: readonly string[],
+  ): boolean => {
     const isListed = parts.map((part) => visit(part, [...enclosing, reduced]));
     if (parts.length > 0 && !isListed.includes(false)) return true;
     const found = withheld.find(reduced, kind === 'rule');

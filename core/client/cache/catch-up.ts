@@ -4,7 +4,8 @@ import { HubError } from '../../base/errors';
 import { formatSeconds } from '../../base/program-io';
 import { asHubError } from '../../machine/files/file-errors';
 import type { SyncSnapshot } from '../../sync/sync-state';
-import { isNodeFailure, isShortPause, MAX_CONNECTION_ATTEMPTS } from '../outbox/send-outbox';
+import { isShortPause } from '../outbox/send-batches';
+import { isNodeFailure, MAX_CONNECTION_ATTEMPTS } from '../outbox/send-outbox';
 import { addMoveAdvice } from '../transport/connect';
 import { SyncConnector, type SyncOptions } from './sync-connector';
 

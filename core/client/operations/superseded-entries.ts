@@ -2,7 +2,7 @@
 
 import type { EntryType, PublishedEntry } from '../../entry/entry';
 import { isRuleEntryId } from '../../entry/rule-id';
-import { getDeclaredStage, isRetiredWithoutSuccessor } from '../../entry/status';
+import { getDeclaredStage, isRetiredButNotSuperseded } from '../../entry/status';
 import { readCurrentBranch } from '../../git/default-branch';
 import { findReplacedReferences, isSupersededBy, findUntitledReferences } from '../../lifecycle/references';
 import { REPLACES_MARKER } from '../../text/markers';
@@ -59,7 +59,7 @@ export function hasLostReplacement(entries: readonly LocalEntry[], content: stri
   const replacement = findUntitledReferences(content).find(({ id }) => isSupersededBy(content, [id]));
   if (replacement === undefined) return false;
   const { entry } = entries.find(({ id }) => id === replacement.id) ?? {};
-  return entry === undefined || isRetiredWithoutSuccessor(entry);
+  return entry === undefined || isRetiredButNotSuperseded(entry);
 }
 
 /** Returns the status that an entry had before it became obsolete. An empty status removes the field. */

@@ -10,7 +10,7 @@ import type { BatchOutcome } from '../../sync/outbox-batches';
 import { pickBackoffMs } from '../../sync/reconnect-backoff';
 import type { HubSession } from '../transport/hub-session';
 import type { Outbox } from './outbox';
-import { sendBatches } from './send-outbox';
+import { sendBatches } from './send-batches';
 
 /** The longest delay that `setTimeout` supports. */
 export const MAX_TIMER_MS = 2 ** 31 - 1;

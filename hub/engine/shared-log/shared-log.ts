@@ -124,6 +124,12 @@ export function diffClientTables(oldTable: ClientTable, newTable: ClientTable): 
     .filter(({ id, record }) => oldRows.get(id) !== record);
 }
 
+// Stored rows have no tag, so each kind is recognized by its shape.
+const isEndedSessions = (row: Row): row is readonly EndedSession[] => Array.isArray(row);
+const isPerson = (row: Row): row is PersonRecord => 'machines' in row;
+const isSharedItem = (row: Row): row is SharedItem => 'revision' in row;
+const isHashGroup = (row: Row): row is HashGroup => 'hashes' in row;
+
 export function withChanges(table: ClientTable, version: number, changes: readonly ClientChange[]): ClientTable {
   const rows = new Map(toClientRows(table));
   for (const { id, record } of changes) {
@@ -135,15 +141,14 @@ export function withChanges(table: ClientTable, version: number, changes: readon
   const groups: HashGroup[] = [];
   const items: SharedItem[] = [];
   let endedSessions: ClientTable['endedSessions'];
-  for (const record of rows.values()) {
-    if ('length' in record) endedSessions = record;
-    else if ('machines' in record) people.push(record);
-    else if ('revision' in record) items.push(record);
-    else if ('hashes' in record) groups.push(record);
-    else records.push(withCurrentName(record));
+  for (const row of rows.values()) {
+    if (isEndedSessions(row)) endedSessions = row;
+    else if (isPerson(row)) people.push(row);
+    else if (isSharedItem(row)) items.push(row);
+    else if (isHashGroup(row)) groups.push(row);
+    else records.push(withCurrentName(row));
   }
-  return withEndedSessions(
-    withErasedLines(withSharedItems({ version, records, people }, items), groups),
-    endedSessions,
-  );
+  const tableWithItems = withSharedItems({ version, records, people }, items);
+  const tableWithGroups = withErasedLines(tableWithItems, groups);
+  return withEndedSessions(tableWithGroups, endedSessions);
 }

@@ -17,7 +17,7 @@ const CHECK_MS = 2_000;
 
 type List = Pick<StoredList<unknown>, 'isCopy' | 'load' | 'adopt' | 'refresh'>;
 
-export class Sharing {
+export class ListReplication {
   private readonly steps = new SerialQueue();
   private timer: NodeJS.Timeout | undefined;
   private isClosed = false;
@@ -113,7 +113,7 @@ export class Sharing {
   }
 
   private syncInBackground(): void {
-    // One that waits already will see the same state.
+    // A sync is waiting in the queue already, and will see the same state.
     if (this.steps.size > 1) return;
     this.sync().then(
       () => (this.lastProblem = ''),

@@ -1,0 +1,139 @@
+/** Sends a project's queued entries over an open session. This is the only code that empties the outbox. */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { HubError, onHubError } from '../../base/errors';
+import type { PublishedEntry } from '../../entry/entry';
+import { NO_DRAFTS_NOTICE } from '../../entry/stage-notes';
+import { isDraft } from '../../lifecycle/lifecycle';
+import { withLock } from '../../machine/files/file-lock';
+import { type BatchOutcome, classifyFailure, classifyResults, selectNextBatch } from '../../sync/outbox-batches';
+import type { HubSession } from '../transport/hub-session';
+import { endBackfill, isBackfilling } from './backfill-marker';
+import type { Outbox } from './outbox';
+import { OutdatedVersions } from './outdated-versions';
+import { rebaseVersion } from './replace-queued';
+
+const LOCK_TIMEOUT_MS = 6_000;
+/** Applies even if the hub would allow an earlier retry. */
+const MIN_PAUSE_MS = 250;
+/** If the hub asks for a longer pause, the command fails instead of blocking the terminal. */
+const MAX_PAUSE_MS = 60_000;
+
+export const isShortPause = ({ code, retryAfterMs = 0 }: HubError): boolean =>
+  code === 'rate_limited' && retryAfterMs <= MAX_PAUSE_MS;
+
+export interface BatchOptions {
+  readonly signal: AbortSignal;
+  readonly onBatch: (outcome: BatchOutcome) => void;
+  /** If set, sending waits out a short rate limit, and calls this before each pause. Otherwise, sending stops. */
+  readonly onRateLimit?: (() => void) | undefined;
+}
+
+/**
+ * Sends batches until the outbox is empty or the hub stops accepting entries.
+ * @returns the error that prevented the remaining entries from being sent, if any
+ */
+export async function sendBatches(
+  session: HubSession,
+  outbox: Outbox,
+  { signal, onBatch, onRateLimit }: BatchOptions,
+): Promise<HubError | undefined> {
+  const lockOptions = { timeoutMs: LOCK_TIMEOUT_MS, signal, resourceName: 'sending the outbox' };
+  let outdatedVersions = new OutdatedVersions(session, outbox);
+  // If one entry makes a whole batch fail, that many entries are sent singly to find it.
+  let remainingSingleSends = 0;
+  const sendNext = () => sendNextBatch(session, outbox, outdatedVersions, remainingSingleSends > 0);
+  for (;;) {
+    signal.throwIfAborted();
+    const outcome = await withLock(outbox.folder.sendLock, lockOptions, sendNext);
+    if (outcome === undefined) return undefined;
+    onBatch(outcome);
+    const { nextStep } = outcome;
+    if (nextStep === 'continue') {
+      remainingSingleSends = Math.max(0, remainingSingleSends - 1);
+    } else if (nextStep === 'one by one') {
+      remainingSingleSends = session.hello.limits.batch_entries;
+    } else if (onRateLimit !== undefined && isShortPause(nextStep)) {
+      onRateLimit();
+      const pauseMs = Math.max(nextStep.retryAfterMs ?? 0, MIN_PAUSE_MS);
+      await delay(pauseMs, undefined, { signal });
+      // The rate limit may have interrupted the check for outdated versions halfway, so start afresh.
+      outdatedVersions = new OutdatedVersions(session, outbox);
+      remainingSingleSends = 0;
+    } else {
+      return nextStep;
+    }
+  }
+}
+
+const toStop = (error: HubError): BatchOutcome => ({ sharedResults: [], rejectedResults: [], nextStep: error });
+
+/**
+ * Sends one batch, and records the hub's response in the outbox. The caller holds the lock for sending.
+ * @returns undefined if the outbox is empty
+ */
+async function sendNextBatch(
+  session: HubSession,
+  outbox: Outbox,
+  outdatedVersions: OutdatedVersions,
+  isSingle: boolean,
+): Promise<BatchOutcome | undefined> {
+  const readError = await outdatedVersions.rebaseEdits().catch(onHubError((error) => error));
+  if (readError instanceof HubError) return toStop(readError);
+  await unmarkUnsupportedDrafts(session, outbox);
+
+  const pendingEntries = await outbox.listPending();
+  if (pendingEntries.length === 0) return undefined;
+  const batch = isSingle ? pendingEntries.slice(0, 1) : selectNextBatch(pendingEntries, session.hello.limits);
+  const wasBackfilling = isBackfilling(outbox.folder);
+
+  const rejections = await outdatedVersions.check(pendingEntries).catch(onHubError((error) => error));
+  if (rejections instanceof HubError) return toStop(rejections);
+  // A sync receives while it sends, so it may just have dropped an edit of retracted text.
+  const isStillQueued = await isQueued(outbox, batch);
+
+  let outcome: BatchOutcome = { sharedResults: [], rejectedResults: rejections, nextStep: 'continue' };
+  if (rejections.length === 0 && isStillQueued) outcome = await publishBatch(session, batch, outdatedVersions);
+  if (session.hello.mirrored === true) outcome = await requeueRivals(outbox, outcome);
+  await outbox.settle(outcome);
+  if (wasBackfilling && (await outbox.count()) === 0) endBackfill(outbox.folder);
+  return outcome;
+}
+
+/** Older hubs reject drafts. Only the session can tell, because the hub may have been upgraded since the last sync. */
+async function unmarkUnsupportedDrafts(session: HubSession, outbox: Outbox): Promise<void> {
+  if (session.hello.drafts !== undefined) return;
+  const pendingEntries = await outbox.listPending();
+  if (!pendingEntries.some(isDraft)) return;
+  await outbox.unmarkDrafts();
+  outbox.options.onNotice?.(NO_DRAFTS_NOTICE);
+}
+
+async function isQueued(outbox: Outbox, batch: readonly PublishedEntry[]): Promise<boolean> {
+  const pendingEntries = await outbox.listPending();
+  const queuedIds = new Set(pendingEntries.map(({ id }) => id));
+  return batch.every(({ id }) => queuedIds.has(id));
+}
+
+/** Drafts never conflict, so a first version whose ID the hub has with other text becomes a later version. */
+async function requeueRivals(outbox: Outbox, outcome: BatchOutcome): Promise<BatchOutcome> {
+  const rivals = outcome.rejectedResults
+    .filter(({ entry, error }) => error.code === 'id_conflict' && entry.supersedes === undefined)
+    .map(({ entry }) => entry);
+  if (rivals.length === 0) return outcome;
+  await outbox.unqueue(
+    rivals,
+    rivals.map((entry) => rebaseVersion(entry, entry.id)),
+  );
+  return { ...outcome, rejectedResults: outcome.rejectedResults.filter(({ entry }) => !rivals.includes(entry)) };
+}
+
+const publishBatch = (
+  session: HubSession,
+  batch: readonly PublishedEntry[],
+  versions: OutdatedVersions,
+): Promise<BatchOutcome> =>
+  session.publish(batch.map((entry) => versions.postdate(entry))).then(
+    (results) => classifyResults(batch, results),
+    onHubError((error) => classifyFailure(batch, error)),
+  );
