@@ -68,7 +68,8 @@ export class HubSession {
   }
 
   private send(textOf: (request: number) => string): Promise<ServerMessage> {
-    const number = (this.request += 1);
+    this.request += 1;
+    const number = this.request;
     return new Promise((resolve, reject) => {
       this.answers.set(number, { resolve, reject });
       this.socket?.send(textOf(number));
@@ -84,7 +85,7 @@ export class HubSession {
    * @returns their sequence numbers
    */
   async publishMany(count: number): Promise<readonly number[]> {
-    const entries = Array.from({ length: count }, () => entryText((published += 1)));
+    const entries = Array.from({ length: count }, () => entryText(++published));
     return sequencesOf(
       await this.send((request) => `{"kind":"publish","request":${request},"entries":[${entries.join(',')}]}`),
     );

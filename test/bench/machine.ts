@@ -57,7 +57,8 @@ function timesOf(pid: string): ProcessTimes | undefined {
     .slice(text.lastIndexOf(')') + 2)
     .split(' ')
     .map(Number);
-  const [parent, flags = 0] = [fields[1], fields[6]];
+  const parent = fields[1];
+  const flags = fields[6] ?? 0;
   // Sum the user and system time of the process and its exited children.
   const ticks = fields.slice(11, 15).reduce((sum, field) => sum + field, 0);
   return { kernel: (flags & PF_KTHREAD) !== 0, parent: String(parent), ms: ticks * TICK_MS };

@@ -80,7 +80,9 @@ async function compare(folder: Folder, commands: readonly string[]): Promise<voi
 
 describe('the commands of 0.8.0, with and without guides', () => {
   let hub: HubProcess;
-  before(async () => void (hub = await startHub()));
+  before(async () => {
+    hub = await startHub();
+  });
   after(async () => {
     await hub.stop();
     removeTempDirs();

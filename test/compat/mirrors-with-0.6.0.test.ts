@@ -41,7 +41,8 @@ story('a mirror during and after a rolling upgrade from 0.6.0', () => {
   async function restart(index: number, program?: string): Promise<HubProcess> {
     const node = nodes[index] ?? assert.fail();
     await node.stop();
-    return (nodes[index] = await start(node.port, program));
+    nodes[index] = await start(node.port, program);
+    return nodes[index];
   }
   async function expectDecisions(running: readonly HubProcess[], ...expected: string[]): Promise<void> {
     await until('the nodes have the same log', () => new Set(running.map((node) => logOf(node).toString())).size === 1);

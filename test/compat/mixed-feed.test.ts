@@ -35,7 +35,8 @@ story('the feed next to version 0.3.0 (needs a terminal)', () => {
       const old = await startProject(await joinTeam(hub, user, program), project, program);
       return { old, current: openFolder(old.cwd, old.env) };
     };
-    [web, shop] = [await start('lena', 'web'), await start('dev', 'shop')];
+    web = await start('lena', 'web');
+    shop = await start('dev', 'shop');
   });
   after(async () => {
     if (hasTerminal) await hub.stop();

@@ -47,7 +47,8 @@ story('writing next to version 0.3.0 (needs a POSIX shell)', () => {
     if (process.platform === 'win32') this.skip();
     program = unpackReleasedProgram('1f1beb0');
     hub = await startHub({ program });
-    [author, reader] = [await newProject('billing'), await newProject('shop')];
+    author = await newProject('billing');
+    reader = await newProject('shop');
     git(author, 'init', '-q');
     await connect(author, hub);
     await connectOld(reader);

@@ -60,9 +60,9 @@ async function toolArguments(agent: AgentClient): Promise<readonly string[]> {
   });
   return tools.flatMap(({ name, inputSchema }) => {
     const { properties, required } = schema.parse(inputSchema);
-    return Object.entries(properties).flatMap(([argument, { type, enum: words = [] }]) => [
+    return Object.entries(properties).flatMap(([argument, { type, enum: words }]) => [
       `${name} ${argument}: ${String(type)}`,
-      ...words.map((word) => `${name} ${argument}: "${word}"`),
+      ...(words ?? []).map((word) => `${name} ${argument}: "${word}"`),
       ...(required.includes(argument) ? [] : [`${name} ${argument}: may be left out`]),
     ]);
   });

@@ -74,7 +74,9 @@ export class GiteaRunner {
     const fields = { name: 'test', token, labels: [RUNNER_LABEL, 'ubuntu-latest'] };
     const { runner } = await this.call<{ runner: { uuid: string; token: string } }>('Register', fields);
     this.headers = { 'x-runner-uuid': runner.uuid, 'x-runner-token': runner.token };
-    this.polling = this.poll().catch((error: unknown) => void (this.error ??= error));
+    this.polling = this.poll().catch((error: unknown) => {
+      this.error ??= error;
+    });
     return this;
   }
 
@@ -115,7 +117,9 @@ export class GiteaRunner {
       if (task === undefined) await delay(POLL_MS);
       else {
         const work: Promise<void> = this.runTask(task)
-          .catch((error: unknown) => void (this.error ??= error))
+          .catch((error: unknown) => {
+            this.error ??= error;
+          })
           .finally(() => this.running.delete(work));
         this.running.add(work);
       }

@@ -67,7 +67,8 @@ story('a company whose only route is a proxy with a password (needs root and tin
     const { certFile, keyFile } = await makePair(folder, 'mirror', { authority, names: ['mirror.example.org'] });
     caFile = authority.file;
     lan = await Lan.create({ 'hub.example.org': '10.0.1.2', 'mirror.example.org': '10.0.2.2' });
-    [laptop, server] = [await lan.boot('10.0.0.2'), await lan.boot('10.0.1.2')];
+    laptop = await lan.boot('10.0.0.2');
+    server = await lan.boot('10.0.1.2');
     const proxy = await lan.boot('10.0.0.1');
     const mirror = await lan.boot('10.0.2.2');
     proxy.configure('addr add 10.0.1.1/24 dev eth0', 'addr add 10.0.2.1/24 dev eth0');

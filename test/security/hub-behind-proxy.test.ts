@@ -60,10 +60,15 @@ story('a hub that moves behind a proxy', () => {
   before(async () => {
     const folder = tempDir();
     const authority = await makeAuthority(folder, 'company');
-    [caFile, pair, port] = [authority.file, await makePair(folder, 'proxy', { authority }), await freePort()];
+    caFile = authority.file;
+    pair = await makePair(folder, 'proxy', { authority });
+    port = await freePort();
     hub = await startHub();
     const join = async (name: string): Promise<Folder> => startProject(await joinTeam(hub, name), `${name}-shop`);
-    [ada, bob, cy, dee] = [await join('ada'), await join('bob'), await join('cy'), await join('dee')];
+    ada = await join('ada');
+    bob = await join('bob');
+    cy = await join('cy');
+    dee = await join('dee');
     await ada.print('add', 'convention', 'Confidential', '--share');
   });
   after(removeTempDirs);
@@ -180,7 +185,7 @@ story('a hub that moves behind a proxy', () => {
   it('keeps a server apart that invites the user, and lists the hub as its node (needs nginx)', async function () {
     if (!hasNginx()) this.skip();
     succeeded(await run(dee, 'join', `localhost:${port}`));
-    const [{ token: realToken, hub_id } = assert.fail()] = await readJoinedHubs(dee.env);
+    const { token: realToken, hub_id } = (await readJoinedHubs(dee.env))[0] ?? assert.fail();
     const adminToken = fs.readFileSync(hub.adminTokenFile, 'utf8').trim();
     const hello = await withSession(openSession({ address: hub.address, token: adminToken }), (session) =>
       Promise.resolve({ ...session.hello, kind: 'hello', hub: hub_id, cluster: [`localhost:${port}`] }),

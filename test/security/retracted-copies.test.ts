@@ -18,7 +18,8 @@ describe('copies of retracted text', () => {
 
   before(async () => {
     hub = await startHub();
-    [firstRelease, secondRelease] = [unpackReleasedProgram('21d5981'), unpackReleasedProgram('a40b16b')];
+    firstRelease = unpackReleasedProgram('21d5981');
+    secondRelease = unpackReleasedProgram('a40b16b');
   });
   after(async () => {
     await hub.kill9();

@@ -147,7 +147,8 @@ describe('signing out while a node is stopped', () => {
     const { token } = await registerClient(first, 'shop');
     const signIn = (): Promise<string> => signInWithToken(first.address, token);
     await until('all nodes know each other', async () => (await signOut(first, await signIn())).ended);
-    const [cookie, other] = [await signIn(), await signIn()];
+    const cookie = await signIn();
+    const other = await signIn();
     await late.stop();
     await until('the session has ended', async () => (await signOut(first, cookie)).ended, 60_000);
     for (const project of ['a', 'b', 'c', 'd']) await registerClient(first, project);

@@ -199,7 +199,9 @@ describe('TLS', () => {
     copy('soon', 'key');
     const files = { certFile: path.join(renewing, 'now.cert.pem'), keyFile: path.join(renewing, 'now.key.pem') };
     let reported: AlertCause | undefined;
-    const told = (fault: AlertCause | undefined): void => void (reported = fault);
+    const told = (fault: AlertCause | undefined): void => {
+      reported = fault;
+    };
     const renewed: string[] = [];
     const end = watchCertificate(files, told, ({ cert }) => void renewed.push(cert), 5);
     assert.deepEqual(renewed.splice(0), [fs.readFileSync(files.certFile, 'utf8')]);

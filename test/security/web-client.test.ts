@@ -33,7 +33,8 @@ describe("the web UI's own client", () => {
   afterEach(async () => {
     await hub?.stop();
     provider?.close();
-    [hub, provider] = [undefined, undefined];
+    hub = undefined;
+    provider = undefined;
     removeTempDirs();
   });
 

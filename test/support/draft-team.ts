@@ -13,7 +13,10 @@ export function useDraftTeam() {
     reader: undefined as unknown as CliProject,
     /** The name of the current test's project. */
     project: '',
-    setUp: () => createTwoClones(team.hub, (team.project = `shop${++count}`)),
+    setUp: () => {
+      team.project = `shop${++count}`;
+      return createTwoClones(team.hub, team.project);
+    },
     /** Returns the stage and title of each of the project's entries, as the reader sees them. */
     readStages: async (type = 'decision'): Promise<string[]> => {
       const args = ['list', type, '--project', team.project];

@@ -64,7 +64,10 @@ export async function expectHealth(hub: Hub, health: Health): Promise<void> {
     metrics: { write_fault: health.ready ? 0 : 1, ...health.metrics },
   };
   let actual: unknown;
-  const matches = async (): Promise<boolean> => isDeepStrictEqual((actual = await readChannels(hub, health)), expected);
+  const matches = async (): Promise<boolean> => {
+    actual = await readChannels(hub, health);
+    return isDeepStrictEqual(actual, expected);
+  };
   await until('every channel agrees', matches, DEADLINE_MS).catch((error: unknown) => {
     assert.deepEqual(actual ?? error, expected);
   });

@@ -142,7 +142,10 @@ export class MirrorNodes {
   async waitForGuides(expected: string, nodes = this.running): Promise<void> {
     for (const node of nodes) {
       let served = '';
-      const check = async (): Promise<boolean> => (served = await this.listGuides(node)) === expected;
+      const check = async (): Promise<boolean> => {
+        served = await this.listGuides(node);
+        return served === expected;
+      };
       await until(`a node serves "${expected}"`, check, WAIT_MS).catch((error: unknown) => {
         throw new Error(`${String(error)}\nNode ${this.all.indexOf(node)} serves "${served}".`);
       });

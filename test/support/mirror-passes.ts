@@ -59,7 +59,17 @@ export class Mirror {
   async ctx(...args: readonly string[]): Promise<string> {
     let output = '';
     const { dir: cwd, env } = this.upstream;
-    assert.equal(await run(args, { ...QUIET_IO, cwd, env, stdout: (text) => void (output += text) }), 0);
+    assert.equal(
+      await run(args, {
+        ...QUIET_IO,
+        cwd,
+        env,
+        stdout: (text) => {
+          output += text;
+        },
+      }),
+      0,
+    );
     return output;
   }
 

@@ -238,7 +238,8 @@ async function check(
     await checkExpiries(hub, restored, remains);
     const [beforeLoss, afterRestore] = await Promise.all([probeAll(hub, scenario), probeAll(restored, scenario)]);
     for (const [index, token] of scenario.tokens.entries()) {
-      const [was = [], is = []] = [beforeLoss[index], afterRestore[index]];
+      const was = beforeLoss[index] ?? [];
+      const is = afterRestore[index] ?? [];
       // Hubs on PostgreSQL take a moment to notice that the admin token was rotated.
       const allowed = token.kind === 'admin' && !survives ? [] : was;
       const gained = is.filter((ability) => !allowed.includes(ability));

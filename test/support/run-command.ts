@@ -33,8 +33,12 @@ export async function runCommand(args: readonly string[], options: Omit<RunOptio
   const mask = process.umask(0o022);
   try {
     const code = await run(args, {
-      stdout: (text) => void (stdout += text),
-      stderr: (text) => void (stderr += text),
+      stdout: (text) => {
+        stdout += text;
+      },
+      stderr: (text) => {
+        stderr += text;
+      },
       readStdin: () => Promise.resolve(stdin),
       env,
       cwd,

@@ -42,7 +42,8 @@ export class SimulatedHub {
       timer?.();
       await turn();
     };
-    return (this.hub = { ...opened, idle });
+    this.hub = { ...opened, idle };
+    return this.hub;
   }
 
   get opened(): Opened {

@@ -49,7 +49,7 @@ export async function startRawFanOut(
   return {
     listeners,
     publish: (entries) => {
-      for (let i = 0; i < entries; i += 1) publisher.write(entriesFrame((sent += 1), frameBytes));
+      for (let i = 0; i < entries; i += 1) publisher.write(entriesFrame(++sent, frameBytes));
       return Promise.resolve();
     },
     reached: (entries) => deliveries.reached(entries),

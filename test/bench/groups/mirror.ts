@@ -307,7 +307,8 @@ export async function mirrorNodesGroup(bench: Bench): Promise<readonly Row[]> {
     const measureIdle = async (dataDir: string, pids: readonly number[]) => {
       await addOrganization(dataDir, `${host.url}/acme`, count, true);
       await pause(getQuietIntervalMs(count));
-      const [requestsBefore, cpuBefore] = [host.requestCount, pids.map(readCpuSeconds)];
+      const requestsBefore = host.requestCount;
+      const cpuBefore = pids.map(readCpuSeconds);
       const seconds = (2 * getQuietIntervalMs(count)) / 1000;
       await pause(seconds * 1000);
       const percents = pids.map((pid, index) => ((readCpuSeconds(pid) - (cpuBefore[index] ?? 0)) / seconds) * 100);

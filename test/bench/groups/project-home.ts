@@ -96,7 +96,10 @@ export const projectHomeGroup: Group = async (bench) => {
       })`);
     };
     const times: Record<string, number[]> = {};
-    const record = (name: string, ms: number): number => (times[name] ??= []).push(ms);
+    const record = (name: string, ms: number): void => {
+      times[name] ??= [];
+      times[name].push(ms);
+    };
     for (let round = 0; round < ROUNDS; round++) {
       // A new entry makes the hub read the whole project again.
       await publish(1);

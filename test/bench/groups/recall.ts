@@ -176,7 +176,8 @@ async function conversations(dir: string, bench: Bench): Promise<readonly Row[]>
       const content = [String(conversation[`${name}_date_time`]), '', ...said].join('\n');
       entries.push({ id: `${at}:${session}`, type: 'learning', origin: 'locomo', content });
     }
-    for (const [number, { question, evidence = [] }] of qa.entries()) {
+    for (const [number, item] of qa.entries()) {
+      const { question, evidence = [] } = item;
       const turns = corrected[`locomo_${at}_qa${number}`] ?? evidence;
       const sessions = turns.flatMap((turn) =>
         Array.from(turn.matchAll(/D(\d+)(?=:)/g), ([, session]) => `${at}:${session}`),

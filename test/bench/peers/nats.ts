@@ -101,7 +101,7 @@ class NatsServer implements Nats {
       await connection.settle();
     }
     return this.fanOut(deliveries, (entries) => {
-      for (let i = 0; i < entries; i += 1) this.publisher.publish('plain', payload((this.number += 1)));
+      for (let i = 0; i < entries; i += 1) this.publisher.publish('plain', payload(++this.number));
       return Promise.resolve();
     });
   }

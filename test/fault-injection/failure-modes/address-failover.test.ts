@@ -76,7 +76,8 @@ describe('FM-12: address failover', () => {
   it('waits no longer for two unresponsive addresses than for one', async () => {
     const [first, second] = ways;
     assert.ok(first !== undefined && second !== undefined);
-    [first.mute, second.mute] = [true, true];
+    first.mute = true;
+    second.mute = true;
     for (const args of [['connection', 'sync'], ['connection', 'status'], ['doctor']]) {
       const faults = first.faults + second.faults;
       const clock = stopClock();

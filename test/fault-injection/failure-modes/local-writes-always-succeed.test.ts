@@ -41,14 +41,54 @@ describe('FM-01: local files are the source of truth', () => {
 
   const OUTAGES: readonly (readonly [string, (fake: FakeHub) => void | Promise<void>])[] = [
     ['is gone', (fake) => fake.close()],
-    ['accepts and says nothing', (fake) => void (fake.mute = true)],
-    ['takes requests and answers none', (fake) => void (fake.deaf = true)],
-    ['refuses the connection', (fake) => void (fake.refuseUpgrade = 503)],
-    ['refuses the token', (fake) => void (fake.refuseUpgrade = 401)],
-    ['speaks another version', (fake) => void (fake.versions = [9])],
-    ['has no leader', (fake) => void (fake.refusals = [{ code: 'no_leader' }])],
-    ['has a full disk', (fake) => void (fake.refusals = [{ code: 'disk_full' }])],
-    ['cuts the connection', (fake) => void (fake.cutAfterBytes = 500)],
+    [
+      'accepts and says nothing',
+      (fake) => {
+        fake.mute = true;
+      },
+    ],
+    [
+      'takes requests and answers none',
+      (fake) => {
+        fake.deaf = true;
+      },
+    ],
+    [
+      'refuses the connection',
+      (fake) => {
+        fake.refuseUpgrade = 503;
+      },
+    ],
+    [
+      'refuses the token',
+      (fake) => {
+        fake.refuseUpgrade = 401;
+      },
+    ],
+    [
+      'speaks another version',
+      (fake) => {
+        fake.versions = [9];
+      },
+    ],
+    [
+      'has no leader',
+      (fake) => {
+        fake.refusals = [{ code: 'no_leader' }];
+      },
+    ],
+    [
+      'has a full disk',
+      (fake) => {
+        fake.refusals = [{ code: 'disk_full' }];
+      },
+    ],
+    [
+      'cuts the connection',
+      (fake) => {
+        fake.cutAfterBytes = 500;
+      },
+    ],
   ];
   for (const [name, fail] of OUTAGES) {
     it(`saves locally with a hub that ${name}`, async () => {

@@ -200,7 +200,8 @@ for (const engine of ENGINES)
     });
 
     it('are all in the backup of a node that runs none', async () => {
-      const [backup, dataDir] = [backupTarget(), path.join(tempDir('ctx-restored'), 'data')];
+      const backup = backupTarget();
+      const dataDir = path.join(tempDir('ctx-restored'), 'data');
       await third.run('backup', backup, ...nodes.engineArgs);
       succeeded(await hubCommand(dataDir, 'restore', backup, '--yes'));
       const hub = await startHub({ dataDir });

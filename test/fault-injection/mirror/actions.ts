@@ -65,14 +65,16 @@ function restartWork(world: World, laptop: Laptop): void {
   world.git(folder, 'add', '-A');
   const target = world.random.pick([['-B', `work-${world.transcript.length}`], ['-B', 'main'], ['--detach']]);
   world.git(folder, 'checkout', '-qf', ...target, 'origin/main');
-  laptop.base = laptop.files = world.pushedTip;
+  laptop.base = world.pushedTip;
+  laptop.files = world.pushedTip;
 }
 
 async function shareDraft(world: World): Promise<boolean> {
   const laptop = pickLaptop(world);
   const { folder, isReleased, files: oldFiles } = laptop;
   const { tree, topics } = changeTree(world, oldFiles);
-  writeTree(folder.cwd, (laptop.files = tree));
+  laptop.files = tree;
+  writeTree(folder.cwd, tree);
   for (const topic of topics) {
     const text = tree.get(topic) ?? oldFiles.get(topic) ?? assert.fail();
     if (text.kind === 'record' && (isReleased || !tree.has(topic))) continue;

@@ -175,7 +175,8 @@ describe('the nodes that follow a mirror (needs Git)', function () {
     await follower.stop();
     fs.rmSync(shop.dir, { recursive: true });
     await follower.start();
-    const [own, followed] = [await runner.service.list(), await follower.service.list()];
+    const own = await runner.service.list();
+    const followed = await follower.service.list();
     assert.equal(findListed(own, 'shop/docs/key.md').file, 'docs/key.md');
     assert.throws(() => findListed(own, 'shop/docs/a.md'), /No mirror holds back/);
     assert.throws(() => findListed(followed, 'shop/docs/key.md'), /hasn't read .* Run this command on node one/);

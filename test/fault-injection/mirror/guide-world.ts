@@ -85,7 +85,10 @@ export class GuideWorld {
     const expected = [...pages].map(([name, lines]) => `${toFile(name)} ${lines.join()}`).sort();
     for (const node of nodes.filter(({ isRunning }) => isRunning)) {
       let served: readonly string[] = [];
-      const isRight = async (): Promise<boolean> => (served = await this.listServed(node)).join() === expected.join();
+      const isRight = async (): Promise<boolean> => {
+        served = await this.listServed(node);
+        return served.join() === expected.join();
+      };
       await until('the node serves what the model does', isRight, WAIT_MS).catch(() =>
         assert.deepEqual(served, expected, `node ${this.nodes.indexOf(node)} serves ${served.join('; ')}`),
       );
@@ -93,7 +96,8 @@ export class GuideWorld {
   }
 
   async addNode(): Promise<MirrorNode> {
-    const [port, [first]] = [await freePort(), this.nodes];
+    const port = await freePort();
+    const [first] = this.nodes;
     const address = `127.0.0.1:${port}`;
     this.addresses.push(address);
     const options = { port, peers: [...this.addresses], secretFile: this.secretFile };

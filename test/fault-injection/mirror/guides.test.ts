@@ -23,7 +23,8 @@ type Action = (world: GuideWorld) => Promise<boolean>;
 async function withhold(world: GuideWorld, command: 'hide' | 'redact'): Promise<boolean> {
   const { model, random } = world;
   const line = world.createName('line');
-  const [name, copy] = [world.createName('page'), world.createName('page')];
+  const name = world.createName('page');
+  const copy = world.createName('page');
   const [edited, lines] = random.oneOf([...model.published]) ?? assert.fail();
   world.commit(name, [line]);
   world.commit(copy, [line]);

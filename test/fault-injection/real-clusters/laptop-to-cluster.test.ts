@@ -91,13 +91,12 @@ story('a team whose hub grows from a laptop into a cluster (needs root and nginx
     if (!canCreateLan() || !hasNginx()) this.skip();
     const folder = tempDir();
     const authority = await makeAuthority(folder, 'company');
-    [caFile, pair] = [authority.file, await makePair(folder, 'proxy', { authority, names: ['hub.example.org'] })];
+    caFile = authority.file;
+    pair = await makePair(folder, 'proxy', { authority, names: ['hub.example.org'] });
     lan = await Lan.create({ 'hub.example.org': PROXY_IP });
-    [ada, bob, cy] = [
-      await boot('10.0.0.2', 'shop'),
-      await boot('10.0.0.3', 'api', 'web'),
-      await boot('10.0.0.4', 'docs'),
-    ];
+    ada = await boot('10.0.0.2', 'shop');
+    bob = await boot('10.0.0.3', 'api', 'web');
+    cy = await boot('10.0.0.4', 'docs');
     server = await boot(NODE_IPS[0]);
   });
   after(async () => {

@@ -100,7 +100,8 @@ export class Discards {
   }
 
   settleLater(): void {
-    const timer = (this.timers += 1);
+    this.timers += 1;
+    const timer = this.timers;
     this.host.later(SETTLE_MS, () => {
       if (timer === this.timers) this.settle();
     });

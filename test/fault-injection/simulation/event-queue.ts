@@ -14,7 +14,7 @@ export class EventQueue {
   private readonly heap: Event[] = [];
 
   after(ms: number, run: () => void): void {
-    this.heap.push({ at: this.now + ms, order: (this.order += 1), run });
+    this.heap.push({ at: this.now + ms, order: ++this.order, run });
     this.rise(this.heap.length - 1);
   }
 

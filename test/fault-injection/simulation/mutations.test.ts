@@ -66,7 +66,9 @@ function sameMeaning(before: Uint8Array, after: Uint8Array): boolean {
 describe('mutations of cleanly stopped stores', () => {
   let single: Files, small: Files, large: Files, long: Files, repaired: Files;
   before(async () => {
-    [single, small, large] = [await stoppedStore(1), await stoppedStore(14), await stoppedStore(40)];
+    single = await stoppedStore(1);
+    small = await stoppedStore(14);
+    large = await stoppedStore(40);
     // This store needs several blocks, because the hub verifies the last block at startup before trusting the
     // checkpoint.
     long = await stoppedStore(200);

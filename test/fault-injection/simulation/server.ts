@@ -144,7 +144,7 @@ export class SimulatedServer {
       known: () => this.machine.ids,
       whenCaughtUp: (then) => {
         if (this.caughtUp !== undefined) this.reading.delete(this.caughtUp.key);
-        const key = `verdict ${this.id} ${this.life} ${(this.asked += 1)}`;
+        const key = `verdict ${this.id} ${this.life} ${++this.asked}`;
         this.caughtUp = { key, then };
         this.read(key);
       },

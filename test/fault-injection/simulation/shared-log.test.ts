@@ -57,7 +57,9 @@ class World {
   /** Advances virtual time until the work is done. */
   async until<T>(work: Promise<T>): Promise<T> {
     const state = { isOver: false };
-    const over = (): void => void (state.isOver = true);
+    const over = (): void => {
+      state.isOver = true;
+    };
     work.then(over, over);
     for (let events = 0; ; events++) {
       await turn();

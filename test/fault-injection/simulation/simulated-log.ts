@@ -227,7 +227,9 @@ export class SimulatedLog implements SharedLog, LogStatements {
     this.read(({ clients }) => clients.filter((client) => client.version > version));
 
   readonly tryWriting = (): Promise<void> => Promise.resolve();
-  readonly onWake = (listener: () => void): void => void (this.wake = listener);
+  readonly onWake = (listener: () => void): void => {
+    this.wake = listener;
+  };
 
   readonly close = (): Promise<void> => {
     this.die();

@@ -132,7 +132,7 @@ export class World {
       ({ maybe, sequence, open }) => maybe && sequence === undefined && open === 0,
     );
     const again = this.random.chance(0.4) ? this.random.oneOf(unsure) : undefined;
-    const id = named ?? again?.id ?? `p${(this.named += 1)}`;
+    const id = named ?? again?.id ?? `p${++this.named}`;
     const publish = this.history.begin(id, this.now);
     this.trace(() => `client publishes ${id} at ${server?.id ?? 0}`);
     if (server?.up === true) server.publish(publish, PUBLISH_TIMEOUT_MS);
@@ -140,7 +140,7 @@ export class World {
   }
 
   read(server = this.random.oneOf(this.everyone)): void {
-    if (server?.up === true) server.read(`r${(this.named += 1)}`);
+    if (server?.up === true) server.read(`r${++this.named}`);
   }
 
   /** Clears all faults. */

@@ -117,7 +117,8 @@ export class History {
   }
 
   isOnDefaultBranch(): boolean {
-    return (this.branch ??= readBranch(this.folder)) === 'main';
+    this.branch ??= readBranch(this.folder);
+    return this.branch === 'main';
   }
 
   /** Whether a commit that the current branch lacks removes the entry. */

@@ -32,11 +32,12 @@ describe('discarded entries on a failing disk', () => {
       console.log(`      NOT RUN: ${why}`);
       this.skip();
     }
-    const { nodes } = (cluster = await startCluster(3, [], (folder) => {
+    cluster = await startCluster(3, [], (folder) => {
       const made = diskFaults(folder);
       faults.set(folder, made);
       return made.env;
-    }));
+    });
+    const { nodes } = cluster;
     ({ token } = await registerClient((await whoLeads(nodes)).hub, 'alpha', 'ada@laptop'));
   });
   after(async () => {

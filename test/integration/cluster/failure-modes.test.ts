@@ -108,7 +108,8 @@ describe('cluster failure modes', () => {
 
     before(async () => {
       given = await whoLeads(cluster.nodes);
-      [writer, reader] = [await newProject('writer'), await newProject('reader')];
+      writer = await newProject('writer');
+      reader = await newProject('reader');
       await connect(writer, given.hub);
       await connect(reader, given.hub);
     });

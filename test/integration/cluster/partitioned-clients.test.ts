@@ -48,7 +48,8 @@ story('FM-12: clients of a partitioned node', () => {
       }),
     );
     own = await findLeader(hubs);
-    [writer, reader] = [await newProject('writer'), await newProject('reader')];
+    writer = await newProject('writer');
+    reader = await newProject('reader');
     const listening = await newProject('listening');
     for (const project of [writer, reader, listening]) await connect(project, own);
     listener = listening.start(['connection', 'listen']);

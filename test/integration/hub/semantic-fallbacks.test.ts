@@ -38,7 +38,8 @@ describe('semantic search without a model', () => {
     before(async () => {
       const args = ['--semantic-search', '--semantic-model', tempDir('ctx-no-model')];
       hub = await startHub({ args, env: preloading('other-host.cjs') });
-      [ada, bob] = [await newProject('web'), await newProject('billing')];
+      ada = await newProject('web');
+      bob = await newProject('billing');
       for (const project of [ada, bob]) await connect(project, hub);
       succeeded(await ada.ctx(['add', 'decision', 'Store timestamps in UTC', '-m', 'Clocks differ.', '--share']));
       await untilModelIs(hub, 'failed');

@@ -28,7 +28,9 @@ describe('withheld text', function () {
   let hub: HubProcess;
   let count = 0;
 
-  before(async () => void (hub = await startHub()));
+  before(async () => {
+    hub = await startHub();
+  });
   after(async () => {
     await hub.stop();
     removeTempDirs();

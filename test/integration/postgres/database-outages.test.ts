@@ -87,7 +87,10 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
 
   it('startup times out with exit code 69 after 60 s without a database', async () => {
     let seconds = 0;
-    const clock = mock.method(performance, 'now', () => 1_000 * (seconds += 20));
+    const clock = mock.method(performance, 'now', () => {
+      seconds += 20;
+      return 1_000 * seconds;
+    });
     await assert.rejects(open(server.url(schema, 1)), ({ codeInfo }: HubError) => codeInfo.exit === 69);
     assert.ok(clock.mock.callCount() >= 4, 'it tried again');
     clock.mock.restore();

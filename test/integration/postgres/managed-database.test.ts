@@ -26,7 +26,8 @@ describe('managed PostgreSQL (not run where there is none: install the package p
   before(async function () {
     if (!isPostgresHere) this.skip();
     const folder = tempDir('ctx-pg-tls');
-    [ours, other] = [await makeAuthority(folder, 'ours'), await makeAuthority(folder, 'other')];
+    ours = await makeAuthority(folder, 'ours');
+    other = await makeAuthority(folder, 'other');
     server = await PostgresServer.start();
     await server.stop();
     const pair = await makePair(folder, 'db', { authority: ours, names: ['db.example.org'], addresses: [] });

@@ -125,7 +125,8 @@ describe('two hubs over one PostgreSQL (not run where there is none: install the
       [65, 65],
     );
     assert.match(ended[0].stderr, /restored to an older state/);
-    [first, second] = [await start(first.dataDir), await start(second.dataDir)];
+    first = await start(first.dataDir);
+    second = await start(second.dataDir);
     const again = await openSession({ address: first.address, token });
     await assert.rejects(
       again.listen(head, undefined, () => undefined),

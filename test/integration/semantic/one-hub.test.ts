@@ -51,7 +51,8 @@ story('semantic search with the real model (not run if it cannot be downloaded)'
     const server = await serveModel(MODEL_DIR);
     downloads = server.requests;
     hub = await startHub({ args: ['--semantic-search'], env: { HF_ENDPOINT: server.endpoint } });
-    [ada, bob] = [await newProject('web'), await newProject('billing')];
+    ada = await newProject('web');
+    bob = await newProject('billing');
     for (const project of [ada, bob]) await connect(project, hub);
     ({ token } = await registerClient(hub, 'reader'));
     succeeded(

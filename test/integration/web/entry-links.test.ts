@@ -32,7 +32,8 @@ describe('links to and in an entry', () => {
 
   /** Opens a page, and signs in with a code of the project. */
   async function visit(project: CliProject, pagePath: string, requests: string[] = []): Promise<Page> {
-    const page = await (browser ??= await launchChrome()).newPage({
+    browser ??= await launchChrome();
+    const page = await browser.newPage({
       permissions: ['clipboard-read', 'clipboard-write'],
     });
     page.on('request', (request) => requests.push(request.url()));

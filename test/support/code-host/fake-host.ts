@@ -155,7 +155,8 @@ export class FakeHost {
       await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
       return `127.0.0.1:${(server.address() as AddressInfo).port}`;
     };
-    this.serverUrl = this.apiUrl = `http://${await listen(http.createServer(handle))}`;
+    this.apiUrl = `http://${await listen(http.createServer(handle))}`;
+    this.serverUrl = this.apiUrl;
     if (!tls) return this;
     const authority = await makeAuthority(this.dir, 'ca');
     const { certFile, keyFile } = await makePair(this.dir, 'git', { authority });

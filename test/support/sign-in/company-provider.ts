@@ -105,7 +105,9 @@ export class CompanyProvider {
       conformIdTokenClaims: false,
       rotateRefreshToken: true,
       ttl: { AccessToken: 600, IdToken: 600, Interaction: 600, Session: 600, Grant: YEAR_S, RefreshToken: YEAR_S },
-      renderError: (context: { body: unknown }, error: object) => void (context.body = error),
+      renderError: (context: { body: unknown }, error: object) => {
+        context.body = error;
+      },
       findAccount: (_context: unknown, accountId: string) =>
         this.disabledUsers.has(accountId.replace('id-of-', ''))
           ? undefined

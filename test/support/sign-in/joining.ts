@@ -39,7 +39,9 @@ export class MovableClock {
    */
   includeThisProcess(): () => void {
     Date.now = () => this.realNow() + this.offsetMs;
-    return () => void (Date.now = this.realNow);
+    return () => {
+      Date.now = this.realNow;
+    };
   }
 
   /** Moves the clock, and waits for the hub to notice. */

@@ -34,7 +34,8 @@ describe('worktrees of a bare clone or a submodule (needs Git)', () => {
 
   before(async function () {
     if (!hasGit) this.skip();
-    [hub, seed] = [await startHub(), await newProject('seed')];
+    hub = await startHub();
+    seed = await newProject('seed');
     git(seed, 'init', '-q');
     commit(seed);
   });

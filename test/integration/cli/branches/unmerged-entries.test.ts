@@ -42,7 +42,9 @@ describe('entries that were never merged (needs Git)', () => {
       share_state === 'unmerged' ? [title] : [],
     );
   /** Commands run in this process, so they see this clock. */
-  const skipDays = (days: number): void => void (Date.now = () => realNow() + days * DAY_MS);
+  const skipDays = (days: number): void => {
+    Date.now = () => realNow() + days * DAY_MS;
+  };
   const fetch = (project: CliProject): void => {
     git(project, 'fetch', '-q');
     fs.utimesSync(path.join(project.dir, '.git/FETCH_HEAD'), Date.now() / 1000, Date.now() / 1000);
@@ -60,7 +62,9 @@ describe('entries that were never merged (needs Git)', () => {
     team = await createTwoClones(hub, `web-${++count}`);
     ({ ada, bob } = team);
   });
-  afterEach(() => void (Date.now = realNow));
+  afterEach(() => {
+    Date.now = realNow;
+  });
 
   it("doesn't count a retirement as merged if the default branch never had the entry", async () => {
     await onBranch(addSpike);

@@ -111,7 +111,8 @@ describe('the code cache of a new user', () => {
     listCacheFiles(path.join(home, '.ctx', 'compiled')).map((name) => name.replace(/-.*/, ''));
 
   beforeEach(() => {
-    [home, project] = [tempDir(), tempDir()];
+    home = tempDir();
+    project = tempDir();
   });
   after(removeTempDirs);
 

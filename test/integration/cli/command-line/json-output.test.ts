@@ -455,7 +455,8 @@ story('--json', () => {
 
   it('an error leaves standard output empty, and is reported on standard error', async () => {
     const home = tempDir('ctx-nowhere');
-    for (const [name, { wrong = [], reportsFailure }] of Object.entries(ROWS)) {
+    for (const [name, row] of Object.entries(ROWS)) {
+      const { wrong = [], reportsFailure } = row;
       if (reportsFailure === true) continue;
       const place = name.startsWith('hub ') ? ['--data-dir', path.join(home, 'none')] : [];
       const args = [...name.split(' '), ...wrong, ...place, '--json'];

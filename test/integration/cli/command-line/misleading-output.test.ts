@@ -20,7 +20,8 @@ describe('output that could mislead', () => {
 
   before(async () => {
     hub = await startHub({ args: ['--no-rate-limit'] });
-    [billing, shop] = [await newProject('billing'), await newProject('shop')];
+    billing = await newProject('billing');
+    shop = await newProject('shop');
     for (const project of [billing, shop]) await connect(project, hub);
     await run(billing, 'add', 'convention', 'Invoices are numbered without gaps', '--share');
     await run(shop, 'sync');

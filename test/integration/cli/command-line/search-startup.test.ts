@@ -26,7 +26,10 @@ async function listSearchPackages({ cwd, env }: Pick<Folder, 'cwd' | 'env'>): Pr
 async function assertLeanSearch(folder: Pick<Folder, 'cwd' | 'env'>): Promise<void> {
   let packages: string[] = [];
   // A session validates the hub's messages with zod.
-  await until('a search needs no session', async () => !(packages = await listSearchPackages(folder)).includes('ws'));
+  await until('a search needs no session', async () => {
+    packages = await listSearchPackages(folder);
+    return !packages.includes('ws');
+  });
   assert.deepEqual(
     ['stemmer', 'zod', 're2js'].filter((name) => packages.includes(name)),
     ['stemmer'],

@@ -34,11 +34,9 @@ story('a hub that moves from a laptop to a server', () => {
     ada = openFolder(path.join(home, 'elsewhere'), userEnv(home));
     adaShop = await startProject(ada, 'shop');
     bob = await joinTeam(laptop, 'bob');
-    [api, web, archive] = [
-      await startProject(bob, 'api'),
-      await startProject(bob, 'web'),
-      await startProject(bob, 'archive'),
-    ];
+    api = await startProject(bob, 'api');
+    web = await startProject(bob, 'web');
+    archive = await startProject(bob, 'archive');
     startBranch(api, 'try');
     await share(adaShop, 'shop-1');
     const dataDir = path.join(tempDir('ctx-server'), 'data');

@@ -45,7 +45,8 @@ describe('syncing before a read', () => {
   before(async () => {
     hub = await startHub();
     proxy = await TcpProxy.listen(hub.port);
-    [own, other] = [await newProject('billing'), await newProject('shop')];
+    own = await newProject('billing');
+    other = await newProject('shop');
     await connect(own, { ...hub, address: proxy.address });
     await connect(other, hub);
   });

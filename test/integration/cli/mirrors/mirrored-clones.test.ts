@@ -25,13 +25,15 @@ describe('the clones of a mirrored project', () => {
   let bobHome: Folder;
   let reader: Folder;
 
-  const start = async (dataDir?: string): Promise<void> =>
-    void (hub = await startHub({ args: ['--port', String(port), '--no-rate-limit'], ...(dataDir && { dataDir }) }));
+  const start = async (dataDir?: string): Promise<void> => {
+    hub = await startHub({ args: ['--port', String(port), '--no-rate-limit'], ...(dataDir && { dataDir }) });
+  };
 
   before(async () => {
     port = await freePort();
     await start();
-    [adaHome, bobHome] = [await joinTeam(hub, 'ada'), await joinTeam(hub, 'bob')];
+    adaHome = await joinTeam(hub, 'ada');
+    bobHome = await joinTeam(hub, 'bob');
     reader = await startProject(await joinTeam(hub, 'cy'), 'web');
   });
   after(async () => {

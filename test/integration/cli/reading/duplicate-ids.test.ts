@@ -35,7 +35,8 @@ describe('an ID used by several projects', () => {
 
   before(async () => {
     hub = await startHub();
-    [shop, web] = [await newProject('shop'), await newProject('web')];
+    shop = await newProject('shop');
+    web = await newProject('web');
     for (const [project, what] of [
       [shop, 'npm test'],
       [web, 'make check'],

@@ -143,7 +143,8 @@ describe('the same entries on every surface', () => {
     Object.assign(folders, { 'another project': web, 'the author': shop, 'a shallow clone': shallow });
     for (const folder of Object.values(folders)) await folder.print('sync');
     const { token } = await registerClient(hub, 'docs');
-    [hubAgent, page] = [await connectAgent(hub.address, token), await visitPage(hub.address, token)];
+    hubAgent = await connectAgent(hub.address, token);
+    page = await visitPage(hub.address, token);
   });
   after(async () => {
     // The setup may have been skipped before it connected to the hub's MCP server.

@@ -334,7 +334,9 @@ describe("a checkout's guides", () => {
 
   describe('in a team', () => {
     let hub: HubProcess;
-    before(async () => void (hub = await startHub()));
+    before(async () => {
+      hub = await startHub();
+    });
     after(() => hub.stop());
 
     it('puts the asking project first, unless another fits much better, and shares no guide', async () => {

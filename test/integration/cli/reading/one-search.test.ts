@@ -158,7 +158,8 @@ describe('one search on every surface', () => {
       const { body } = await sendWithToken(hub, token, GUIDE_SEARCH_PATH, { query: 'forklift', limit: 5, abridge });
       return (JSON.parse(body) as GuideSearchResponse).guides[0] ?? assert.fail(body);
     };
-    const [whole, part] = [await request(), await request(true)];
+    const whole = await request();
+    const part = await request(true);
     assert.ok(whole.document.length > 40_000 && part.document.length < 25_000 && part.document.includes('forklift'));
     assert.deepEqual(
       [whole.abridged, part.abridged?.length],

@@ -74,7 +74,7 @@ describe('importing records', () => {
     ];
     put({ 'queue.md': `# ADR-12: Queue${BODY}\n\n${links.join('\n')}`, NOTES: '' });
     succeeded(await project.ctx(['import', 'adr/queue.md']));
-    const [{ content } = assert.fail()] = await list();
+    const { content } = (await list())[0] ?? assert.fail();
     const paths = [...findLinkedPaths(content).values()].flatMap((link) =>
       link.isUncertain === true ? [] : link.path,
     );
@@ -95,7 +95,7 @@ describe('importing records', () => {
       fs.writeFileSync(file, text);
     }
     succeeded(await project.ctx(['import', 'modules/m/pages/adr/1-a.adoc']));
-    const [{ content } = assert.fail()] = await list();
+    const { content } = (await list())[0] ?? assert.fail();
     assert.match(content, /modules\/m\/pages\/adr\/2-b\.adoc and modules\/m\/images\/c\.png/);
   });
 
@@ -112,7 +112,7 @@ describe('importing records', () => {
     if (!hasTerminal) this.skip();
     put({ '01-a.md': `# Export${BODY}` });
     succeeded(await project.ctx(['import', 'adr']));
-    const [{ id } = assert.fail()] = await list();
+    const { id } = (await list())[0] ?? assert.fail();
     const show = async (env: Record<string, string>): Promise<string> =>
       succeeded(
         await onTerminal(['show', id], {

@@ -54,7 +54,7 @@ describe('the share job and a renamed ADR', function () {
         fs.writeFileSync(path.join(ada.cwd, OLD_FILE), formatAdr('Use REST', 'Services talk over plain HTTP.'));
         commit(ada);
         await ada.print('share', 'ADR-1');
-        const [{ number } = assert.fail()] = await read();
+        const { number } = (await read())[0] ?? assert.fail();
         git(ada, 'mv', OLD_FILE, NEW_FILE);
         replaceText(ada, NEW_FILE, 'Use REST', 'Offer HTTP');
         if (kind === 'draft') mergeBranch(ada);

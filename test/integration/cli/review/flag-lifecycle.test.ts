@@ -54,7 +54,8 @@ story('the life of flags and replacements', () => {
 
   before(async () => {
     hub = await startHub({ args: ['--no-rate-limit'] });
-    [shop, web] = [await newProject('shop'), await newProject('web')];
+    shop = await newProject('shop');
+    web = await newProject('web');
     for (const project of [shop, web]) await connect(project, hub);
     visitor = await visitPage(hub.address, (await registerClient(hub, 'visitor')).token);
   });

@@ -32,7 +32,8 @@ describe('ctx review --diff (needs Git)', () => {
   before(async function () {
     if (!hasGit) this.skip();
     hub = await startHub();
-    [shop, billing] = [await newProject('shop'), await newProject('billing')];
+    shop = await newProject('shop');
+    billing = await newProject('billing');
     for (const project of [shop, billing]) await connect(project, hub);
     const decisions = [
       'Retries use exponential backoff with @jitter',

@@ -88,7 +88,8 @@ story('ctx review (needs Git)', () => {
   before(async function () {
     if (!hasGit) this.skip();
     hub = await startHub();
-    [shop, web] = [await newProject('shop'), await newProject('web')];
+    shop = await newProject('shop');
+    web = await newProject('web');
     for (const project of [shop, web]) await connect(project, hub);
     git(shop, 'init', '-q');
     commit('2026-03-02', () => {

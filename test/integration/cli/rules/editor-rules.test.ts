@@ -72,7 +72,8 @@ describe('rules in the editor', function () {
 
     before(async () => {
       hub = await startHub();
-      [platform, shop] = [await newProject('platform'), await newProject('shop')];
+      platform = await newProject('platform');
+      shop = await newProject('shop');
       for (const project of [platform, shop]) await connect(project, hub);
       succeeded(await shop.ctx(['connection', 'subscribe', 'task']));
       operations = operationsFor(shop);

@@ -34,7 +34,8 @@ describe('following a Git repository (needs Git)', () => {
 
   beforeEach(async function () {
     if (!hasGit) this.skip();
-    [source, shop] = [await newRepository('platform'), await newRepository('shop')];
+    source = await newRepository('platform');
+    shop = await newRepository('shop');
     writeRule(source, 'timestamptz', TIMESTAMP_RULE);
     writeRule(source, 'changelog', '# Describe every change\n');
     commit(source);

@@ -33,7 +33,9 @@ describe('following a remote Git source (needs Git and a POSIX shell)', function
 
   beforeEach(async function () {
     if (!hasGit || process.platform === 'win32') this.skip();
-    [source, shop, folder] = [await newRepository('platform'), await newRepository('shop'), tempDir()];
+    source = await newRepository('platform');
+    shop = await newRepository('shop');
+    folder = tempDir();
     const env = { ...shop.env, GIT_CONFIG_GLOBAL: inFolder('global'), GIT_SSH_COMMAND: undefined };
     const { dir } = shop;
     shop = { ...shop, env, ctx: (args) => runCommand(args, { cwd: dir, env }) };

@@ -28,7 +28,8 @@ describe('rules among entries', () => {
 
   before(async () => {
     hub = await startHub();
-    [platform, shop] = [await newRepository('platform'), await newRepository('shop')];
+    platform = await newRepository('platform');
+    shop = await newRepository('shop');
     for (const project of [platform, shop]) await connect(project, hub);
     writeRule(platform, 'timestamptz', TIMESTAMP_RULE);
     writeRule(platform, 'cents', '# Store money as cents\n');

@@ -51,8 +51,10 @@ describe('rule adoption (needs Git)', function () {
     hub = await startHub();
   });
   beforeEach(async () => {
-    [source, follower] = [`platform${++count}`, `shop${count}`];
-    [platform, shop] = [await newRepository(source), await newRepository(follower)];
+    source = `platform${++count}`;
+    follower = `shop${count}`;
+    platform = await newRepository(source);
+    shop = await newRepository(follower);
     for (const project of [platform, shop]) await connect(project, hub);
     writeRule(platform, 'timestamptz', TIMESTAMP_RULE);
     writeRule(platform, 'changelog', '# Describe every change\n');

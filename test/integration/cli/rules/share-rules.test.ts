@@ -81,7 +81,8 @@ describe('rules on a hub (needs Git)', () => {
   });
   beforeEach(async () => {
     name = `platform${++count}`;
-    [source, shop] = [await newRepository(name), await newRepository(`shop${count}`)];
+    source = await newRepository(name);
+    shop = await newRepository(`shop${count}`);
     await connect(source, hub, ['--client', 'ada@desk']);
     await connect(shop, hub);
     writeRule(source, 'timestamptz', TIMESTAMP_RULE);

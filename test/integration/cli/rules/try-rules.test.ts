@@ -52,7 +52,9 @@ function createHistory(): CliProject {
 
 describe('trying rules', () => {
   let project: CliProject;
-  before(() => void (project = createHistory()));
+  before(() => {
+    project = createHistory();
+  });
   afterEach(() => assert.equal(git(project, 'status', '--porcelain'), '', 'nothing is written'));
 
   it('shows the examples, the matches, what was skipped and the flagged commits', async () => {

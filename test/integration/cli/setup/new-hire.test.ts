@@ -30,7 +30,9 @@ describe("ctx init --share in the team's clone", () => {
     return { at, hasOwnHub, ctx: (...args: readonly string[]) => runCommand(args, at) };
   }
 
-  before(async () => void (hub = await startHub()));
+  before(async () => {
+    hub = await startHub();
+  });
   after(async () => {
     await hub.stop();
     removeTempDirs();

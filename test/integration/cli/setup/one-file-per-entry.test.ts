@@ -177,7 +177,8 @@ describe('one file per entry (needs Git)', () => {
 
     before(async () => {
       hub = await startHub();
-      [shop, web] = [await newRepository('shop', '--one-file-per-entry'), await newProject('web')];
+      shop = await newRepository('shop', '--one-file-per-entry');
+      web = await newProject('web');
       await connect(web, hub);
       for (const title of ['Money is in cents', 'Names are English']) await run(shop, 'add', 'convention', title);
       commit(shop);

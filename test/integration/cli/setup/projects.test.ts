@@ -20,7 +20,8 @@ describe('projects (needs Git)', () => {
     if (!hasGit) this.skip();
     hub = await startHub();
     const join = async (name: string): Promise<string> => (await joined(hub, name)).env['HOME'] ?? '';
-    [lena, nora] = [await join('lena'), await join('nora')];
+    lena = await join('lena');
+    nora = await join('nora');
   });
   after(async () => {
     if (hasGit) await hub.stop();

@@ -53,7 +53,8 @@ story('ctx publish --merged (needs Git)', () => {
   before(async function () {
     if (!hasGit) this.skip();
     hub = await startHub();
-    [shop, web] = [await newProject('shop'), await newProject('web')];
+    shop = await newProject('shop');
+    web = await newProject('web');
     await connect(web, hub);
     git(shop, 'init', '-q');
     line = await invite();

@@ -38,7 +38,8 @@ describe('a retracted entry (needs Git)', () => {
   before(async function () {
     if (!hasGit) this.skip();
     hub = await startHub();
-    [shop, web] = [await newProject('shop'), await newProject('web')];
+    shop = await newProject('shop');
+    web = await newProject('web');
     git(shop, 'init', '-q');
     await connect(shop, hub, ['--client', 'ada@desk']);
     await connect(web, hub, ['--client', 'eve@desk']);

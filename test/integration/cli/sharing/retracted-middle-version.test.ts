@@ -36,7 +36,9 @@ describe('an entry whose middle versions were retracted (needs Git)', () => {
     hub = await startHub();
     clones = await createTwoClones(hub, 'shop');
     const { ada, bob, remote, id } = clones;
-    [early, late, staleClone] = [await newProject('early'), await newProject('late'), clone(remote)];
+    early = await newProject('early');
+    late = await newProject('late');
+    staleClone = clone(remote);
     await connect(early, hub, ['--client', 'eve@early']);
     await shareEdit(bob, 'thirty', 'secret');
     await shareEdit(bob, 'secret', 'hidden');

@@ -42,7 +42,9 @@ describe('an entry shared from another machine in the same project', () => {
 
   before(async () => {
     hub = await startHub();
-    [ada, bob, web] = [await newProject('shop'), await newProject('shop'), await newProject('web')];
+    ada = await newProject('shop');
+    bob = await newProject('shop');
+    web = await newProject('web');
     for (const project of [ada, bob, web]) await connect(project, hub);
   });
   after(async () => {

@@ -370,8 +370,10 @@ describe('every change, in every state (needs Git)', () => {
             assert.ok([0, 64, 65, 69, 75].includes(code ?? 1), `${name}: ${stderr}`);
             tell(stdout + stderr);
           },
-          mcp: async (tool, args) =>
-            tell(await (await (agent ??= startAgent(bob))).call(tool, args).catch(getErrorMessage)),
+          mcp: async (tool, args) => {
+            agent ??= startAgent(bob);
+            return tell(await (await agent).call(tool, args).catch(getErrorMessage));
+          },
           editor: async (request) =>
             tell(
               await change(bob, request).then(

@@ -34,7 +34,9 @@ describe('references between entries', () => {
 
   before(async () => {
     hub = await startHub();
-    [shop, web, guest] = [await newProject('shop'), await newProject('web'), await newProject('guest')];
+    shop = await newProject('shop');
+    web = await newProject('web');
+    guest = await newProject('guest');
     for (const [index, project] of [shop, web, guest].entries())
       await connect(project, hub, ['--client', `user${index}@desk`]);
     const client = (await listedClients(hub)).find(({ project }) => project === 'guest');

@@ -112,7 +112,8 @@ describe('written text (needs a POSIX shell)', () => {
   before(async function () {
     if (process.platform === 'win32') this.skip();
     hub = await startHub();
-    [author, reader] = [await newProject('billing'), await newProject('shop')];
+    author = await newProject('billing');
+    reader = await newProject('shop');
     for (const project of [author, reader]) await connect(project, hub);
     agent = await startAgent(author);
   });

@@ -52,7 +52,8 @@ story('a hub registered with the CLI', () => {
     await closeOpened();
     await hub?.stop();
     await proxy?.close();
-    [hub, proxy] = [undefined, undefined];
+    hub = undefined;
+    proxy = undefined;
   });
   after(removeTempDirs);
 

@@ -116,10 +116,12 @@ describe('agent context packet', () => {
           const after = children.slice(from + 2);
           assert.deepEqual(
             after.map((node) => (node.type === 'code' ? node.value : textOf(node as MarkdownNode))),
-            packet.shared.flatMap(({ entry: { origin = '', client = '', type, sequence: at = 0, content } }) => [
-              `${type.charAt(0).toUpperCase()}${type.slice(1)} ${at} · ${origin} · ${client} · 2026-01-31`,
-              escapeInvisible(content),
-            ]),
+            packet.shared
+              .map(({ entry }) => entry)
+              .flatMap(({ origin = '', client = '', type, sequence: at = 0, content }) => [
+                `${type.charAt(0).toUpperCase()}${type.slice(1)} ${at} · ${origin} · ${client} · 2026-01-31`,
+                escapeInvisible(content),
+              ]),
           );
         },
       ),

@@ -16,7 +16,7 @@ describe('a decision record', () => {
     ]) {
       for (const otherRow of ['', '| Issue # | 12 |\n', '| Team | a \\| b\n', '| Deciders ||\n']) {
         const table = `| | |\n${start}--- | ---\n${rows.map((row) => `${start}${row}${end}\n${otherRow}`).join('')}`;
-        const [{ date, fields } = assert.fail(table)] = readRecords('0001-utc.md', `${table}\n## Context\n\nClocks.`);
+        const { date, fields } = readRecords('0001-utc.md', `${table}\n## Context\n\nClocks.`)[0] ?? assert.fail(table);
         assert.deepEqual(
           [date?.day, fields['status'], fields['superseded by']],
           ['2024-04-11', 'Accepted', 'N/A'],

@@ -121,7 +121,8 @@ describe('what the latest records have in common', () => {
   });
 
   it('is what the latest three agree on, even against the older ones', () => {
-    const [older, newer] = [`# Step\n\nDate: 2020-01-05\n\n${SECTIONS}`, `# ADR: Step\n\n${SECTIONS}\n## Cost\n`];
+    const older = `# Step\n\nDate: 2020-01-05\n\n${SECTIONS}`;
+    const newer = `# ADR: Step\n\n${SECTIONS}\n## Cost\n`;
     const texts = [newer, newer, newer, older, older, older, older];
     const neighbors = texts.map((text) => ({ ...outlineRecord(text), digits: undefined }));
     assert.equal(renderRecord(RECORD, undefined, neighbors), newer.replace('Step', 'Use a queue'));

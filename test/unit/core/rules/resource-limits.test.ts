@@ -21,9 +21,10 @@ describe('the cost of untrusted rules', () => {
   it('shares one memory limit between the caches of all patterns', () => {
     // On random text, these patterns reach a new automaton state at every position.
     let seed = 1;
-    const text = Array.from({ length: 15_000 }, () => ((seed = (seed * 48_271) % 2_147_483_647) & 64 ? 'a' : 'b')).join(
-      '',
-    );
+    const text = Array.from({ length: 15_000 }, () => {
+      seed = (seed * 48_271) % 2_147_483_647;
+      return seed & 64 ? 'a' : 'b';
+    }).join('');
     const patterns = Array.from({ length: 12 }, (_, index) => compilePattern(`a[ab]{${20 + index}}[cd]`, 'forbid'));
     const before = measureHeap();
     for (const pattern of patterns) assert.equal(pattern.test(text), false);

@@ -28,7 +28,9 @@ describe("the What's New list", () => {
     list.describe().sections.map(({ project, entries, restCount }) => `${project} ${entries.length}+${restCount}`);
 
   beforeEach(() => {
-    [unread, removedKeys, lastSequence] = [[], new Set(), 0];
+    unread = [];
+    removedKeys = new Set();
+    lastSequence = 0;
   });
 
   it('shares the first 100 entries among the projects, and adds 100 to one of them on request', async () => {

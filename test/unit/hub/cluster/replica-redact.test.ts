@@ -36,8 +36,14 @@ async function openFollower() {
       return Promise.resolve([]);
     },
     redact: () => Promise.resolve(),
-    endRedaction: () => Promise.resolve((machine.isRedacting = false)),
-    writeWatermark: () => Promise.resolve((machine.durableIndex = machine.clusterState.index)),
+    endRedaction: () => {
+      machine.isRedacting = false;
+      return Promise.resolve();
+    },
+    writeWatermark: () => {
+      machine.durableIndex = machine.clusterState.index;
+      return Promise.resolve(machine.durableIndex);
+    },
   };
   const sent: Message[] = [];
   const replica = new Replica({

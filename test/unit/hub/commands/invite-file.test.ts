@@ -52,7 +52,10 @@ describe('a list of users from a spreadsheet', () => {
   it('is read or rejected, whatever it contains', () => {
     const pieces = ['name', 'role', 'ada', 'reader', ',', ';', '\t', '"', '\n', '\r', ' ', '#'];
     let seed = 1;
-    const pick = (): string => pieces[(seed = (seed * 48_271) % 2_147_483_647) % pieces.length] ?? '';
+    const pick = (): string => {
+      seed = (seed * 48_271) % 2_147_483_647;
+      return pieces[seed % pieces.length] ?? '';
+    };
     for (let round = 0; round < 300; round++) {
       const text = Array.from({ length: 12 }, pick).join('');
       try {

@@ -88,7 +88,8 @@ describe("a mirror's guides", () => {
   };
   for (const [name, [first, ...commits]] of Object.entries(renames))
     it(`gain no page once an excluded folder ${name}, until the setting is corrected`, async () => {
-      const [secret, page] = [formatGuide('Initech'), formatGuide('Apples')];
+      const secret = formatGuide('Initech');
+      const page = formatGuide('Apples');
       const mirror = new Mirror({ [SETTINGS]: 'excludeGuides: docs/ops\n', 'docs/ops/a.md': secret }, { guides: true });
       await mirror.pass();
       await mirror.pass({ 'docs/ops/a.md': undefined, 'docs/operations/a.md': secret, ...first });

@@ -107,7 +107,9 @@ describe('access after signing in', () => {
         hub.clock.offsetMs = -minutes * 60_000;
         return startJob('share', { iat: nowInSeconds() - minutes * 60 });
       };
-      const [, expired, current] = [await startJobAgo(40), await startJobAgo(15.1), await startJobAgo(14)];
+      await startJobAgo(40);
+      const expired = await startJobAgo(15.1);
+      const current = await startJobAgo(14);
       assert.deepEqual(
         [expired, current].map(({ token }) => hub.identify(token) !== undefined),
         [false, true],
@@ -295,8 +297,10 @@ describe('access after signing in', () => {
           assert.rejects(
             hub.signInJob(buildJobRequest(await issuer.sign(gitHubClaims(hub.address), { kid: `${kid}` })).request),
           );
-        for (let second = 0; second < 20; second++, hub.clock.monotonicMs += 1_000)
+        for (let second = 0; second < 20; second++) {
           await Promise.all([1, 2, 3].map((index) => sendUnknownKey(second * 10 + index)));
+          hub.clock.monotonicMs += 1_000;
+        }
         // A fetch reads the configuration, and then the keys.
         assert.equal(issuer.requestCount, isDown ? 2 : 4);
       });

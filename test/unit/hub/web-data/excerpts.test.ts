@@ -29,7 +29,8 @@ describe("an entry's excerpts", () => {
   });
 
   it('sum a text with sections up by its decision, or else by its first words, and never run sections together', () => {
-    const [first, second] = ['### Options\n\n- An array\n\n```sh\n# no heading\n```', '### Rollout\n\nStaging first.'];
+    const first = '### Options\n\n- An array\n\n```sh\n# no heading\n```';
+    const second = '### Rollout\n\nStaging first.';
     for (const [body, expected] of [
       [`Shifting is slow.\n\n${first}\n\n### Decision\n\nUse a queue.\n\n${second}`, 'Use a queue.'],
       [`Shifting is slow.\n\n${first}`, 'Shifting is slow.'],

@@ -35,7 +35,8 @@ describe('the stored read mark', () => {
 
   beforeEach(async () => {
     const project = await newProject('shop');
-    [paths, env] = [projectPaths(project.dir), project.env];
+    paths = projectPaths(project.dir);
+    env = project.env;
     await receive([1, 2], 400);
   });
   after(removeTempDirs);

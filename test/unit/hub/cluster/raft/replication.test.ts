@@ -347,7 +347,7 @@ describe('raft replication', () => {
     const cluster = Cluster.of(5);
     cluster.elect(1);
     let count = 0;
-    cluster.passes = () => (count += 1) % 2 === 0;
+    cluster.passes = () => ++count % 2 === 0;
     for (const text of ['a', 'b', 'c', 'd']) cluster.propose(1, text);
     cluster.heal();
     cluster.tick(3 * ELECTION_TICKS);
