@@ -1,4 +1,4 @@
-/** Formats the feed for a terminal, and as a Markdown digest. No I/O. */
+/** Formats the feed for a terminal, and as a Markdown digest. */
 
 import { groupBy } from '../../core/base/group-by';
 import { DAY_MS, pluralize } from '../../core/base/units';

@@ -1,4 +1,4 @@
-/** Parses the value of `--since`. No I/O. */
+/** Parses the value of `--since`. */
 
 import { HubError } from '../../core/base/errors';
 import { DAY_MS, HOUR_MS } from '../../core/base/units';

@@ -1,4 +1,4 @@
-/** Formats guides for a model. Like an entry, a guide is quoted data, and so is its path. No I/O. */
+/** Formats guides for a model. Like an entry, a guide is quoted data, and so is its path. */
 
 import { utf8Length } from '../entry/entry';
 import { escapeInvisible, escapeLine, toSafeName, toSingleLine, wrapInFence } from '../entry/untrusted-text';

@@ -1,4 +1,4 @@
-/** Splits a project's instruction files into passages that can be compared with entries. No I/O. */
+/** Splits a project's instruction files into passages that can be compared with entries. */
 
 import { BACKTICK_FENCE } from '../base/code-fence';
 import { findAgentBlock } from '../rules/base/agent-block';

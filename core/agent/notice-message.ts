@@ -1,4 +1,4 @@
-/** Builds the parts of the stop hook's message about an agent's changes that escape the checks. No I/O. */
+/** Builds the parts of the stop hook's message about an agent's changes that escape the checks. */
 
 import { toSingleLine, wrapInFence } from '../entry/untrusted-text';
 import { describeCommit } from '../rules/checks/commit-check';

@@ -1,4 +1,4 @@
-/** Lets an agent read one section of a guide or a record instead of the whole page. No I/O. */
+/** Lets an agent read one section of a guide or a record instead of the whole page. */
 
 import { countFitting } from '../base/count-fitting';
 import { utf8Length } from '../entry/entry';

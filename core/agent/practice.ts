@@ -1,4 +1,4 @@
-/** Tells agents that another project's convention doesn't bind this project. No I/O. */
+/** Tells agents that another project's convention doesn't bind this project. */
 
 import { getPrecedence, OTHER_PRECEDENCE, type RankedEntry } from '../search/precedence';
 

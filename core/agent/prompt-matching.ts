@@ -1,4 +1,4 @@
-/** Finds entries that clearly match a user's prompt and lists them briefly for the agent. No I/O. */
+/** Finds entries that clearly match a user's prompt and lists them briefly for the agent. */
 
 import { type EntryType, getTitle, utf8Length } from '../entry/entry';
 import { wrapInFence, toTitleLine } from '../entry/untrusted-text';

@@ -1,4 +1,4 @@
-/** Builds the message that tells an agent about the decisions that its change touches. No I/O. */
+/** Builds the message that tells an agent about the decisions that its change touches. */
 
 import { type LinkedEntry, type ChangeLink, MAX_CHANGE_DECISIONS } from '../code-links/file-links';
 import { describeChangeLinks } from '../code-links/link-text';

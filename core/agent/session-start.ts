@@ -1,7 +1,7 @@
 /**
  * Builds the text injected at the start of an agent session: guidance on when to search, recent local decisions,
  * waiting rule updates, and news from other projects. The text lists only titles, which take few tokens and let the
- * agent choose what to read. No I/O.
+ * agent choose what to read.
  */
 
 import { groupBy } from '../base/group-by';

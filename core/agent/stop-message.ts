@@ -1,4 +1,4 @@
-/** Builds the message that sends an agent back to fix its rule violations. No I/O. */
+/** Builds the message that sends an agent back to fix its rule violations. */
 
 import { groupBy } from '../base/group-by';
 import { utf8Length } from '../entry/entry';

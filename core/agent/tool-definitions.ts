@@ -1,4 +1,4 @@
-/** Descriptions and input schemas for the MCP search and read tools, shared by `ctx mcp` and the hub. No I/O. */
+/** Descriptions and input schemas for the MCP search and read tools, shared by `ctx mcp` and the hub. */
 
 import * as z from 'zod';
 import { ENTRY_TYPES } from '../entry/entry';

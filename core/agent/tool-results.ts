@@ -1,6 +1,6 @@
 /**
  * Formats MCP tool results for a model: trusted text first, then untrusted entries in a code fence. A result never
- * exceeds the size limit. No I/O.
+ * exceeds the size limit.
  */
 
 import { countFitting } from '../base/count-fitting';

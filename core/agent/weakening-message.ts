@@ -1,4 +1,4 @@
-/** Builds the part of the stop hook's message that says how an agent's changes weaken the rules. No I/O. */
+/** Builds the part of the stop hook's message that says how an agent's changes weaken the rules. */
 
 import { toSingleLine, wrapInFence } from '../entry/untrusted-text';
 import { describeCommit } from '../rules/checks/commit-check';

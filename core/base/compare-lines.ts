@@ -1,4 +1,4 @@
-/** Compares two versions of a text line by line, in bounded time. No I/O. */
+/** Compares two versions of a text line by line, in bounded time. */
 
 import { diffArrays } from 'diff';
 

@@ -1,4 +1,4 @@
-/** Tells how an entry's `About` field applies to a file. No I/O. */
+/** Tells how an entry's `About` field applies to a file. */
 
 import { type AboutItem, parseAbout } from '../markdown/about-paths';
 import { compileGlobs, type PathMatcher } from '../rules/patterns/globs';

@@ -1,4 +1,4 @@
-/** Formats the parts of a pull request's comment that are about the project's decisions. No I/O. */
+/** Formats the parts of a pull request's comment that are about the project's decisions. */
 
 import { toPlainTitle, toSingleLine } from '../entry/untrusted-text';
 import { formatCodeSpan } from '../review/diff-relevance';

@@ -1,4 +1,4 @@
-/** Finds the places in a file that may cite an entry. Whether they do depends on the entries. No I/O. */
+/** Finds the places in a file that may cite an entry. Whether they do depends on the entries. */
 
 import { isIndexPage } from '../base/index-page';
 import { RECORD_EXTENSION } from '../entry/record-source';

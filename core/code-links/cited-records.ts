@@ -1,4 +1,4 @@
-/** Finds the decisions that a citation's number or path stands for. No I/O. */
+/** Finds the decisions that a citation's number or path stands for. */
 
 import { groupBy } from '../base/group-by';
 import { lazy } from '../base/lazy';

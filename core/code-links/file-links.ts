@@ -1,4 +1,4 @@
-/** Finds the entries that apply to a file, by what they and the file say. It never guesses by similarity. No I/O. */
+/** Finds the entries that apply to a file, by what they and the file say. It never guesses by similarity. */
 
 import { HubError } from '../base/errors';
 import { groupBy } from '../base/group-by';

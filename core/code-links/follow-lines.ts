@@ -1,4 +1,4 @@
-/** Finds where some lines of a file have moved to. No I/O. */
+/** Finds where some lines of a file have moved to. */
 
 /** 1-based and inclusive. */
 export interface LineRange {

@@ -1,4 +1,4 @@
-/** Serializes an entry with its links, for `ctx why` and `ctx review`. No I/O. */
+/** Serializes an entry with its links, for `ctx why` and `ctx review`. */
 
 import { extractSentences } from '../search/excerpts';
 import { toEntryJson } from '../view/entry-json';

@@ -1,4 +1,4 @@
-/** The wording of a link between a file and an entry, for the CLI, agents, pull requests and editors. No I/O. */
+/** The wording of a link between a file and an entry, for the CLI, agents, pull requests and editors. */
 
 import { groupBy } from '../base/group-by';
 import { pluralize } from '../base/units';

@@ -1,4 +1,4 @@
-/** Finds the entries that another entry's text mentions, by number, link or ID. No I/O. */
+/** Finds the entries that another entry's text mentions, by number, link or ID. */
 
 import { blankFencedCode } from '../base/code-fence';
 import { groupBy } from '../base/group-by';

@@ -1,4 +1,4 @@
-/** Reads the CSV and TSV files that commands accept, in the forms that spreadsheets save them. No I/O. */
+/** Reads the CSV and TSV files that commands accept, in the forms that spreadsheets save them. */
 
 import { CsvError, parse } from 'csv-parse/sync';
 import { BACKTICK_FENCE } from '../base/code-fence';

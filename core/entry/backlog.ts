@@ -1,6 +1,6 @@
 /**
  * Tells an import from news. Only the sender knows whether its project has had its first import, so it marks a version
- * whose date would mislead. No I/O.
+ * whose date would mislead.
  */
 
 import { DAY_MS } from '../base/units';

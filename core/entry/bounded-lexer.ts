@@ -1,4 +1,4 @@
-/** A Markdown lexer for untrusted text. No I/O. */
+/** A Markdown lexer for untrusted text. */
 
 import { Lexer, type Token, type Tokens, type TokensList } from 'marked';
 

@@ -1,4 +1,4 @@
-/** Detects a wrong clock from an entry's timestamp. No I/O. */
+/** Detects a wrong clock from an entry's timestamp. */
 
 import { DAY_MS, HOUR_MS, pluralize } from '../base/units';
 import type { StoredEntry } from './entry';

@@ -1,4 +1,4 @@
-/** Leaves the data of embedded images out of a page, where it would be most of the text. No I/O. */
+/** Leaves the data of embedded images out of a page, where it would be most of the text. */
 
 import { blankFencedCode } from '../base/code-fence';
 

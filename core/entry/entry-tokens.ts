@@ -1,4 +1,4 @@
-/** Reads an entry's Markdown for `lexPage`. No I/O. */
+/** Reads an entry's Markdown for `lexPage`. */
 
 import { type Lexer, type Token, type Tokens, walkTokens } from 'marked';
 import { blankFencedCode, findFencedCode } from '../base/code-fence';

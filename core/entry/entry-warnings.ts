@@ -1,4 +1,4 @@
-/** The wording of the warnings on an entry, shared by the CLI, the editor and the web UI. No I/O. */
+/** The wording of the warnings on an entry, shared by the CLI, the editor and the web UI. */
 
 import { CLOCK_SKEW_LABEL, describeFutureSkew } from './clock-skew';
 import type { EntryType, Flag } from './entry';

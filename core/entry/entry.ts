@@ -1,6 +1,6 @@
 /**
  * Entry types, validation and content normalization (docs/reference/protocol/entries.md#entry). Clients validate an
- * entry before sending it, and hubs validate it again before storing it. No I/O.
+ * entry before sending it, and hubs validate it again before storing it.
  */
 
 import { HubError, getErrorMessage } from '../base/errors';

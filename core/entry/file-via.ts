@@ -1,4 +1,4 @@
-/** The `meta.via` of a version that was shared from a file: `file in repository <id> at <URL>`. No I/O. */
+/** The `meta.via` of a version that was shared from a file: `file in repository <id> at <URL>`. */
 
 import { MAX_META_VALUE_BYTES } from '../base/limits';
 import type { EntryMeta } from './entry';

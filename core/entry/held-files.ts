@@ -1,4 +1,4 @@
-/** What readers are told when a mirror couldn't publish an entry's file. The reason is only for operators. No I/O. */
+/** What readers are told when a mirror couldn't publish an entry's file. The reason is only for operators. */
 
 /** `unpublished` means that the file is merged, but readers have at most a draft of it. */
 export const HELD_STATES = ['changed', 'missing', 'unreadable', 'unpublished'] as const;

@@ -1,4 +1,4 @@
-/** Tells whether a link's text could mislead the reader about where it leads. No I/O. */
+/** Tells whether a link's text could mislead the reader about where it leads. */
 
 const FILE_EXTENSION = /^[^/]*\.(?:[cm]?[jt]sx?|json|md|ya?ml|toml|xml|html?|css|txt|rb|go|java|kt|sql|png|svg|pdf)$/;
 /** A longer text isn't checked, and always shows its destination. */

@@ -1,4 +1,4 @@
-/** What a mirror says about its versions, in `meta.tool`. Released clients drop any other key. No I/O. */
+/** What a mirror says about its versions, in `meta.tool`. Released clients drop any other key. */
 
 import type { EntryMeta } from './entry';
 

@@ -1,4 +1,4 @@
-/** The wording of a mirror's state, for the CLI and the web UI. No I/O. */
+/** The wording of a mirror's state, for the CLI and the web UI. */
 
 import { formatUtcTime, shortenCommit } from '../base/units';
 import { toSingleLine } from './untrusted-text';

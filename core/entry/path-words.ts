@@ -1,4 +1,4 @@
-/** Splits prose at the words that may be paths. The web UI uses this file, so it has no dependencies. No I/O. */
+/** Splits prose at the words that may be paths. The web UI uses this file, so it has no dependencies. */
 
 /** Matches a path with spaces, which an import puts in parentheses, or else one word without its punctuation. */
 export const PATH_WORD =

@@ -1,4 +1,4 @@
-/** Decides which entries are unread. The editor's feed and `ctx feed` both use this module, so they agree. No I/O. */
+/** Decides which entries are unread. The editor's feed and `ctx feed` both use this module, so they agree. */
 
 import { entryKey, toUserAndMachine, type StoredEntry } from './entry';
 import { type EntryKind, getEntryKind } from './entry-kind';

@@ -1,4 +1,4 @@
-/** Links an entry to the decision record that it was converted from. No I/O. */
+/** Links an entry to the decision record that it was converted from. */
 
 import { getSourcePath } from '../text/parse';
 import type { PublishedEntry } from './entry';

@@ -1,4 +1,4 @@
-/** The wording of an entry's share state, for the CLI, agents and the editor. No I/O. */
+/** The wording of an entry's share state, for the CLI, agents and the editor. */
 
 import { renderLabel } from '../text/labels';
 import { getPersonName } from './entry';

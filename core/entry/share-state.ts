@@ -1,6 +1,6 @@
 /**
  * How an entry or rule in a checkout relates to what the team has shared. Every command, agent tool and editor view
- * shows the result of {@link getShareState}. docs/internals/write-path.md has the table of states. No I/O.
+ * shows the result of {@link getShareState}. docs/internals/write-path.md has the table of states.
  */
 
 import { DAY_MS } from '../base/units';

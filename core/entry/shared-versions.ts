@@ -1,4 +1,4 @@
-/** What a folder's record of an entry's versions means for its user. No I/O. */
+/** What a folder's record of an entry's versions means for its user. */
 
 /** A shared or queued version. A queued version has no sequence number yet. */
 interface RecordedVersion {

@@ -1,4 +1,4 @@
-/** The wording of an entry's lifecycle, for the CLI, agents, the editor and the web UI. No I/O. */
+/** The wording of an entry's lifecycle, for the CLI, agents, the editor and the web UI. */
 
 import { DAY_MS, HOUR_MS, pluralize } from '../base/units';
 import { getPersonName } from './entry';

@@ -1,4 +1,4 @@
-/** An entry's lifecycle stage. `core/lifecycle/lifecycle.ts` computes these fields, and every surface shows them. No I/O. */
+/** An entry's lifecycle stage. `core/lifecycle/lifecycle.ts` computes these fields, and every surface shows them. */
 
 import type { DeclaredStage } from '../text/status';
 import type { EntryType } from './entry-types';

@@ -1,4 +1,4 @@
-/** `standing` is the released name of a declared stage. It is only for what is stored or sent. No I/O. */
+/** `standing` is the released name of a declared stage. It is only for what is stored or sent. */
 
 import type { DeclaredStage } from '../text/status';
 

@@ -1,4 +1,4 @@
-/** The status of an entry, from its text and from what is known beside it. No I/O. */
+/** The status of an entry, from its text and from what is known beside it. */
 
 import { STATUS_MARKER } from '../text/markers';
 import { parseEntryText, listWrittenLines, getField } from '../text/parse';

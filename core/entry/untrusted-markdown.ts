@@ -1,4 +1,4 @@
-/** Helpers for rendering untrusted Markdown, shared by the web UI, the extension and the CLI. No I/O. */
+/** Helpers for rendering untrusted Markdown, shared by the web UI, the extension and the CLI. */
 
 /**
  * The maximum nesting depth to render. Tokens nested more deeply are shown as source text, since real documents never

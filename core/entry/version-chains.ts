@@ -1,7 +1,7 @@
 /**
  * Links the versions of an entry. Entries are immutable, so an edit is a new entry whose `supersedes` field points to
  * the old one. The log retains every version, but only the newest is displayed. A project can supersede only its own
- * entries, so it can't hide another project's entries. No I/O.
+ * entries, so it can't hide another project's entries.
  */
 
 import { entryKey, type StoredEntry } from './entry';

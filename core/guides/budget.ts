@@ -1,4 +1,4 @@
-/** Keeps a project's guides within the limits. No I/O. */
+/** Keeps a project's guides within the limits. */
 
 import { groupBy } from '../base/group-by';
 import { MAX_GUIDE_BYTES, MAX_GUIDES, MAX_TOTAL_GUIDE_BYTES } from './limits';

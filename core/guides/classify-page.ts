@@ -1,4 +1,4 @@
-/** Decides whether a page is a guide. It is, unless there is a reason to leave it out. No I/O. */
+/** Decides whether a page is a guide. It is, unless there is a reason to leave it out. */
 
 import { getName, getParent } from '../records/paths';
 import type { PageMarks } from './page-marks';

@@ -1,4 +1,4 @@
-/** Finds the fields, titles and file names that mark a draft, as opposed to those that are about drafts. No I/O. */
+/** Finds the fields, titles and file names that mark a draft, as opposed to those that are about drafts. */
 
 import { getName } from '../records/paths';
 import { removeExtension } from './page-names';

@@ -1,4 +1,4 @@
-/** Prints the sentences that Middleman's known helpers get as strings. Other Ruby code stays unpublished. No I/O. */
+/** Prints the sentences that Middleman's known helpers get as strings. Other Ruby code stays unpublished. */
 
 import { lazy } from '../base/lazy';
 import { splitPage } from '../markdown/read-front-matter';

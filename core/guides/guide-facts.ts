@@ -1,4 +1,4 @@
-/** A guide's status, owner and review dates. The web UI uses this file too. No I/O. */
+/** A guide's status, owner and review dates. The web UI uses this file too. */
 
 import { toSingleLine } from '../entry/untrusted-text';
 import type { GuideFacts } from '../protocol/guide-search';

@@ -1,4 +1,4 @@
-/** Finds and names the folders that a reader sees above a guide. A folder's path ends with a slash. No I/O. */
+/** Finds and names the folders that a reader sees above a guide. A folder's path ends with a slash. */
 
 import { groupBy } from '../base/group-by';
 import { isIndexPage } from '../base/index-page';

@@ -1,4 +1,4 @@
-/** Builds and parses links to a mirrored guide, like those to an entry. The web UI uses this file too. No I/O. */
+/** Builds and parses links to a mirrored guide, like those to an entry. The web UI uses this file too. */
 
 import { shellCommand } from '../base/shell-quote';
 import { escapeLine } from '../entry/untrusted-text';

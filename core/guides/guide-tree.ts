@@ -1,4 +1,4 @@
-/** Arranges a project's guides by folder, for the web UI and the editor. No I/O. */
+/** Arranges a project's guides by folder, for the web UI and the editor. */
 
 import { compareNaturally } from '../base/compare-naturally';
 import { groupBy } from '../base/group-by';

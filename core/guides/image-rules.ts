@@ -1,4 +1,4 @@
-/** The reasons that a path gives to keep an image from a mirror's readers. No I/O. */
+/** The reasons that a path gives to keep an image from a mirror's readers. */
 
 import { getName, getParent, isInFolder, listParents } from '../records/paths';
 import type { Pages } from './find-guides';

@@ -1,4 +1,4 @@
-/** Traces a converted document's lines back to its file, so that the converters needn't track positions. No I/O. */
+/** Traces a converted document's lines back to its file, so that the converters needn't track positions. */
 
 import { groupBy } from '../base/group-by';
 

@@ -1,4 +1,4 @@
-/** What a page's text says about whether it is a guide. It parses no Markdown, because it sees every page. No I/O. */
+/** What a page's text says about whether it is a guide. It parses no Markdown, because it sees every page. */
 
 import { blankFencedCode } from '../base/code-fence';
 import { groupBy } from '../base/group-by';

@@ -1,4 +1,4 @@
-/** How a page's path is read. Every search loads this, so it has no rules. No I/O. */
+/** How a page's path is read. Every search loads this, so it has no rules. */
 
 import { isImportable } from '../records/formats/source-locations';
 

@@ -1,4 +1,4 @@
-/** Sums up which pages are guides and which are left out, for `ctx doctor`, searches and mirrors. No I/O. */
+/** Sums up which pages are guides and which are left out, for `ctx doctor`, searches and mirrors. */
 
 import { groupBy } from '../base/group-by';
 import { pluralize } from '../base/units';

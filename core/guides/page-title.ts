@@ -1,4 +1,4 @@
-/** Reduces a page's heading or stated title to one line of plain text. No I/O. */
+/** Reduces a page's heading or stated title to one line of plain text. */
 
 import { decodeEntities } from '../entry/text-symbols';
 import { toPlainText } from '../records/plain-text';

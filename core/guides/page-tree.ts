@@ -1,4 +1,4 @@
-/** What a page's siblings say about it. A folder's name alone may be only a topic. No I/O. */
+/** What a page's siblings say about it. A folder's name alone may be only a topic. */
 
 import { compareNaturally } from '../base/compare-naturally';
 import { groupBy } from '../base/group-by';

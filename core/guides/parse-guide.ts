@@ -1,4 +1,4 @@
-/** Turns a file into a guide, with the decoding and the converters of records. No I/O. */
+/** Turns a file into a guide, with the decoding and the converters of records. */
 
 import { scanBlocks } from '../base/blocks';
 import { HubError } from '../base/errors';

@@ -1,4 +1,4 @@
-/** The reasons that a path gives to leave a page out. No I/O. */
+/** The reasons that a path gives to leave a page out. */
 
 import { isAgentInstructions, isRuleFile } from '../records/formats/source-locations';
 import { getName, getParent, listParents } from '../records/paths';

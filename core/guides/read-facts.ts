@@ -1,4 +1,4 @@
-/** Finds a guide's status, owner and review dates in its front matter. No I/O. */
+/** Finds a guide's status, owner and review dates in its front matter. */
 
 import { findDate } from '../markdown/dates';
 import type { GuideFacts } from '../protocol/guide-search';

@@ -1,4 +1,4 @@
-/** Reads `guides` and `excludeGuides` in `project.yml`. No I/O. */
+/** Reads `guides` and `excludeGuides` in `project.yml`. */
 
 import { HubError } from '../base/errors';
 import { toSingleLine } from '../entry/untrusted-text';

@@ -1,6 +1,6 @@
 /**
  * Converts the texts of ADRs and guidelines to drafts, for `ctx import` and for mirrors. It takes two steps, because
- * the caller looks up the dates of undated records in Git between them. No I/O.
+ * the caller looks up the dates of undated records in Git between them.
  */
 
 import { getErrorMessage } from '../base/errors';

@@ -1,4 +1,4 @@
-/** Tells from a path alone whether an import would take a file, for the ignored files that it doesn't read. No I/O. */
+/** Tells from a path alone whether an import would take a file, for the ignored files that it doesn't read. */
 
 import { isAgentInstructions } from '../records/formats/source-locations';
 import {

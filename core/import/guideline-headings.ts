@@ -1,4 +1,4 @@
-/** Keeps a guideline's headings in its text, because "Use four spaces" means little without "Python". No I/O. */
+/** Keeps a guideline's headings in its text, because "Use four spaces" means little without "Python". */
 
 import type { ParsedEntry } from '../records/formats/parsed-entries';
 

@@ -1,4 +1,4 @@
-/** Converts instruction files (AGENTS.md, CLAUDE.md, Cursor rules and others) to conventions. No I/O. */
+/** Converts instruction files (AGENTS.md, CLAUDE.md, Cursor rules and others) to conventions. */
 
 import { type MarkdownBlock, type ItemBlock, scanBlocks } from '../base/blocks';
 import { splitContent } from '../markdown/draft';

@@ -1,6 +1,6 @@
 /**
  * Turns "Superseded by" and "Supersedes" in decision records into the references that `--replaces` writes, so
- * that every surface treats them alike. No I/O.
+ * that every surface treats them alike.
  */
 
 import { getDeclaredStage } from '../entry/status';

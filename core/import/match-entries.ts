@@ -1,4 +1,4 @@
-/** Matches the drafts from an import to the entries that earlier imports wrote. No I/O. */
+/** Matches the drafts from an import to the entries that earlier imports wrote. */
 
 import { groupBy } from '../base/group-by';
 import { removeFormatting } from '../markdown/formatting';

@@ -1,4 +1,4 @@
-/** Detects an imported file's format from its name and content, and parses its entries. No I/O. */
+/** Detects an imported file's format from its name and content, and parses its entries. */
 
 import { groupBy } from '../base/group-by';
 import { removeHtmlComments } from '../markdown/comments';

@@ -1,4 +1,4 @@
-/** Gives the copy of a decision record the facts that `core/records` reads from the original. No I/O. */
+/** Gives the copy of a decision record the facts that `core/records` reads from the original. */
 
 import { findFencedCode, splitFence } from '../base/code-fence';
 import { getDeclaredStage } from '../entry/status';

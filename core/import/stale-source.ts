@@ -1,4 +1,4 @@
-/** Describes how an imported file differs from its entries, for the CLI and the editor. No I/O. */
+/** Describes how an imported file differs from its entries, for the CLI and the editor. */
 
 /** A source file and how many of its entries are out of date, by reason. */
 export interface StaleSource {

@@ -1,4 +1,4 @@
-/** Chooses what to preselect for an import. No I/O. */
+/** Chooses what to preselect for an import. */
 
 import type { EntryType } from '../entry/entry';
 

@@ -1,4 +1,4 @@
-/** The one lexer for the text of entries, records and guides. Every surface prints from its tokens. No I/O. */
+/** The one lexer for the text of entries, records and guides. Every surface prints from its tokens. */
 
 import type { Token } from 'marked';
 import { type MarkdownBlock, scanBlocks } from '../base/blocks';

@@ -1,4 +1,4 @@
-/** Turns HTML's blocks into Markdown's, for the surfaces that print only text. No I/O. */
+/** Turns HTML's blocks into Markdown's, for the surfaces that print only text. */
 
 import type { Token, Tokens } from 'marked';
 import { dedent } from './base/body';

@@ -1,4 +1,4 @@
-/** Prints inline tokens as plain text. No I/O. */
+/** Prints inline tokens as plain text. */
 
 import type { Token, Tokens } from 'marked';
 import { decodeText, replaceSymbols } from '../entry/text-symbols';

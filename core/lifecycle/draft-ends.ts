@@ -1,6 +1,6 @@
 /**
  * Finds the drafts that have expired or were withdrawn. A withdrawal repeats the draft's text and branch as another
- * draft, so no client or hub, of any version, can take it for a change to the text that counts. No I/O.
+ * draft, so no client or hub, of any version, can take it for a change to the text that counts.
  */
 
 import { DAY_MS } from '../base/units';

@@ -1,4 +1,4 @@
-/** Decides whether an entry is still flagged, from its versions and the marks on them. No I/O. */
+/** Decides whether an entry is still flagged, from its versions and the marks on them. */
 
 import type { Flag, StoredEntry } from '../entry/entry';
 import { getEntryKind } from '../entry/entry-kind';

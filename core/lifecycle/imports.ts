@@ -1,4 +1,4 @@
-/** Recognizes imported entries, and marks the versions whose dates don't tell whether they are news. No I/O. */
+/** Recognizes imported entries, and marks the versions whose dates don't tell whether they are news. */
 
 import { addBacklogMark, addNewsMark, looksImported, MAX_LISTED_BACKLOG } from '../entry/backlog';
 import type { PublishedEntry } from '../entry/entry';

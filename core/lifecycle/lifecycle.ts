@@ -1,6 +1,6 @@
 /**
  * Gives each entry its stage, successor, number and author, from its versions and from the entries that replace it.
- * Every surface shows this result. No I/O.
+ * Every surface shows this result.
  */
 
 import { type EntryMeta, type EntryType, getTitle } from '../entry/entry';

@@ -1,6 +1,6 @@
 /**
  * Decides whether an entry is news, and since when. News is what was shared or merged after its project's first import.
- * `ctx feed`, the editor, the web UI and agents all show this result. No I/O.
+ * `ctx feed`, the editor, the web UI and agents all show this result.
  */
 
 import { isBacklog, isRepeat } from '../entry/backlog';

@@ -2,7 +2,7 @@
  * References from one entry to another: `**Replaces**: (shop/0198a2)` and `**Status**: Superseded by (0198a2) on …`.
  * In an entry's content, they have no title, because a copied title would remain visible after a retraction and would
  * reach users who aren't allowed to read the referenced project. Only files have one (`text/reference-titles.ts`).
- * Version 0.1 wrote the title before the parentheses, and that form can still be parsed. No I/O.
+ * Version 0.1 wrote the title before the parentheses, and that form can still be parsed.
  */
 
 import { toPlainTitle, toSingleLine } from '../entry/untrusted-text';

@@ -1,4 +1,4 @@
-/** Lists what an entry has replaced and what has replaced it, over any number of steps. No I/O. */
+/** Lists what an entry has replaced and what has replaced it, over any number of steps. */
 
 import type { RelatedEntry, Stage } from '../entry/stage';
 import { parseRecordContent } from '../text/record-content';

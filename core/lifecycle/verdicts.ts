@@ -1,4 +1,4 @@
-/** Builds the metadata fields that record the outcome of a review, and checks their effect. No I/O. */
+/** Builds the metadata fields that record the outcome of a review, and checks their effect. */
 
 import { HubError } from '../base/errors';
 import { shellCommand } from '../base/shell-quote';

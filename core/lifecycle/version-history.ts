@@ -1,4 +1,4 @@
-/** Lists an entry's versions with what each of them changed, for `ctx history` and the web UI. No I/O. */
+/** Lists an entry's versions with what each of them changed, for `ctx history` and the web UI. */
 
 import { type EntryType, getPersonName } from '../entry/entry';
 import { ACCEPT_TOOL, getEndingVerb, type RelatedEntry } from '../entry/stage';

@@ -1,4 +1,4 @@
-/** Reads the files and folders that an entry's `About` field lists. No I/O. */
+/** Reads the files and folders that an entry's `About` field lists. */
 
 import { getField } from '../text/parse';
 

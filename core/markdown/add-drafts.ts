@@ -1,4 +1,4 @@
-/** Adds drafts to a type's files in one pass, skipping duplicates, and returns a result for each draft. No I/O. */
+/** Adds drafts to a type's files in one pass, skipping duplicates, and returns a result for each draft. */
 
 import { createLineCounter } from '../base/blocks';
 import { HubError } from '../base/errors';

@@ -1,4 +1,4 @@
-/** Reads and changes labeled paragraphs in a body where they are, and leaves the text around them as it is. No I/O. */
+/** Reads and changes labeled paragraphs in a body where they are, and leaves the text around them as it is. */
 
 import { HubError } from '../base/errors';
 import type { EntryType } from '../entry/entry';

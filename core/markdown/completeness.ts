@@ -1,4 +1,4 @@
-/** Decides whether an entry says enough to be saved or shared: a title and one sentence. No I/O. */
+/** Decides whether an entry says enough to be saved or shared: a title and one sentence. */
 
 import { getTypeInfo } from '../entry/entry-types';
 import type { Field } from '../text/fields';

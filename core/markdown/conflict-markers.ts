@@ -1,4 +1,4 @@
-/** Finds unresolved Git merge conflicts. No I/O. */
+/** Finds unresolved Git merge conflicts. */
 
 import { findLineSpans } from '../base/blocks';
 import type { Span } from '../text/fields';

@@ -1,6 +1,4 @@
-/**
- * Parses dates in common formats: `2024-03-04`, `26/03/2018`, `4. März 2024`, `March 4th, 2024`, `2024年3月4日`. No I/O.
- */
+/** Parses dates in common formats: `2024-03-04`, `26/03/2018`, `4. März 2024`, `March 4th, 2024`, `2024年3月4日`. */
 
 import { NO_BREAK_SPACES } from '../base/blocks';
 import { lazy } from '../base/lazy';

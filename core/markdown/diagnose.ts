@@ -1,4 +1,4 @@
-/** Finds problems in a `.context` file, for the extension and `ctx doctor`. No I/O. */
+/** Finds problems in a `.context` file, for the extension and `ctx doctor`. */
 
 import type { OpaqueBlock } from '../base/blocks';
 import { getTypeInfo } from '../entry/entry-types';

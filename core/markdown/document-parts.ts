@@ -1,4 +1,4 @@
-/** Takes a document or an entry apart into its title, its ID and its body. Texts have LF line endings. No I/O. */
+/** Takes a document or an entry apart into its title, its ID and its body. Texts have LF line endings. */
 
 import type { HeadingBlock, MarkdownBlock } from '../base/blocks';
 import { BACKTICK_FENCE } from '../base/code-fence';

@@ -1,4 +1,4 @@
-/** Parses, cleans and validates user or agent input to produce a {@link Draft}. No I/O. */
+/** Parses, cleans and validates user or agent input to produce a {@link Draft}. */
 
 import { findLineSpans, scanBlocks } from '../base/blocks';
 import { HubError } from '../base/errors';

@@ -1,6 +1,6 @@
 /**
  * Defines which text belongs to an entry, for sharing, editing and deleting (docs/reference/file-format.md).
- * Commented-out entries, the file's footer and other entries' link definitions don't. No I/O.
+ * Commented-out entries, the file's footer and other entries' link definitions don't.
  */
 
 import { findLineSpans, type HeadingBlock, type MarkdownBlock } from '../base/blocks';

@@ -1,6 +1,6 @@
 /**
  * Converts between an entry and its own document: `# Title` and the body, with no ID or date. A new entry's headings
- * move only when it is added to a `.context` file, because the same text may become an ADR. No I/O.
+ * move only when it is added to a `.context` file, because the same text may become an ADR.
  */
 
 import { HubError } from '../base/errors';

@@ -1,4 +1,4 @@
-/** Compares Markdown while ignoring what a formatter such as Prettier or markdownlint would change. No I/O. */
+/** Compares Markdown while ignoring what a formatter such as Prettier or markdownlint would change. */
 
 import { scanBlocks } from '../base/blocks';
 import { BACKTICK_FENCE, splitFence } from '../base/code-fence';

@@ -1,6 +1,6 @@
 /**
  * Reads front matter line by line, for text that the parsers reject. Version 0.10.0 read every page like this, and hubs
- * store hashes of what it read, so the result must not change. No I/O.
+ * store hashes of what it read, so the result must not change.
  */
 
 import { tryParseJson } from '../base/try-parse-json';

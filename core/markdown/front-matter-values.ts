@@ -1,4 +1,4 @@
-/** Runs the YAML and TOML parsers on untrusted front matter, within limits that keep them linear. No I/O. */
+/** Runs the YAML and TOML parsers on untrusted front matter, within limits that keep them linear. */
 
 import { parse as parseToml } from 'smol-toml';
 import { visit } from 'yaml';

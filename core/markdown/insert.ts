@@ -1,6 +1,6 @@
 /**
  * Computes where to insert new entries in a hand-edited file, in one pass. Each insertion is one splice, and all other
- * bytes are preserved (docs/reference/protocol/client-files.md#entry-ids-and-edits). No I/O.
+ * bytes are preserved (docs/reference/protocol/client-files.md#entry-ids-and-edits).
  */
 
 import { type MarkdownBlock, type HeadingBlock, type ItemBlock, getLineNumberAt } from '../base/blocks';

@@ -1,4 +1,4 @@
-/** Makes the sections that follow an entry part of it. No I/O. */
+/** Makes the sections that follow an entry part of it. */
 
 import { toLf } from './fields';
 import { detectLineEnding } from './insert';

@@ -1,4 +1,4 @@
-/** Finds link and footnote definitions, such as `[spec]: https://…`, and the references to them. No I/O. */
+/** Finds link and footnote definitions, such as `[spec]: https://…`, and the references to them. */
 
 import type { MarkdownBlock } from '../base/blocks';
 import { findCodeSpans } from '../text/code-spans';

@@ -1,4 +1,4 @@
-/** Finds the files that an entry points to: its source, its `About` paths, relative links and paths in prose. No I/O. */
+/** Finds the files that an entry points to: its source, its `About` paths, relative links and paths in prose. */
 
 import { blankFencedCode } from '../base/code-fence';
 import { PATH_WORD } from '../entry/path-words';

@@ -1,6 +1,6 @@
 /**
  * Finds the sections that were typed into a decision or learning, but whose heading ends it.
- * The parser reads them as it always has, because the hashes of shared entries depend on that. No I/O.
+ * The parser reads them as it always has, because the hashes of shared entries depend on that.
  */
 
 import type { HeadingBlock, MarkdownBlock } from '../base/blocks';

@@ -1,6 +1,6 @@
 /**
  * Merges two versions of a `.context` file entry by entry when Git's line-based merge produces a conflict. The merge
- * preserves entries that either side added, as well as edits to adjacent entries. No I/O.
+ * preserves entries that either side added, as well as edits to adjacent entries.
  */
 
 import { findLineSpans } from '../base/blocks';

@@ -1,7 +1,7 @@
 /**
  * Optional metadata fields for any entry type: search questions, related files, replaced entries, the last confirmation
  * date, and the reason that the entry needs review. These fields are part of the content, so every version of ctx
- * preserves and displays them. No I/O.
+ * preserves and displays them.
  */
 
 import type { EntryType } from '../entry/entry';

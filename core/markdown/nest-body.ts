@@ -1,4 +1,4 @@
-/** Fits ordinary Markdown below an entry's heading, so that none of it ends the entry. No I/O. */
+/** Fits ordinary Markdown below an entry's heading, so that none of it ends the entry. */
 
 import { findLineSpans, type HeadingBlock } from '../base/blocks';
 import { HubError } from '../base/errors';

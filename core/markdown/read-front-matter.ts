@@ -1,4 +1,4 @@
-/** Reads a page's front matter as its site generator would: as YAML, TOML or JSON, and else line by line. No I/O. */
+/** Reads a page's front matter as its site generator would: as YAML, TOML or JSON, and else line by line. */
 
 import { tryParseJson } from '../base/try-parse-json';
 import { LEADING_COMMENTS, splitFrontMatter } from './front-matter';

@@ -1,4 +1,4 @@
-/** Removes an entry from a hand-edited file, and preserves all other text. No I/O. */
+/** Removes an entry from a hand-edited file, and preserves all other text. */
 
 import { THEMATIC_BREAK } from '../base/block-starts';
 import { HubError } from '../base/errors';

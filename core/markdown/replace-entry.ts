@@ -1,4 +1,4 @@
-/** Replaces an entry's Markdown with an edited copy, and preserves all other text. No I/O. */
+/** Replaces an entry's Markdown with an edited copy, and preserves all other text. */
 
 import { HubError } from '../base/errors';
 import { checkContent, type EntryType } from '../entry/entry';

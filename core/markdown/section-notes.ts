@@ -1,4 +1,4 @@
-/** The wording about sections that follow an entry, for the CLI, agents and the editor. No I/O. */
+/** The wording about sections that follow an entry, for the CLI, agents and the editor. */
 
 import { toSingleLine } from '../entry/untrusted-text';
 

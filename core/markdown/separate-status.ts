@@ -1,6 +1,6 @@
 /**
  * Keeps the text below an entry's status from changing its stage. Readers take everything up to the next field for the
- * status, so "### Rejected" there would retire the entry. Released readers do too, so writers must avoid it. No I/O.
+ * status, so "### Rejected" there would retire the entry. Released readers do too, so writers must avoid it.
  */
 
 import type { MarkdownBlock } from '../base/blocks';

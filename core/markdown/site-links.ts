@@ -1,4 +1,4 @@
-/** Reads the links that only a site generator or a wiki understands. The web UI uses this file too. No I/O. */
+/** Reads the links that only a site generator or a wiki understands. The web UI uses this file too. */
 
 import { blankFencedCode } from '../base/code-fence';
 

@@ -1,6 +1,4 @@
-/**
- * Finds text in a `.context` file that was meant to be an entry but doesn't parse as one, and suggests a fix. No I/O.
- */
+/** Finds text in a `.context` file that was meant to be an entry but doesn't parse as one, and suggests a fix. */
 
 import type { MarkdownBlock, HeadingBlock } from '../base/blocks';
 import type { EntryType } from '../entry/entry';

@@ -1,4 +1,4 @@
-/** Changes parts of an entry in its file's text, and preserves all other text. No I/O. */
+/** Changes parts of an entry in its file's text, and preserves all other text. */
 
 import { HubError } from '../base/errors';
 import type { Span } from '../text/fields';

@@ -1,4 +1,4 @@
-/** Finds the file that an image means, also if it was written for the project's website. No I/O. */
+/** Finds the file that an image means, also if it was written for the project's website. */
 
 import { groupBy } from '../base/group-by';
 import { lazy } from '../base/lazy';

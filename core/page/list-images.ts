@@ -1,4 +1,4 @@
-/** Lists the images that a page shows. It lays the page out, so that one in a comment or in code doesn't count. No I/O. */
+/** Lists the images that a page shows. It lays the page out, so that one in a comment or in code doesn't count. */
 
 import { escapeInvisible } from '../entry/untrusted-text';
 import { splitDocument } from '../text/record-content';

@@ -1,6 +1,6 @@
 /**
  * Finds the guide or record that a link means, also if it was written for the project's website. It reads no site's
- * configuration, and tries the usual forms in turn. It knows only the pages that the reader can read. No I/O.
+ * configuration, and tries the usual forms in turn. It knows only the pages that the reader can read.
  */
 
 import { groupBy } from '../base/group-by';

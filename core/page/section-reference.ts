@@ -1,4 +1,4 @@
-/** Splits a reference into a page and a heading. Most commands do that, so this file doesn't load the lexer. No I/O. */
+/** Splits a reference into a page and a heading. Most commands do that, so this file doesn't load the lexer. */
 
 import { type PagePlace, parseGuideReference } from '../guides/guide';
 

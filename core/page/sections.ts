@@ -1,4 +1,4 @@
-/** Finds the section of a guide or a record that a reference such as `docs/jobs.md#retries` means. No I/O. */
+/** Finds the section of a guide or a record that a reference such as `docs/jobs.md#retries` means. */
 
 import GithubSlugger, { slug } from 'github-slugger';
 import { createLineCounter } from '../base/blocks';

@@ -1,4 +1,4 @@
-/** Builds and parses links to an entry. They contain no credential. The web UI uses this file too. No I/O. */
+/** Builds and parses links to an entry. They contain no credential. The web UI uses this file too. */
 
 /** Makes the web UI go on to the entry's newest version. */
 export const LATEST_PARAM = 'latest';

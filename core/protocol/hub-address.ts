@@ -1,4 +1,4 @@
-/** Parses a user-supplied hub address into the canonical form used for storage, display and connections. No I/O. */
+/** Parses a user-supplied hub address into the canonical form used for storage, display and connections. */
 
 import { HubError } from '../base/errors';
 import { DEFAULT_PORT } from '../base/limits';

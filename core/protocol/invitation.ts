@@ -1,6 +1,6 @@
 /**
  * Formats and parses invitations: `<addresses>/<code>.<trust>.<check>` (docs/reference/protocol/wire.md#joining). An
- * invitation contains the hub's addresses, a way to verify its identity, and a single-use code. No I/O.
+ * invitation contains the hub's addresses, a way to verify its identity, and a single-use code.
  */
 
 import { HubError } from '../base/errors';

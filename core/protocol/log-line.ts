@@ -1,6 +1,6 @@
 /**
  * Encodes log lines, locates their parts without parsing JSON, and computes the digest that chains each line to the
- * previous one (docs/reference/protocol/entries.md#line). Operates on bytes. No I/O. See ADR-1.
+ * previous one (docs/reference/protocol/entries.md#line). Operates on bytes. See ADR-1.
  */
 
 import { MAX_ID_LENGTH } from '../base/limits';

@@ -1,6 +1,6 @@
 /**
  * Formats and parses tokens: `ctx_<kind>_<id>_<secret>_<check>` (docs/reference/protocol/wire.md#tokens). Callers
- * supply the randomness and hash the secret for storage. No I/O.
+ * supply the randomness and hash the secret for storage.
  */
 
 import { crc32 } from 'node:zlib';

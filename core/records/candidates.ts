@@ -1,4 +1,4 @@
-/** Groups the documents that may be decision records by folder, from their paths alone. No I/O. */
+/** Groups the documents that may be decision records by folder, from their paths alone. */
 
 import { groupBy } from '../base/group-by';
 import { isImportable, SAMPLE_FOLDER } from './formats/source-locations';

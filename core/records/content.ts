@@ -1,4 +1,4 @@
-/** Writes the content in which a decision record travels. `parseRecordContent` reads it. No I/O. */
+/** Writes the content in which a decision record travels. `parseRecordContent` reads it. */
 
 import { formatReference, formatSupersededStatus } from '../lifecycle/references';
 import { AUTHOR_SEPARATOR, DOCUMENT_LABEL } from '../text/record-content';

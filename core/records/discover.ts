@@ -1,4 +1,4 @@
-/** Judges whether a folder holds decision records, and which of its files they are. No I/O. */
+/** Judges whether a folder holds decision records, and which of its files they are. */
 
 import { type Candidate, isGeneralFolder } from './candidates';
 import { getNameNumber } from './number';

@@ -1,4 +1,4 @@
-/** A record's identity: the ID that its place gives it, and the entry that it already has. No I/O. */
+/** A record's identity: the ID that its place gives it, and the entry that it already has. */
 
 import { groupBy } from '../base/group-by';
 import { toPlainTitle } from '../entry/untrusted-text';

@@ -1,4 +1,4 @@
-/** Reads the settings that name a folder of decision records. No I/O. */
+/** Reads the settings that name a folder of decision records. */
 
 import path from 'node:path';
 import { HubError } from '../base/errors';

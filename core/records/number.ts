@@ -1,4 +1,4 @@
-/** Reads, compares and prints the number of a decision record, as in `ADR-12`, however it is spelled. No I/O. */
+/** Reads, compares and prints the number of a decision record, as in `ADR-12`, however it is spelled. */
 
 import { getTitle } from '../entry/entry';
 import { RECORD_MARKER } from '../text/markers';

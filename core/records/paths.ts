@@ -1,4 +1,4 @@
-/** What a path alone says about decision records. It loads no parser, so that hooks can use it. No I/O. */
+/** What a path alone says about decision records. It loads no parser, so that hooks can use it. */
 
 import { normalizeFieldName } from './formats/field-names';
 import {

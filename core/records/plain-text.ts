@@ -1,5 +1,5 @@
 /**
- * Reduces Markdown to the words of a record's title, status or summary. No I/O.
+ * Reduces Markdown to the words of a record's title, status or summary.
  * The result is stored, so any change gives mirrored records new versions. For display, use `core/text/plain.ts`.
  */
 

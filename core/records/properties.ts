@@ -1,4 +1,4 @@
-/** Reads who made a decision, and which files it applies to. No I/O. */
+/** Reads who made a decision, and which files it applies to. */
 
 import { isPlaceholder } from '../markdown/fields';
 import { normalizeFieldName } from './formats/field-names';

@@ -1,4 +1,4 @@
-/** Reads one file's document, and the facts beside it. No I/O. */
+/** Reads one file's document, and the facts beside it. */
 
 import { blankLooseFence } from '../base/code-fence';
 import { HubError } from '../base/errors';

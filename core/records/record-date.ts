@@ -1,4 +1,4 @@
-/** Decides whether a date such as `6/9/23` starts with the day or the month. No I/O. */
+/** Decides whether a date such as `6/9/23` starts with the day or the month. */
 
 import { DAY_MS } from '../base/units';
 import { findDate, type FoundDate } from '../markdown/dates';

@@ -1,4 +1,4 @@
-/** Reads the ways in which one decision record refers to another: by link, file name, number or title. No I/O. */
+/** Reads the ways in which one decision record refers to another: by link, file name, number or title. */
 
 import { LEAD_IN } from '../text/replacement-limits';
 import type { LinkResolver } from './formats/rewrite-links';

@@ -1,4 +1,4 @@
-/** Looks up the decision record that a reference means, in constant time. No I/O. */
+/** Looks up the decision record that a reference means, in constant time. */
 
 import path from 'node:path';
 import { RECORD_EXTENSION } from '../entry/record-source';

@@ -1,4 +1,4 @@
-/** Finds what a decision record says about the records that it replaces, or that replace it. No I/O. */
+/** Finds what a decision record says about the records that it replaces, or that replace it. */
 
 import { blankFencedCode } from '../base/code-fence';
 import { groupBy } from '../base/group-by';

@@ -1,4 +1,4 @@
-/** Works out which records replace each other, from what each of them says. No I/O. */
+/** Works out which records replace each other, from what each of them says. */
 
 import { toSingleLine } from '../entry/untrusted-text';
 import { compareStrings } from '../markdown/fields';

@@ -1,6 +1,6 @@
 /**
  * A series: the records that share a prefix and a run of numbers. One series can span topic folders, and one folder can
- * hold several, such as `WEB-001` and `OPS-001`. No I/O.
+ * hold several, such as `WEB-001` and `OPS-001`.
  */
 
 import { groupBy } from '../base/group-by';

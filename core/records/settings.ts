@@ -1,4 +1,4 @@
-/** Parses and updates `.context/project.yml` as people type and paste it. No I/O. */
+/** Parses and updates `.context/project.yml` as people type and paste it. */
 
 import { type Document, isMap, isNode, isScalar, isSeq, LineCounter } from 'yaml';
 import { parseYaml } from '../base/parse-yaml';

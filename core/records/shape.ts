@@ -1,4 +1,4 @@
-/** Tells records, templates and indexes apart by their text. No I/O. */
+/** Tells records, templates and indexes apart by their text. */
 
 import { isStatusMenu } from '../text/record-head';
 import { classifyStatusText } from '../text/status';

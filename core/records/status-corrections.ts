@@ -1,6 +1,6 @@
 /**
  * Removes misleading words from a status, and finds the notices that it lacks. These steps are separate from
- * `readStatus`, because skipping them gives one of `DecisionRecord.formerReadings`. No I/O.
+ * `readStatus`, because skipping them gives one of `DecisionRecord.formerReadings`.
  */
 
 import { getRecordHead, isStatusMenu } from '../text/record-head';

@@ -1,4 +1,4 @@
-/** Reads a record's status from the statement itself, and not from the remarks around it. No I/O. */
+/** Reads a record's status from the statement itself, and not from the remarks around it. */
 
 import { getDeclaredStage } from '../entry/status';
 import { isPlaceholder } from '../markdown/fields';

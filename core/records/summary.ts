@@ -1,4 +1,4 @@
-/** Finds the sentences in which a record says what was decided. No I/O. */
+/** Finds the sentences in which a record says what was decided. */
 
 import { scanBlocks } from '../base/blocks';
 import { isPlaceholder } from '../markdown/fields';

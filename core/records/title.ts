@@ -1,4 +1,4 @@
-/** Reads a record's title and number from its heading, its front matter or its name. No I/O. */
+/** Reads a record's title and number from its heading, its front matter or its name. */
 
 import { parseDatedText } from '../markdown/dates';
 import { isPlaceholderTitle, type RecordParts } from './formats/decision-record';

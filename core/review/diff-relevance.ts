@@ -1,4 +1,4 @@
-/** Finds the entries relevant to a code change and summarizes them for reviewers. No I/O. */
+/** Finds the entries relevant to a code change and summarizes them for reviewers. */
 
 import { groupBy } from '../base/group-by';
 import { getTitle } from '../entry/entry';

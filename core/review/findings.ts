@@ -1,4 +1,4 @@
-/** Determines which local entries need review, and why. No I/O. */
+/** Determines which local entries need review, and why. */
 
 import { DAY_MS } from '../base/units';
 import type { EntryType, Flag } from '../entry/entry';

@@ -1,4 +1,4 @@
-/** Checks a decision log for numbers that are used twice, and for proposals that were forgotten. No I/O. */
+/** Checks a decision log for numbers that are used twice, and for proposals that were forgotten. */
 
 import { groupBy } from '../base/group-by';
 import { DAY_MS } from '../base/units';

@@ -1,6 +1,6 @@
 /**
  * Uses Git history to check whether the files mentioned in an entry still exist. Uncertain cases aren't reported,
- * because a false warning is worse than no warning. No I/O.
+ * because a false warning is worse than no warning.
  */
 
 import { groupBy } from '../base/group-by';

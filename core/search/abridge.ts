@@ -1,6 +1,6 @@
 /**
  * Cuts a large guide down to the parts that may match a query. Spelling, headings and passages all read a candidate's
- * text, and reading a few large pages whole takes seconds. The keyword score still comes from the whole page. No I/O.
+ * text, and reading a few large pages whole takes seconds. The keyword score still comes from the whole page.
  */
 
 import { createLineCounter, getLineNumberAt } from '../base/blocks';

@@ -1,6 +1,6 @@
 /**
  * Turns a search's candidates into its results and notices. A catalog or the hub gathers the candidates, and the CLI,
- * both MCP servers, the editor and the web UI only present the answer, so they agree. No I/O.
+ * both MCP servers, the editor and the web UI only present the answer, so they agree.
  */
 
 import type { EntryReports } from '../entry/entry-warnings';

@@ -1,4 +1,4 @@
-/** Says what an option is, if a decision's sentence has only its number or letter. No I/O. */
+/** Says what an option is, if a decision's sentence has only its number or letter. */
 
 import { scanBlocks } from '../base/blocks';
 import { decodeEntities } from '../entry/text-symbols';

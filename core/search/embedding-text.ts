@@ -1,4 +1,4 @@
-/** Chooses the text that the hub's model reads, and leaves out what an English model would misjudge. No I/O. */
+/** Chooses the text that the hub's model reads, and leaves out what an English model would misjudge. */
 
 import { blankFencedCode } from '../base/code-fence';
 import { looksEnglish } from '../base/looks-english';

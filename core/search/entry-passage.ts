@@ -1,4 +1,4 @@
-/** Chooses what an entry's result says: what was decided, and then the passage that matches best. No I/O. */
+/** Chooses what an entry's result says: what was decided, and then the passage that matches best. */
 
 import { getTitle } from '../entry/entry';
 import { getEntryKind, getPreviewText } from '../entry/entry-kind';

@@ -1,4 +1,4 @@
-/** Tells a reader about the expired drafts that a search leaves out. No I/O. */
+/** Tells a reader about the expired drafts that a search leaves out. */
 
 import { pluralize } from '../base/units';
 import { createEntryTest, type EntryQuery, type Filterable } from '../view/entry-query';

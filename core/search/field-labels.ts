@@ -1,6 +1,6 @@
 /**
  * Keeps search from matching the labels of standard fields, such as `**Status**:`. Most entries have them, so they say
- * nothing about an entry's topic. A label that an author chose is part of the text. No I/O.
+ * nothing about an entry's topic. A label that an author chose is part of the text.
  */
 
 import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';

@@ -1,4 +1,4 @@
-/** Narrows a set of guides to the best candidates for a search, from their stored terms. No I/O. */
+/** Narrows a set of guides to the best candidates for a search, from their stored terms. */
 
 import { type GuideView, isTableOfContents } from '../guides/guide';
 import type { PageSimilarity } from '../protocol/guide-search';

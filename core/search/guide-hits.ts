@@ -1,4 +1,4 @@
-/** Lists of results in which guides stand among entries. No I/O. */
+/** Lists of results in which guides stand among entries. */
 
 import { type GuideView, isGuideView } from '../guides/guide';
 import type { Hit, Searchable } from './rank';

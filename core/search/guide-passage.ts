@@ -1,4 +1,4 @@
-/** Finds the passage of a guide that matches a search best, and its line in the file. No I/O. */
+/** Finds the passage of a guide that matches a search best, and its line in the file. */
 
 import type { GuideView } from '../guides/guide';
 import { toDocumentLine, toFileLine } from '../guides/line-map';

@@ -1,6 +1,6 @@
 /**
  * Raises the pages whose title or heading is the question. BM25 saturates, so by itself it can't tell a page that is
- * about the question from one that mentions it often. No I/O.
+ * about the question from one that mentions it often.
  */
 
 import { getTitle } from '../entry/entry';

@@ -1,6 +1,6 @@
 /**
  * Skims a page for its headings, code fences and words. `scanBlocks` and `lexPage` are exact, but too slow for
- * every candidate of a search. A mistake here, such as a heading in a comment, only affects a guess. No I/O.
+ * every candidate of a search. A mistake here, such as a heading in a comment, only affects a guess.
  */
 
 import { splitFence } from '../base/code-fence';

@@ -1,4 +1,4 @@
-/** Merges keyword matches with the entries and guides that the hub's model finds similar to the query. No I/O. */
+/** Merges keyword matches with the entries and guides that the hub's model finds similar to the query. */
 
 import { getAt } from '../base/get-at';
 import { looksEnglish } from '../base/looks-english';

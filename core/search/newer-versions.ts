@@ -1,4 +1,4 @@
-/** Finds an entry by the words of a teammate's newer version, or of a draft edit, too. No I/O. */
+/** Finds an entry by the words of a teammate's newer version, or of a draft edit, too. */
 
 import { searchInMemory } from './in-memory-search';
 import type { Query } from './query';

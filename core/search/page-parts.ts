@@ -1,4 +1,4 @@
-/** Finds the part of a page that matches a search best. Lexing is slow, so it skims the others. No I/O. */
+/** Finds the part of a page that matches a search best. Lexing is slow, so it skims the others. */
 
 import { createLineCounter, getLineNumberAt, type HeadingBlock, type MarkdownBlock } from '../base/blocks';
 import { splitFence } from '../base/code-fence';

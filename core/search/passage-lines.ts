@@ -1,4 +1,4 @@
-/** Widens a matching passage to what a reader needs around it, and lays it out in lines. No I/O. */
+/** Widens a matching passage to what a reader needs around it, and lays it out in lines. */
 
 import { getAt } from '../base/get-at';
 import { escapeLine, toSingleLine } from '../entry/untrusted-text';

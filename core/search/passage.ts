@@ -1,4 +1,4 @@
-/** Finds the passage of a text that matches a search best. No I/O. */
+/** Finds the passage of a text that matches a search best. */
 
 import { getTitle } from '../entry/entry';
 import { toSingleLine } from '../entry/untrusted-text';

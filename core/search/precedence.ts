@@ -1,4 +1,4 @@
-/** The order in which agents get entries: this project's own, then the rules it follows, then everything else. No I/O. */
+/** The order in which agents get entries: this project's own, then the rules it follows, then everything else. */
 
 import { getStage } from '../entry/stage';
 import type { RuleProvenance } from '../view/entry-view';

@@ -1,4 +1,4 @@
-/** Orders search results so that an entry comes after the entry that replaced it. No I/O. */
+/** Orders search results so that an entry comes after the entry that replaced it. */
 
 import type { EntryReports } from '../entry/entry-warnings';
 import { getStage, type RelatedEntry } from '../entry/stage';

@@ -1,5 +1,5 @@
 /**
- * Ranks entries by keywords. A search that people or agents ask for goes through `answerSearch` instead. No I/O.
+ * Ranks entries by keywords. A search that people or agents ask for goes through `answerSearch` instead.
  *
  *     const hits = searchInMemory(parseQuery('how do we store dates'), entries, { types: ['decision'], limit: 8 });
  *

@@ -1,4 +1,4 @@
-/** Lets a search find words as a page shows them. No I/O. */
+/** Lets a search find words as a page shows them. */
 
 import { CHARACTER_REFERENCE, decodeEntities } from '../entry/text-symbols';
 

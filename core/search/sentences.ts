@@ -1,4 +1,4 @@
-/** Splits Markdown into plain sentences, each with the headings that it stands under. No I/O. */
+/** Splits Markdown into plain sentences, each with the headings that it stands under. */
 
 import type { Token, Tokens } from 'marked';
 import { splitTableRow } from '../base/table-row';

@@ -1,4 +1,4 @@
-/** Chooses the line that the JSON of a search result has as `match`. No I/O. */
+/** Chooses the line that the JSON of a search result has as `match`. */
 
 import { getTitle } from '../entry/entry';
 import { getEntryKind, getPreviewText } from '../entry/entry-kind';

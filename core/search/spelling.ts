@@ -1,4 +1,4 @@
-/** Finds the words that a user may have meant by an unfinished or mistyped word. No I/O. */
+/** Finds the words that a user may have meant by an unfinished or mistyped word. */
 
 import { lazy } from '../base/lazy';
 import type { Correction } from '../entry/search-corrections';

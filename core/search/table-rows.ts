@@ -1,4 +1,4 @@
-/** Keeps a passage from passing some rows of a table off as the answer, while it lacks those that were asked for. No I/O. */
+/** Keeps a passage from passing some rows of a table off as the answer, while it lacks those that were asked for. */
 
 import type { Match } from './rank';
 import type { Sentence } from './sentences';

@@ -1,6 +1,6 @@
 /**
  * Counts the terms of many texts, so that a search can pick its candidates without reading them. The table is plain
- * data, and an unchanged text's row can be copied to the next table. No I/O.
+ * data, and an unchanged text's row can be copied to the next table.
  */
 
 import { removeLabels } from './field-labels';

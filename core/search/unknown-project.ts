@@ -1,4 +1,4 @@
-/** Explains that a search is limited to a project that doesn't exist. No I/O. */
+/** Explains that a search is limited to a project that doesn't exist. */
 
 import { toSingleLine } from '../entry/untrusted-text';
 import { listRespellings } from './spelling';

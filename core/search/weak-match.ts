@@ -1,4 +1,4 @@
-/** Tells when a search has found only entries that share a few words with the query. No I/O. */
+/** Tells when a search has found only entries that share a few words with the query. */
 
 import { getTitle } from '../entry/entry';
 import { toSingleLine } from '../entry/untrusted-text';

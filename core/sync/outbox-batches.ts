@@ -1,4 +1,4 @@
-/** Selects outbox batches to send and interprets the hub's responses. No I/O. */
+/** Selects outbox batches to send and interprets the hub's responses. */
 
 import { countFitting } from '../base/count-fitting';
 import { HubError, type ErrorCode } from '../base/errors';

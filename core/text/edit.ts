@@ -1,4 +1,4 @@
-/** Changes the field that readers use, in a file or in shared text, and keeps all other text. No I/O. */
+/** Changes the field that readers use, in a file or in shared text, and keeps all other text. */
 
 import type { Field } from './fields';
 import { type MetadataFieldName, renderLabel } from './labels';

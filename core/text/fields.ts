@@ -1,4 +1,4 @@
-/** Finds the `**Name**: value` paragraphs in a text. No I/O. */
+/** Finds the `**Name**: value` paragraphs in a text. */
 
 import { buildLabelPattern, toFieldKey } from './labels';
 

@@ -1,4 +1,4 @@
-/** Finds the parts of an entry in which a label is only text, for readers and writers alike. No I/O. */
+/** Finds the parts of an entry in which a label is only text, for readers and writers alike. */
 
 import { type MarkdownBlock, scanBlocks } from '../base/blocks';
 import { findCodeSpans } from './code-spans';

@@ -1,4 +1,4 @@
-/** Tells the status of an option that an entry compares from the entry's own status. No I/O. */
+/** Tells the status of an option that an entry compares from the entry's own status. */
 
 import { blankFencedCode } from '../base/code-fence';
 import type { Field } from './fields';

@@ -1,4 +1,4 @@
-/** An entry's text, parsed. Readers and writers both find its fields here, so that they agree. No I/O. */
+/** An entry's text, parsed. Readers and writers both find its fields here, so that they agree. */
 
 import { lazy } from '../base/lazy';
 import { type Field, findFields } from './fields';

@@ -1,4 +1,4 @@
-/** Recognizes a status such as "Superseded in part", which leaves the rest of a decision in force. No I/O. */
+/** Recognizes a status such as "Superseded in part", which leaves the rest of a decision in force. */
 
 export const IN_PART = String.raw`(?:in[ -]parts?|part(?:ial)?ly|teilweise|in teilen|partiellement|en partie|parcialmente|e[nm] parte|parzialmente|in parte|gedeeltelijk|deels|cz[eę][sś]ciowo|частично)`;
 export const REPLACED = String.raw`(?:super[sc]{1,2}ee?ded|replaced|obsoleted?|deprecated|overridden|reversed|ersetzt|abgel[oö]e?st|remplac[eé]e?|re?emplazad[oa]|sub?stitu[ií]d[oa]|sostituit[oa]|vervangen|zast[aą]pion[aey]|замен[её]н[ао]?)`;

@@ -1,4 +1,4 @@
-/** Converts Markdown to the plain text of titles, lists and excerpts, in linear time. No I/O. */
+/** Converts Markdown to the plain text of titles, lists and excerpts, in linear time. */
 
 import { splitFence } from '../base/code-fence';
 

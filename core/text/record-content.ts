@@ -1,7 +1,7 @@
 /**
  * Reads the content in which a decision record travels (docs/reference/protocol/entries.md#decision-records).
  * `formatRecordContent` writes it. Each fact is a field of one line, and the document is quoted, so that none of its
- * lines is a field. No I/O.
+ * lines is a field.
  */
 
 import type { Span } from './fields';

@@ -1,4 +1,4 @@
-/** Finds the parts of a record in which it speaks about itself, and not about its subject. No I/O. */
+/** Finds the parts of a record in which it speaks about itself, and not about its subject. */
 
 import { blankFencedCode } from '../base/code-fence';
 import { startsOption } from './option-statuses';

@@ -1,7 +1,7 @@
 /**
  * The title that follows a reference in a file, as in `**Replaces**: (0198a2) "Use offsets"`. It is for people who read
  * the file or its diff, and isn't part of the entry's content. So it isn't shared, searched or compared: on the hub, it
- * would outlive a retraction, and could name an entry that was never shared. No I/O.
+ * would outlive a retraction, and could name an entry that was never shared.
  */
 
 import { blankFencedCode } from '../base/code-fence';

@@ -1,6 +1,6 @@
 /**
  * Finds the replacements that the rest of their sentence limits, as in "Supersedes ADR 94, but only for uploads", and
- * marks them with "(in part)", which the readers of statuses and claims understand. No I/O.
+ * marks them with "(in part)", which the readers of statuses and claims understand.
  */
 
 import { lazy } from '../base/lazy';

@@ -1,6 +1,6 @@
 /**
  * Compares a record's words with the stage that it was given. Readers do this themselves, because released clients
- * reject a record with an unknown field. No I/O.
+ * reject a record with an unknown field.
  */
 
 import { lazy } from '../base/lazy';

@@ -1,6 +1,6 @@
 /**
  * The released JSON of an entry (docs/reference/protocol/command-output.md#command-output). Each serializer names its
- * fields, so a new field of `EntryView` becomes public only when it is added here. No I/O.
+ * fields, so a new field of `EntryView` becomes public only when it is added here.
  */
 
 import type { NewerVersion } from '../entry/share-state';

@@ -1,4 +1,4 @@
-/** Selects entries. Clients and the hub turn their options into an {@link EntryQuery}. No I/O. */
+/** Selects entries. Clients and the hub turn their options into an {@link EntryQuery}. */
 
 import { getPersonName } from '../entry/entry';
 import type { EntryKind } from '../entry/entry-kind';

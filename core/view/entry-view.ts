@@ -1,4 +1,4 @@
-/** An entry as readers get it. Every surface shows this result, and none adjusts it. No I/O. */
+/** An entry as readers get it. Every surface shows this result, and none adjusts it. */
 
 import { findFutureSkew } from '../entry/clock-skew';
 import { type Flag, type StoredEntry, getTitle } from '../entry/entry';

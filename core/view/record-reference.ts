@@ -1,4 +1,4 @@
-/** Tells which record a label or a path means. No I/O. */
+/** Tells which record a label or a path means. */
 
 import { countSharedFolders } from '../base/shared-folders';
 import { RECORD_EXTENSION } from '../entry/record-source';

@@ -1,4 +1,4 @@
-/** Finds the reason that an entry's status gives for its retirement. No I/O. */
+/** Finds the reason that an entry's status gives for its retirement. */
 
 import type { LifecycleFields, StagedEntry } from '../entry/stage';
 import { getStage } from '../entry/stage';

@@ -1,4 +1,4 @@
-/** What readers are told about a record's status, beyond its stage. No I/O. */
+/** What readers are told about a record's status, beyond its stage. */
 
 import type { LifecycleFields, RelatedEntry, Stage } from '../entry/stage';
 import { toSingleLine } from '../entry/untrusted-text';

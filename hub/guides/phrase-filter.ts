@@ -1,4 +1,4 @@
-/** Rules out guides for a phrase by their terms, because reading every guide of an organization takes seconds. No I/O. */
+/** Rules out guides for a phrase by their terms, because reading every guide of an organization takes seconds. */
 
 import type { GuideCorpus } from '../../core/search/guide-candidates';
 import { listPositions } from '../../core/search/rank';

@@ -1,6 +1,6 @@
 /**
  * Finds terms in the guides of many projects. The projects share one vocabulary, because they use mostly the same words,
- * and a search has to look at every word. No I/O.
+ * and a search has to look at every word.
  */
 
 import { getAt } from '../../core/base/get-at';

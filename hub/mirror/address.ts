@@ -1,4 +1,4 @@
-/** Validates what an operator types for a mirror, and keeps credentials out of what is shown. No I/O. */
+/** Validates what an operator types for a mirror, and keeps credentials out of what is shown. */
 
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';

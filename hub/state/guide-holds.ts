@@ -1,4 +1,4 @@
-/** The guides that mirrors must not publish. A hold has no text of its guide. No I/O. */
+/** The guides that mirrors must not publish. A hold has no text of its guide. */
 
 import * as z from 'zod';
 import type { SharedItem } from './shared-items';

@@ -1,7 +1,6 @@
 /**
  * What the nodes of a cluster share about mirrors and sign-in codes, one item at a time. The state machine never
  * interprets a value. A node that was rolled back has lost its items, so nothing in the log may depend on them.
- * No I/O.
  */
 
 import * as z from 'zod';

@@ -1,4 +1,4 @@
-/** Presents guides in the web UI's search results. No I/O. */
+/** Presents guides in the web UI's search results. */
 
 import { groupBy } from '../../core/base/group-by';
 import { listCorrections } from '../../core/entry/search-corrections';

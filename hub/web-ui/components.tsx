@@ -51,11 +51,14 @@ export const Highlighted = ({ text }: { readonly text: HighlightedText }): JSX.E
 const shortenLead = (lead: string): string => lead.replace(/^(.{14,32}) .{12,}? (.{0,20})$/u, '$1 … $2');
 
 /** A search result's passage, with its first match in the two lines that are shown. */
-export const Passage = ({ text: [lead = '', ...rest] }: { readonly text: HighlightedText }): JSX.Element => (
-  <span class="passage quoted">
-    <Highlighted text={[rest.length === 0 ? lead : shortenLead(lead), ...rest]} />
-  </span>
-);
+export function Passage({ text }: { readonly text: HighlightedText }): JSX.Element {
+  const [lead = '', ...rest] = text;
+  return (
+    <span class="passage quoted">
+      <Highlighted text={[rest.length === 0 ? lead : shortenLead(lead), ...rest]} />
+    </span>
+  );
+}
 
 interface LinkProps {
   readonly href: string;

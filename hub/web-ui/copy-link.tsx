@@ -98,7 +98,9 @@ export const CopySectionButton = ({ section }: { readonly section: string }): JS
   </button>
 );
 
-const closeNotice = (): void => void (notice.value = undefined);
+const closeNotice = (): void => {
+  notice.value = undefined;
+};
 
 /** Reports the result of copying. A notice stays until the reader closes it or leaves the page. */
 export function CopyStatus(): JSX.Element {

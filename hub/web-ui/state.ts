@@ -361,7 +361,8 @@ export function whenListed(run: () => void): void {
 
 async function loadList(): Promise<void> {
   listRequest.abort();
-  const { signal } = (listRequest = new AbortController());
+  listRequest = new AbortController();
+  const { signal } = listRequest;
   const query = toApiQuery(filters.peek());
   const [list, decisions] = await Promise.all([
     getJson<page.EntryList>(ENTRIES_PATH + query, signal),

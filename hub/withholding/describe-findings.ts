@@ -1,4 +1,4 @@
-/** Says where a text is held back, and why, without repeating any of it. No I/O. */
+/** Says where a text is held back, and why, without repeating any of it. */
 
 import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';

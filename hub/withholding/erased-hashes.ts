@@ -1,4 +1,4 @@
-/** Hashes what a project's erasures remember, and looks it up. No I/O. */
+/** Hashes what a project's erasures remember, and looks it up. */
 
 import { createHmac } from 'node:crypto';
 import { lazy } from '../../core/base/lazy';

@@ -1,6 +1,6 @@
 /**
  * Decides whether a text may be published unattended. Entries, rules and guides all pass through here, whether a
- * mirror or the share job sends them. No I/O.
+ * mirror or the share job sends them.
  */
 
 import { findSecret, findSecrets } from '../../core/protocol/secret-scanner';

@@ -1,4 +1,4 @@
-/** The keys by which a mirror remembers what an operator has released in a guide. No I/O. */
+/** The keys by which a mirror remembers what an operator has released in a guide. */
 
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { GuideHold } from '../state/guide-holds';

@@ -1,4 +1,4 @@
-/** The text of a guide that the check for secrets and withheld lines sees. No I/O. */
+/** The text of a guide that the check for secrets and withheld lines sees. */
 
 import { type Guide, toSearchableText } from '../../core/guides/guide';
 

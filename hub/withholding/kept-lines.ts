@@ -1,6 +1,6 @@
 /**
  * A published guide keeps the withheld lines that it had at their erasure, until an edit removes them. The guide index
- * is disposable and differs between nodes, so a mirror's settings say which lines those are. No I/O.
+ * is disposable and differs between nodes, so a mirror's settings say which lines those are.
  */
 
 import * as z from 'zod';

@@ -1,4 +1,4 @@
-/** Finds a text's lines in the file that it came from, whose markup and comments may differ. No I/O. */
+/** Finds a text's lines in the file that it came from, whose markup and comments may differ. */
 
 import { groupBy } from '../../core/base/group-by';
 import { reduceLine } from './comparable-lines';

@@ -1,6 +1,6 @@
 /**
  * The command that releases a hold. A pass may find more between the listing and the release, so the command has a
- * fingerprint of what was listed. No I/O.
+ * fingerprint of what was listed.
  */
 
 import { shellCommand } from '../../core/base/shell-quote';

@@ -1,4 +1,4 @@
-/** Finds the sentences and table cells of a paragraph that are distinctive enough to be recognized elsewhere. No I/O. */
+/** Finds the sentences and table cells of a paragraph that are distinctive enough to be recognized elsewhere. */
 
 /** About eight words. Unrelated texts share shorter sentences, such as "Ask in the channel if you need help." */
 const MIN_SENTENCE_BYTES = 40;

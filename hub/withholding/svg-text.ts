@@ -1,4 +1,4 @@
-/** The text of an SVG image that the check for secrets and withheld lines sees. No I/O. */
+/** The text of an SVG image that the check for secrets and withheld lines sees. */
 
 import { decodeEntities } from '../../core/entry/text-symbols';
 

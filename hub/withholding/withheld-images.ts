@@ -1,6 +1,6 @@
 /**
  * The images of the pages that were hidden or redacted. Their hashes are among the erased lines, which every node, backup
- * and earlier version keeps. Each hash names its page, and counts only while that is withheld. No I/O.
+ * and earlier version keeps. Each hash names its page, and counts only while that is withheld.
  */
 
 import type { GuideHold } from '../state/guide-holds';

@@ -1,4 +1,4 @@
-/** What was taken from a project's readers: its erased lines, and those of its hidden entries and guides. No I/O. */
+/** What was taken from a project's readers: its erased lines, and those of its hidden entries and guides. */
 
 import { lazy } from '../../core/base/lazy';
 import { type HashGroup, splitHashes } from '../state/erased-lines';

@@ -137,6 +137,41 @@ const CLIENT_INTERFACE: Readonly<Record<string, string>> = {
 const bypassesDoors = (file: string, target: string): boolean =>
   (inside(file, 'cli') || inside(file, 'extension')) && (WRITE_PATH.test(target) || STORAGE.test(target));
 
+/** Pure files in folders that aren't pure as a whole. */
+const PURE_FILES = {
+  'cli/commands': 'feed-text',
+  'cli/common': 'parse-since',
+  'core/client/agent-files': 'instruction-block',
+  'core/client/operations': 'link-imported-records record-input',
+  'core/client/outbox': 'build-version replace-queued unseen-versions',
+  'core/client/project': 'unchanged-copies',
+  'core/client/share-states': 'committed-version',
+  'hub/guides': 'phrase-filter term-index',
+  'hub/mirror': 'address',
+  'hub/mirror/organization': 'address compare project-names',
+  'hub/mirror/process': `
+    doubts find-hold former-guide-paths former-readings image-format legacy-layout match-entries plan-pass
+    reader-notes record-guard tip upgrade`,
+  'hub/store/replay': 'guide-marks',
+  'hub/web-data': 'guide-rows',
+  'hub/withholding': `
+    describe-findings erased-hashes find-holds guide-releases guide-text kept-lines line-finder release-command
+    sentences svg-text withheld-images withheld-text`,
+};
+
+/** The built-ins that do no I/O. */
+const PURE_BUILT_IN = /^node:(buffer|path|querystring|url|util|zlib)$/;
+
+const listNamedFiles = (namesByFolder: Readonly<Record<string, string>>, parent = ''): string[] =>
+  Object.entries(namesByFolder).flatMap(([folder, names]) =>
+    names
+      .trim()
+      .split(/\s+/)
+      .map((name) => `${parent}${folder}/${name}.ts`),
+  );
+
+const removeComments = (code: string): string => code.replaceAll(/\/\*[\s\S]*?\*\/|\/\/.*/g, '');
+
 function violations(file: string, code: string): string[] {
   const rule = RULES.find((layer) => inside(file, layer.folder));
   const folder = path.posix.dirname(file);
@@ -151,7 +186,7 @@ function violations(file: string, code: string): string[] {
       ? []
       : [`${file} imports ${target}`];
   });
-  const word = rule.forbidden?.exec(code.replaceAll(/\/\*[\s\S]*?\*\/|\/\/.*/g, ''))?.[0];
+  const word = rule.forbidden?.exec(removeComments(code))?.[0];
   return word === undefined ? wrong : [...wrong, `${file} uses ${word}`];
 }
 
@@ -229,6 +264,15 @@ describe('layers', () => {
     );
   });
 
+  it('the pure files of other folders use no clock, randomness or I/O either', () => {
+    for (const file of listNamedFiles(PURE_FILES)) {
+      const code = removeComments(read(file));
+      const builtIns = importsOf(code).filter((name) => name.startsWith('node:') && !PURE_BUILT_IN.test(name));
+      assert.deepEqual(builtIns, [], file);
+      assert.doesNotMatch(code.replaceAll(/^import [^;]*;/gm, ''), IMPURE, file);
+    }
+  });
+
   it('there are no import cycles between files or folders, including type-only and indirect imports', () => {
     const files = importsBetween(listSourceFiles());
     assert.equal(findCircle(files)?.join(' → '), undefined);
@@ -256,12 +300,7 @@ describe('layers', () => {
     const imported = [...importsBetween(listSourceFiles())].flatMap(([file, targets]) =>
       inside(file, 'core') ? [] : targets.filter((target) => inside(target, 'core/client')),
     );
-    const listed = Object.entries(CLIENT_INTERFACE).flatMap(([folder, names]) =>
-      names
-        .trim()
-        .split(/\s+/)
-        .map((name) => `core/client/${folder}/${name}.ts`),
-    );
+    const listed = listNamedFiles(CLIENT_INTERFACE, 'core/client/');
     assert.deepEqual([...new Set(imported)].sort(), listed.sort());
     assert.ok(listed.length <= 110, `${listed.length} files`);
   });

@@ -1,4 +1,4 @@
-/** The ctx block in an instruction file: its text, and the edits that add and remove it. No I/O. */
+/** The ctx block in an instruction file: its text, and the edits that add and remove it. */
 
 import {
   type AgentBlock,

@@ -1,4 +1,4 @@
-/** Decides which of the records that replace each other an import links. No I/O. */
+/** Decides which of the records that replace each other an import links. */
 
 import { groupBy } from '../../base/group-by';
 import type { DraftFromSource, ImportNotice } from '../../import/convert-sources';

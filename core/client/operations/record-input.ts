@@ -1,4 +1,4 @@
-/** Checks the text for a new decision record, and tells a whole document from texts for the template. No I/O. */
+/** Checks the text for a new decision record, and tells a whole document from texts for the template. */
 
 import { scanBlocks } from '../../base/blocks';
 import { HubError } from '../../base/errors';

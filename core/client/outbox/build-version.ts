@@ -1,4 +1,4 @@
-/** Builds every version of an entry or rule that this project sends, with its ID and timestamp. No I/O. */
+/** Builds every version of an entry or rule that this project sends, with its ID and timestamp. */
 
 import type { EntryType, PublishedEntry } from '../../entry/entry';
 import { toEntryTimestamp } from '../../entry/entry-time';

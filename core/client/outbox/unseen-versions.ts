@@ -1,6 +1,6 @@
 /**
  * Recognizes retracted text that a folder got only through Git. The folder knows only that version's ID, which is
- * derived from its text and from the ID of the version before it. No I/O.
+ * derived from its text and from the ID of the version before it.
  */
 
 import type { EntryType } from '../../entry/entry';

@@ -1,4 +1,4 @@
-/** Recognizes the copies that an earlier import made of the same text. No I/O. */
+/** Recognizes the copies that an earlier import made of the same text. */
 
 import { groupBy } from '../../base/group-by';
 import type { DraftFromSource } from '../../import/convert-sources';

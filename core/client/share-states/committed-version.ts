@@ -1,4 +1,4 @@
-/** Finds a shared version among an item's committed texts. No I/O. */
+/** Finds a shared version among an item's committed texts. */
 
 import type { CommittedText } from '../history/entry-history';
 import type { EntryVersion } from '../outbox/entry-versions';

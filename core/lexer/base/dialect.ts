@@ -1,4 +1,4 @@
-/** What a dialect is, and the lexer that runs dialects in linear time. No I/O. */
+/** What a dialect is, and the lexer that runs dialects in linear time. */
 
 import type { Token, TokenizerExtensionFunction } from 'marked';
 import { BoundedLexer } from '../../entry/bounded-lexer';

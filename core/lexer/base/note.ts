@@ -1,4 +1,4 @@
-/** Builds a note from the name and the arguments of a block, however its site spells them. No I/O. */
+/** Builds a note from the name and the arguments of a block, however its site spells them. */
 
 import { capitalize } from '../../text/labels';
 import { type Argument, findValue, isLayout, MAX_HIDDEN_ARGUMENTS } from './arguments';

@@ -1,6 +1,6 @@
 /**
  * Converts AsciiDoc's inline markup, such as links and passthroughs, to Markdown. `*` and `_` stay as they are, because
- * they mark emphasis in both. No I/O.
+ * they mark emphasis in both.
  */
 
 import { protectWord, writeCodeSpan, writeImage, writeLink } from './markdown-writer';

@@ -1,4 +1,4 @@
-/** Applies AsciiDoc's comments, conditionals and attributes, which decide what text a reader gets to see. No I/O. */
+/** Applies AsciiDoc's comments, conditionals and attributes, which decide what text a reader gets to see. */
 
 import { HubError } from '../../base/errors';
 import { classifyFieldName } from './field-names';

@@ -1,4 +1,4 @@
-/** Splits an AsciiDoc table into rows and cells. No I/O. */
+/** Splits an AsciiDoc table into rows and cells. */
 
 import { getNamedAttribute } from './asciidoc-inline';
 import { checkTableSize, parseCsvRows } from './markdown-writer';

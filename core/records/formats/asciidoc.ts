@@ -1,4 +1,4 @@
-/** Converts AsciiDoc to the Markdown that shows the same text. No I/O. */
+/** Converts AsciiDoc to the Markdown that shows the same text. */
 
 import { convertAsciiDocInline, convertImage, getFirstAttribute } from './asciidoc-inline';
 import {

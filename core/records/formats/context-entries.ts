@@ -1,4 +1,4 @@
-/** Reads a file outside `.context` that is in ctx's own format. No I/O. */
+/** Reads a file outside `.context` that is in ctx's own format. */
 
 import type { EntryType } from '../../entry/entry';
 import { removeHtmlComments } from '../../markdown/comments';

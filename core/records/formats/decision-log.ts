@@ -1,4 +1,4 @@
-/** Parses a decision log: one file with many decisions, as sections, table rows or dated list items. No I/O. */
+/** Parses a decision log: one file with many decisions, as sections, table rows or dated list items. */
 
 import { scanBlocks } from '../../base/blocks';
 import { groupBy } from '../../base/group-by';

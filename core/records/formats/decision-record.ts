@@ -1,6 +1,6 @@
 /**
  * Maps one decision record (ADR, MADR, Nygard, Y-statement) to ctx fields. Sections with no matching ctx field keep
- * their original names. No I/O.
+ * their original names.
  */
 
 import type { HeadingBlock } from '../../base/blocks';

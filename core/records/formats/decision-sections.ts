@@ -1,4 +1,4 @@
-/** Finds the sections that each contain one decision, at any heading level. No I/O. */
+/** Finds the sections that each contain one decision, at any heading level. */
 
 import { isStandardFieldName, classifyFieldName, normalizeFieldName } from './field-names';
 import { findLabeledParts } from './labels';

@@ -1,4 +1,4 @@
-/** Maps common decision section names, in twelve languages, to ctx fields. No I/O. */
+/** Maps common decision section names, in twelve languages, to ctx fields. */
 
 import { lazy } from '../../base/lazy';
 import { getTypeInfo } from '../../entry/entry-types';

@@ -1,6 +1,6 @@
 /**
  * Turns the front matter of a record or an imported file into fields. They become part of a stored text, so the repairs
- * that this makes to invalid front matter must not change. No I/O.
+ * that this makes to invalid front matter must not change.
  */
 
 import { getErrorMessage, HubError } from '../../base/errors';

@@ -1,4 +1,4 @@
-/** Inserts implied headings into unstructured text so that it can be parsed into sections. No I/O. */
+/** Inserts implied headings into unstructured text so that it can be parsed into sections. */
 
 import { parseDatedText, type DatedText, findDate } from '../../markdown/dates';
 import { classifyFieldName } from './field-names';

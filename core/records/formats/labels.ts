@@ -1,4 +1,4 @@
-/** Finds labeled values: `Date: 2016-02-12`, `- **Status**: accepted`, `| Status | accepted |`. No I/O. */
+/** Finds labeled values: `Date: 2016-02-12`, `- **Status**: accepted`, `| Status | accepted |`. */
 
 import { splitTableRow } from '../../base/table-row';
 import { classifyStatusText } from '../../text/status';

@@ -1,4 +1,4 @@
-/** Builds the Markdown that the AsciiDoc and reStructuredText converters write. No I/O. */
+/** Builds the Markdown that the AsciiDoc and reStructuredText converters write. */
 
 import { CsvError, parse } from 'csv-parse/sync';
 import { findFencedCode } from '../../base/code-fence';

@@ -1,4 +1,4 @@
-/** Converts an imported file to Markdown, according to its extension. No I/O. */
+/** Converts an imported file to Markdown, according to its extension. */
 
 import { convertAsciiDoc } from './asciidoc';
 import type { ConvertedText } from './markdown-writer';

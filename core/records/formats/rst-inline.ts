@@ -1,4 +1,4 @@
-/** Converts reStructuredText's inline markup, such as links, roles and substitutions, to Markdown. No I/O. */
+/** Converts reStructuredText's inline markup, such as links, roles and substitutions, to Markdown. */
 
 import { createExpansionLimit, findLine, protectWord, writeCodeSpan, writeImage, writeLink } from './markdown-writer';
 

@@ -1,4 +1,4 @@
-/** Splits reStructuredText's grid tables and simple tables into cells. No I/O. */
+/** Splits reStructuredText's grid tables and simple tables into cells. */
 
 import { eastAsianWidth } from 'get-east-asian-width';
 import { checkTableSize, findLine, isBlank } from './markdown-writer';

@@ -1,4 +1,4 @@
-/** Converts reStructuredText, with Sphinx's common directives, to the Markdown that shows the same text. No I/O. */
+/** Converts reStructuredText, with Sphinx's common directives, to the Markdown that shows the same text. */
 
 import { classifyFieldName } from './field-names';
 import {

@@ -1,4 +1,4 @@
-/** Recognizes decision records and instruction files by their file and folder names. No I/O. */
+/** Recognizes decision records and instruction files by their file and folder names. */
 
 import { normalizeFieldName } from './field-names';
 

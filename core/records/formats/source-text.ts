@@ -1,4 +1,4 @@
-/** Decodes a document as editors save it. No I/O. */
+/** Decodes a document as editors save it. */
 
 import { stripVTControlCharacters } from 'node:util';
 import { normalizeMarkerSpaces } from '../../base/blocks';

@@ -1,4 +1,4 @@
-/** Finds Markdown tables and parses those in which each row is a decision. No I/O. */
+/** Finds Markdown tables and parses those in which each row is a decision. */
 
 import { isPlaceholder } from '../../markdown/fields';
 import { convertRecordToDecision } from './decision-record';

@@ -1,4 +1,4 @@
-/** Derives decision titles from headings, file names or body text. No I/O. */
+/** Derives decision titles from headings, file names or body text. */
 
 import { startsWithFence } from '../../base/code-fence';
 import { capitalize } from '../../text/labels';

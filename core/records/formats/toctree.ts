@@ -1,4 +1,4 @@
-/** Turns Sphinx's `toctree` into the list of links that its site shows. No I/O. */
+/** Turns Sphinx's `toctree` into the list of links that its site shows. */
 
 import { findFencedCode } from '../../base/code-fence';
 import { joinBlocks, writeCodeSpan, writeItem, writeLink } from './markdown-writer';

@@ -1,4 +1,4 @@
-/** Writes a new record's status line and the first line of its history, in the form of its neighbors'. No I/O. */
+/** Writes a new record's status line and the first line of its history, in the form of its neighbors'. */
 
 import { isTableRule, splitTableRow } from '../../base/table-row';
 import { findDate } from '../../markdown/dates';

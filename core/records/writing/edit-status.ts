@@ -1,4 +1,4 @@
-/** Changes a record's status in its own style, and no other line. No I/O. */
+/** Changes a record's status in its own style, and no other line. */
 
 import { detectLineEnding } from '../../markdown/insert';
 import { classifyStatusText } from '../../text/status';

@@ -1,4 +1,4 @@
-/** Names a new record like the others in its folder. No I/O. */
+/** Names a new record like the others in its folder. */
 
 import { countFitting } from '../../base/count-fitting';
 import { getNameNumber } from '../number';

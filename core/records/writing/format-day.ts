@@ -1,4 +1,4 @@
-/** Writes a day as other records do. No I/O. */
+/** Writes a day as other records do. */
 
 const LOCALES = ['en', 'de', 'fr', 'es', 'pt', 'it', 'nl'];
 const WORDED_DAY =

@@ -1,4 +1,4 @@
-/** Finds where a Markdown record states its title, status and other facts, so that ctx can write there. No I/O. */
+/** Finds where a Markdown record states its title, status and other facts, so that ctx can write there. */
 
 import { findLineSpans, type HeadingBlock, normalizeMarkerSpaces, scanBlocks } from '../../base/blocks';
 import { isTableRule } from '../../base/table-row';

@@ -1,4 +1,4 @@
-/** Finds the section in which a team writes a decision's context, the decision itself, and so on. No I/O. */
+/** Finds the section in which a team writes a decision's context, the decision itself, and so on. */
 
 import { classifyFieldName, isSummaryHeading, normalizeFieldName } from '../formats/field-names';
 import type { Section } from './outline';

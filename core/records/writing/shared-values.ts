@@ -1,4 +1,4 @@
-/** Finds the values and lines that a new record takes from its neighbors, because they aren't facts about those. No I/O. */
+/** Finds the values and lines that a new record takes from its neighbors, because they aren't facts about those. */
 
 import { parseName } from './file-name';
 import type { Field, Line, Outline } from './outline';

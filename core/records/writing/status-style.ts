@@ -1,4 +1,4 @@
-/** Finds a record's status statements, and words a new status as the folder's records do. No I/O. */
+/** Finds a record's status statements, and words a new status as the folder's records do. */
 
 import { groupBy } from '../../base/group-by';
 import { classifyStatusText } from '../../text/status';

@@ -1,4 +1,4 @@
-/** Works out what is usual among the records beside a new one. No I/O. */
+/** Works out what is usual among the records beside a new one. */
 
 import { classifyFieldName, normalizeFieldName } from '../formats/field-names';
 import type { Outline } from './outline';

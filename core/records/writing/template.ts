@@ -1,4 +1,4 @@
-/** Writes a new record in the shape of its folder's template and latest records. No I/O. */
+/** Writes a new record in the shape of its folder's template and latest records. */
 
 import { toLf } from '../../markdown/fields';
 import { detectLineEnding } from '../../markdown/insert';

@@ -1,4 +1,4 @@
-/** Numbers and links a record that its author wrote in full, and keeps everything else as it is. No I/O. */
+/** Numbers and links a record that its author wrote in full, and keeps everything else as it is. */
 
 import { capitalize } from '../../text/labels';
 import { classifyFieldName } from '../formats/field-names';

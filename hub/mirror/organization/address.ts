@@ -1,4 +1,4 @@
-/** Interprets what an operator types for an organization, and builds its repositories' addresses. No I/O. */
+/** Interprets what an operator types for an organization, and builds its repositories' addresses. */
 
 import { HubError } from '../../../core/base/errors';
 import type { Organization } from '../../data-dir/organization-list';

@@ -1,4 +1,4 @@
-/** Compares an organization's list of repositories with the mirrors that the hub has. No I/O. */
+/** Compares an organization's list of repositories with the mirrors that the hub has. */
 
 import path from 'node:path';
 import picomatch from 'picomatch';

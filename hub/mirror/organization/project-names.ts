@@ -1,4 +1,4 @@
-/** The names that an organization's repositories can get as projects, during one plan. No I/O. */
+/** The names that an organization's repositories can get as projects, during one plan. */
 
 import path from 'node:path';
 import { groupBy } from '../../../core/base/group-by';

@@ -1,4 +1,4 @@
-/** Tells what was deleted from what is only out of a pass's reach, and must not be retired. No I/O. */
+/** Tells what was deleted from what is only out of a pass's reach, and must not be retired. */
 
 import { CONTEXT_DIR } from '../../../core/client/project/project-directory';
 import { parseMirrorMeta } from '../../../core/entry/mirror-meta';

@@ -1,4 +1,4 @@
-/** Decides whether an item must wait for an operator, because it has withheld text or may have a secret. No I/O. */
+/** Decides whether an item must wait for an operator, because it has withheld text or may have a secret. */
 
 import { sha256, sha256Hex } from '../../../core/machine/files/sha256';
 import { encodeJsonString, hashContent } from '../../../core/protocol/log-line';

@@ -1,6 +1,6 @@
 /**
  * The pages that version 0.9.0 took as guides. A mirror whose operator agreed to those publishes no others until the
- * operator repeats `--guides`, so never change what this file chooses. No I/O.
+ * operator repeats `--guides`, so never change what this file chooses.
  */
 
 import type { Pages } from '../../../core/guides/find-guides';

@@ -1,4 +1,4 @@
-/** How released versions read a guide. Hubs store hashes of those texts, so these readings must not change. No I/O. */
+/** How released versions read a guide. Hubs store hashes of those texts, so these readings must not change. */
 
 import { isTemplatedPage } from '../../../core/guides/page-names';
 import { MAX_TITLE_LENGTH } from '../../../core/guides/page-title';

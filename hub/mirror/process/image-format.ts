@@ -1,4 +1,4 @@
-/** Tells an image's format by its content. No I/O. */
+/** Tells an image's format by its content. */
 
 import type { ImageFile, ImageType } from '../../../core/protocol/images';
 

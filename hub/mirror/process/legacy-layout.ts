@@ -1,6 +1,6 @@
 /**
  * Lays a record out as a mirror of 0.7.0 did. Of a text that was redacted then, the hub has only the hash of that
- * layout. No I/O.
+ * layout.
  */
 
 import { convertSources, parseSource } from '../../../core/import/convert-sources';

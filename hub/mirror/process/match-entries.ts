@@ -1,4 +1,4 @@
-/** Finds the entry that each record or renamed entry already has, so that it keeps its number. No I/O. */
+/** Finds the entry that each record or renamed entry already has, so that it keeps its number. */
 
 import { getTitle } from '../../../core/entry/entry';
 import { parseMirrorMeta } from '../../../core/entry/mirror-meta';

@@ -88,10 +88,11 @@ async function readContents(
 function findImageHold(
   { request, withheld }: PassFacts,
   file: string,
-  { file: { blob = '' } = {}, findings = [] }: { file?: Partial<ImageFile> | undefined } & Pick<Content, 'findings'>,
+  { file: image, findings = [] }: Content,
   withheldPages: PageBlobs,
   holds: readonly GuideHold[],
 ): HeldGuide | undefined {
+  const blob = image?.blob ?? '';
   const isOpen = (key: string): boolean => !request.allowed.includes(key);
   const toKey = (finding: Finding): string => toFindingKey(file, [], finding);
   const pageKeys = listWithholdingPages(blob, withheldPages, withheld.erased)

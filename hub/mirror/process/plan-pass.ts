@@ -1,4 +1,4 @@
-/** Decides what a pass publishes, retires and holds back. The tip always wins, and commit times play no part. No I/O. */
+/** Decides what a pass publishes, retires and holds back. The tip always wins, and commit times play no part. */
 
 import { HubError } from '../../../core/base/errors';
 import { deriveVersionId } from '../../../core/client/outbox/build-version';

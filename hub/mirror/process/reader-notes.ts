@@ -1,4 +1,4 @@
-/** Decides what readers are told about an item that a pass can't publish. No I/O. */
+/** Decides what readers are told about an item that a pass can't publish. */
 
 import type { ReaderNote } from '../../../core/protocol/mirror';
 import type { Chain, TipItem } from './tip';

@@ -1,4 +1,4 @@
-/** Keeps a record's text from reaching readers as a guide, if they must not get the record. No I/O. */
+/** Keeps a record's text from reaching readers as a guide, if they must not get the record. */
 
 import { groupBy } from '../../../core/base/group-by';
 import { isIndexName } from '../../../core/guides/page-names';

@@ -1,4 +1,4 @@
-/** What a pass compares: the items at the tip of the branch, and the versions that the hub has. No I/O. */
+/** What a pass compares: the items at the tip of the branch, and the versions that the hub has. */
 
 import { HubError } from '../../../core/base/errors';
 import { getAdoptionKey } from '../../../core/entry/adoption-id';

@@ -1,6 +1,6 @@
 /**
  * Decides what becomes of legacy entries: those that an import or a mirror of 0.7.0 made by taking a record apart. They
- * keep their text until their file changes or an operator asks for a reread. No I/O.
+ * keep their text until their file changes or an operator asks for a reread.
  */
 
 import { groupBy } from '../../../core/base/group-by';

@@ -1,4 +1,4 @@
-/** Replays what operators did to guides after a backup. No I/O. */
+/** Replays what operators did to guides after a backup. */
 
 import { GUIDE_MARK, GUIDE_STATE } from '../../monitoring/audit-log';
 import { applyGuideMark, type GuideHold, guideMarkSchema } from '../../state/guide-holds';

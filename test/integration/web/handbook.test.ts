@@ -98,7 +98,9 @@ describe('a handbook in the web UI', () => {
 
   it('shows the link if the browser refuses to copy it', async () => {
     const page = await open('/g/shop/docs/index.md');
-    await page.evaluate(() => void (navigator.clipboard.writeText = () => Promise.reject(new Error('Denied'))));
+    await page.evaluate(() => {
+      navigator.clipboard.writeText = () => Promise.reject(new Error('Denied'));
+    });
     await page.getByRole('button', { name: 'Copy link' }).click();
     await page.getByRole('status').getByText(page.url()).waitFor();
   });

@@ -78,7 +78,8 @@ describe('images in the web UI', () => {
   for (const [way, userAgent] of [['a cookie'], ["Safari's header", SAFARI]]) {
     it(`load lazily with ${way ?? ''}, fit the column, and open at full size`, async () => {
       const page = await open(userAgent);
-      const [wide, last] = [page.getByAltText('Wide'), page.getByAltText('Last')];
+      const wide = page.getByAltText('Wide');
+      const last = page.getByAltText('Last');
       await waitForWidth(wide, 3000);
       await waitForWidth(page.getByAltText('Hostile'), 320);
       assert.equal((await page.context().cookies()).length, userAgent === undefined ? 1 : 0);

@@ -372,7 +372,7 @@ describe('every change, in every state (needs Git)', () => {
           },
           mcp: async (tool, args) => {
             agent ??= startAgent(bob);
-            return tell(await (await agent).call(tool, args).catch(getErrorMessage));
+            tell(await (await agent).call(tool, args).catch(getErrorMessage));
           },
           editor: async (request) =>
             tell(

@@ -11,13 +11,21 @@ describe('the progress of a slow command', () => {
   async function run(durationMs: number, stderrIsTty: boolean, error?: Error): Promise<string> {
     const clock = stopClock();
     let output = '';
-    await withStepProgress({ stderr: (text) => void (output += text), stderrIsTty }, async ({ begin, stderr }) => {
-      begin('Reading');
-      await clock.advance(durationMs);
-      stderr('warning\n');
-      begin('Checking');
-      if (error !== undefined) throw error;
-    }).catch((thrown: unknown) => assert.equal(thrown, error));
+    await withStepProgress(
+      {
+        stderr: (text) => {
+          output += text;
+        },
+        stderrIsTty,
+      },
+      async ({ begin, stderr }) => {
+        begin('Reading');
+        await clock.advance(durationMs);
+        stderr('warning\n');
+        begin('Checking');
+        if (error !== undefined) throw error;
+      },
+    ).catch((thrown: unknown) => assert.equal(thrown, error));
     await clock.advance(5_000);
     return output;
   }
