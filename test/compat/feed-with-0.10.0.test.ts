@@ -107,7 +107,7 @@ story('the feed of a cache that 0.10.0 shares', () => {
 
   it('is the same without the indexes, and with a new cache', async () => {
     const feed = await shop.current.print('feed');
-    inCache((sql) => sql.exec('drop index arrivals; drop index imports; drop index drafts; drop index proposals'));
+    inCache((sql) => sql.exec('drop index arrivals; drop index imports; drop index drafted; drop index proposed'));
     assert.equal(await assertSameOutput(), feed);
     fs.rmSync(path.join(shop.old.cwd, '../.ctx/received'), { recursive: true });
     await shop.current.print('sync');

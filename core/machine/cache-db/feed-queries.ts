@@ -54,7 +54,7 @@ export const selectStoredSequences = (sql: Sqlite, sequences: readonly number[])
 
 /** Selects the newest versions of a project that have the status Proposed, newest first. */
 export function selectProposedSequences(sql: Sqlite, origin: string, limit: number): number[] {
-  const query = `select sequence ${fromIndex(sql, 'proposals')} and origin = ? and newest is null
+  const query = `select sequence ${fromIndex(sql, 'proposed')} and origin = ? and newest is null
     order by sequence desc limit ?`;
   return sql.all(query, origin, limit).map((row) => Number(row['sequence']));
 }

@@ -6,12 +6,15 @@
 import type { Sqlite } from '../database/sqlite';
 import { ARRIVAL_CONDITION, IMPORT_CONDITION, IMPORT_KEY, RECEIVED_TIME } from './feed-conditions';
 
-/** Other versions of ctx rely on these definitions, so give an index a new name if its condition or columns change. */
+/**
+ * Other versions of ctx rely on these definitions, so give an index a new name if its condition or columns change.
+ * The hub's file has these indexes too, so a name must not be one that its `INDEX_STATEMENTS` create or drop.
+ */
 const INDEXES = {
   arrivals: { columns: 'sequence, origin, type', condition: ARRIVAL_CONDITION },
   imports: { columns: `newest, ${IMPORT_KEY}, written, sequence, type, ${RECEIVED_TIME}`, condition: IMPORT_CONDITION },
-  drafts: { columns: 'origin', condition: `instr(line, '"draft":')` },
-  proposals: { columns: 'origin', condition: `standing = 'proposed'` },
+  drafted: { columns: 'origin', condition: `instr(line, '"draft":')` },
+  proposed: { columns: 'origin', condition: `standing = 'proposed'` },
 } as const;
 
 type PartialIndex = keyof typeof INDEXES;

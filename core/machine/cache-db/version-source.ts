@@ -182,7 +182,7 @@ export class CachedVersions implements VersionSource {
   private loadDrafts(condition: string, origin: string): Versions[] {
     if (this.sql === undefined) return [];
     return this.loadAll(
-      `where sequence in (select sequence ${fromIndex(this.sql, 'drafts')} and ${condition})`,
+      `where sequence in (select sequence ${fromIndex(this.sql, 'drafted')} and ${condition})`,
       origin,
     );
   }

@@ -90,7 +90,7 @@ describe("the cache's partial indexes", () => {
 
   it('may be missing on a read-only disk', async () => {
     await cache.read((sql) =>
-      sql.exec('drop index arrivals; drop index imports; drop index drafts; drop index proposals'),
+      sql.exec('drop index arrivals; drop index imports; drop index drafted; drop index proposed'),
     );
     const sql = openSqlite(cache.file, true);
     try {
@@ -150,11 +150,11 @@ describe("the cache's partial indexes", () => {
   });
 
   it('keep their definitions, on which the versions of ctx that share a file rely', async () => {
-    const query = "select name, sql from sqlite_master where name in ('arrivals', 'imports', 'drafts', 'proposals')";
+    const query = "select name, sql from sqlite_master where name in ('arrivals', 'imports', 'drafted', 'proposed')";
     const rows = (await cache.read((sql) => sql.all(query))) ?? [];
     assert.deepEqual(
       rows.map(({ name, sql }) => `${name} ${sha256Hex(String(sql).replaceAll(/\s+/g, ' ')).slice(0, 8)}`),
-      ['arrivals 471fe89d', 'imports aa5cf4dc', 'drafts 32030ddd', 'proposals 005d27b8'],
+      ['arrivals 471fe89d', 'imports aa5cf4dc', 'drafted 6ea72b5c', 'proposed fca414c7'],
     );
   });
 });
