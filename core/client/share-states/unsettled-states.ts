@@ -71,11 +71,16 @@ async function readLeftOutText(
 ): Promise<LeftOutById> {
   // The index has a warning for each file with such a section.
   const files = index.files.filter(({ warning }) => warning !== undefined);
-  if (files.length === 0) return [];
+  const known = leftOutPart.read(folder.project, folder.env);
+  if (files.length === 0) {
+    // The user may have deleted a section because it was private.
+    if (known !== undefined && known.key !== '')
+      await leftOutPart.write(folder.project, folder.env, { key: '', leftOutById: [] });
+    return [];
+  }
   const key = sha256Hex(
     JSON.stringify([project, files.map(({ file, sha256 }) => [file, sha256]), [...versions.keys()]]),
   );
-  const known = leftOutPart.read(folder.project, folder.env);
   if (known?.key === key) return known.leftOutById;
   const leftOutById = await parseLeftOutText(files, project, versions);
   // An earlier version of ctx may have shared the sections, and ctx must not keep a copy of retracted text.

@@ -3,6 +3,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { projectPaths } from '../../../../core/client/project/project-directory';
+import { getIndexPath } from '../../../../core/client/state/index-folder';
 import { clone, commit, edit, git } from '../../../support/git';
 import { startHub, type HubProcess } from '../../../support/hub-process';
 import { hasGit, removeTempDirs, tempDir } from '../../../support/processes';
@@ -156,11 +158,8 @@ describe('local changes to shared entries (needs Git)', () => {
       const { stdout } = succeeded(await shop.ctx(['status', '--json']));
       assert.match(stdout, /"left_out_sections":\[\{"id":"Kafka",.*"sections":\["Notes"\]/);
       // The second time, the section comes from the index.
-      const readSections = async (): Promise<unknown> =>
-        (JSON.parse(succeeded(await shop.ctx(['status', '--json'])).stdout) as Record<string, unknown>)[
-          'left_out_sections'
-        ];
-      assert.deepEqual(await readSections(), await readSections());
+      const readSections = (json: string): unknown => Reflect.get(JSON.parse(json) as object, 'left_out_sections');
+      assert.deepEqual(readSections(succeeded(await shop.ctx(['status', '--json'])).stdout), readSections(stdout));
       assert.match(succeeded(await shop.ctx(['share'])).stdout, /1 edit is not shared/);
       // A bulk share has nothing to hold back.
       for (const args of [['--changed'], ['--type', 'decision'], ['--merged']]) {
@@ -179,6 +178,8 @@ describe('local changes to shared entries (needs Git)', () => {
       assert.match(succeeded(await shop.ctx(['review', 'confirm', 'Kafka'])).stderr, /The section "Notes"/);
       edit(shop, 'DECISIONS.md', '## Notes', '---\n\n## Notes');
       assert.match(await status(shop), /: up to date$/m);
+      const indexFile = getIndexPath(projectPaths(shop.dir), shop.env, 'left-out');
+      assert.doesNotMatch(fs.readFileSync(indexFile, 'utf8'), /Staging first/);
     });
 
     it("names it even if it can't be joined", async () => {
