@@ -46,15 +46,15 @@ import { requireReference } from './own-item';
 import { reportHeld, reportShares, reportSuperseded, shareOutcomeToJson } from './share-report';
 import { SUMMARIES } from './summaries';
 
+/** Returns the command that shares a new entry later. A record's ID is only a hash, and its number may be in several logs. */
+const formatShareCommand = ({ id, record }: AddedItem): string =>
+  sanitizeLine(shellCommand`ctx share --id ${record?.path ?? id}`);
+
 /**
  * Shares the new entry, and the retirement of those that it replaces. A failure is only a warning, because the entry is
  * already saved.
  * @returns the exit code and JSON result
  */
-/** Returns the command that shares a new entry later. A record's ID is only a hash, and its number may be in several logs. */
-const formatShareCommand = ({ id, record }: AddedItem): string =>
-  sanitizeLine(shellCommand`ctx share --id ${record?.path ?? id}`);
-
 async function shareNewEntry(entry: AddedItem, checkout: Checkout, options: AddFlags, io: ProgramIo) {
   const { id } = entry;
   try {

@@ -35,8 +35,11 @@ function formatTable(projects: readonly ListedProject[], currentName: string): s
   ];
   const width = rows.reduce((maxLength, [name]) => Math.max(maxLength, name.length), 0);
   const hasGuides = projects.some(({ guides = 0 }) => guides > 0);
-  const formatRow = ([name, entries, rules, guides, day, note]: (typeof rows)[number]): string =>
-    `${name.padEnd(width)}  ${entries.padStart(7)}  ${rules.padStart(5)}  ${hasGuides ? `${guides.padStart(6)}  ` : ''}${note === '' ? day : `${day.padEnd(13)}  ${note}`}\n`;
+  const formatRow = ([name, entries, rules, guides, day, note]: (typeof rows)[number]): string => {
+    const counts = [entries.padStart(7), rules.padStart(5), ...(hasGuides ? [guides.padStart(6)] : [])];
+    const activity = note === '' ? [day] : [day.padEnd(13), note];
+    return `${[name.padEnd(width), ...counts, ...activity].join('  ')}\n`;
+  };
   return rows.map(formatRow).join('');
 }
 

@@ -62,29 +62,24 @@ export const toEditRow = ({ id, type, title, content, versions, declaredStage }:
   },
 });
 
+/** Names an entry by its record's label, its number or the start of its ID, whichever it has first. */
+function formatRowName({ id, content = '', versions = [], number = getFirstNumber(versions) }: ListedEntry): string {
+  const name = parseRecordContent(content)?.label ?? (number === undefined ? undefined : `#${number}`);
+  return name?.padEnd(SHORT_ID_LENGTH) ?? id.slice(0, SHORT_ID_LENGTH);
+}
+
+function formatEntryRow(entry: ListedEntry): string[] {
+  const { type, id, title, suffix = '', details = [] } = entry;
+  const kind = getEntryKind({ type, id });
+  const name = kind === 'rule' ? id : formatRowName(entry);
+  return [
+    `  ${kind.padEnd(10)}  ${sanitizeLine(name)}  ${sanitizeLine(title)}${suffix}`,
+    ...details.map((detail) => `    ${detail}`),
+  ];
+}
+
 export function formatEntryList(entries: readonly ListedEntry[]): string[] {
-  const lines = entries
-    .slice(0, MAX_LISTED_ENTRIES)
-    .flatMap(
-      ({
-        type,
-        id,
-        title,
-        content = '',
-        versions = [],
-        number = getFirstNumber(versions),
-        suffix = '',
-        details = [],
-      }) => {
-        const kind = getEntryKind({ type, id });
-        const name = parseRecordContent(content)?.label ?? (number === undefined ? undefined : `#${number}`);
-        const shortId = kind === 'rule' ? id : (name?.padEnd(SHORT_ID_LENGTH) ?? id.slice(0, SHORT_ID_LENGTH));
-        return [
-          `  ${kind.padEnd(10)}  ${sanitizeLine(shortId)}  ${sanitizeLine(title)}${suffix}`,
-          ...details.map((detail) => `    ${detail}`),
-        ];
-      },
-    );
+  const lines = entries.slice(0, MAX_LISTED_ENTRIES).flatMap(formatEntryRow);
   return entries.length > MAX_LISTED_ENTRIES ? [...lines, `  and ${entries.length - MAX_LISTED_ENTRIES} more`] : lines;
 }
 
