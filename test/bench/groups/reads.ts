@@ -70,8 +70,8 @@ function formatDecisions(): string {
   const entries = Array.from({ length: OWN_ENTRIES }, (_, index) => {
     const [title, ...lines] = entryAt(OTHER_ENTRIES + index).content.split('\n');
     // The text must not start another entry, or hide the next one.
-    const body = lines.join('\n').replaceAll(/^#+ |```|~~~|<!--|-->|^(?:-{3,}|={3,})$/gm, '');
-    return `## [2024-01-31-093000] ${title}\n\n<!-- ctx:id=own-${index} -->\n${body}\n\n---\n\n`;
+    const body = lines.join('\n').replaceAll(/^[ \t#]*#|```|~~~|<!--|-->|^(?:-{3,}|={3,})$/gm, '');
+    return `## [2024-01-31-093000] ${title} (${index})\n\n<!-- ctx:id=own-${index} -->\n${body}\n\n---\n\n`;
   });
   return `# Decisions\n\n${entries.join('')}`;
 }

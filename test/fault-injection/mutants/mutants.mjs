@@ -1093,7 +1093,7 @@ export const mutants = [
     name: 'sends a queued version after a newer one has reached the hub',
     tests: ['test/integration/cli/sharing/outdated-versions.test.ts'],
     grep: 'queued offline',
-    edits: [['sendBatches', 'rejections.length > 0', 'false']],
+    edits: [['sendNextBatch', 'rejections.length === 0', 'true']],
   },
   {
     name: 'leaves a backfilled old version as the newest one',
