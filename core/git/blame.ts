@@ -13,9 +13,18 @@ export interface CommittedLine {
 
 /** @throws HubError `config` */
 export async function readCommittedLines(file: string): Promise<readonly CommittedLine[]> {
-  const blame = await queryGit(path.dirname(file), ['blame', '--line-porcelain', '--', path.basename(file)]);
-  const lineMatches = blame.matchAll(/^committer-time (\d+)\n(?:[^\t].*\n)*\t(.*)$/gm);
-  return Array.from(lineMatches, ([, seconds, text = '']) => ({ text, timeMs: Number(seconds) * 1_000 }));
+  // This describes each commit only once. With `--line-porcelain`, a long file takes seconds.
+  const blame = await queryGit(path.dirname(file), ['blame', '--porcelain', '--', path.basename(file)]);
+  const timesByCommit = new Map<string, number>();
+  const lines: CommittedLine[] = [];
+  let commit = '';
+  for (const row of blame.split(/\r?\n/)) {
+    const [key = '', value] = row.split(' ', 2);
+    if (row.startsWith('\t')) lines.push({ text: row.slice(1), timeMs: timesByCommit.get(commit) ?? 0 });
+    else if (key === 'committer-time') timesByCommit.set(commit, Number(value) * 1_000);
+    else if (/^[\da-f]{40,}$/.test(key)) commit = key;
+  }
+  return lines;
 }
 
 export interface LineOrigin {

@@ -150,7 +150,7 @@ const PURE_FILES = {
   'hub/mirror': 'address',
   'hub/mirror/organization': 'address compare project-names',
   'hub/mirror/process': `
-    doubts find-hold former-guide-paths former-readings image-format legacy-layout match-entries plan-pass
+    doubts find-hold former-guide-paths former-readings image-format match-entries plan-pass
     reader-notes record-guard tip upgrade`,
   'hub/store/replay': 'guide-marks',
   'hub/web-data': 'guide-rows',

@@ -246,7 +246,7 @@ describe('invalid input has a distinct exit code and suggests a fix', () => {
     74,
     /missing\.json/,
   );
-  refuses('a share without a connection', () => ['connection', 'publish'], 78, /register/);
+  refuses('a share without a connection', () => ['connection', 'publish'], 78, /ctx init --share/);
   refuses(
     'an address that is none',
     () => ['connection', 'register', 'http://x y', '--token', 'x'],
