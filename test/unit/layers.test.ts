@@ -160,7 +160,7 @@ const PURE_FILES = {
 };
 
 /** The built-ins that do no I/O. */
-const PURE_BUILT_IN = /^node:(buffer|path|querystring|url|util|zlib)$/;
+const PURE_BUILT_IN = /^node:(buffer|crypto|path|querystring|url|util|zlib)$/;
 
 const listNamedFiles = (namesByFolder: Readonly<Record<string, string>>, parent = ''): string[] =>
   Object.entries(namesByFolder).flatMap(([folder, names]) =>
