@@ -5,12 +5,8 @@ import { startsOption } from './option-statuses';
 import { classifyStatusText } from './status';
 
 const MAX_PART_LENGTH = 3_000;
-const STATUS_LABEL = '(?:status|state|statut|estado|stato)';
-const STATUS_HEADING = new RegExp(
-  String.raw`^#{1,6} [^a-z\n]{0,9}(?:(?:current|decision) )?${STATUS_LABEL}[^\w\n]{0,4}(?::.*)?$`,
-  'im',
-);
-const STATUS_WORD = new RegExp(String.raw`\b${STATUS_LABEL}\b`, 'i');
+const STATUS_HEADING =
+  /^#{1,6} [^a-z\n]{0,9}(?:(?:current|decision) )?(?:status|state|statut|estado|stato)[^\w\n]{0,4}(?::.*)?$/im;
 const PREFACE_HEADING =
   /^#{1,6} \W{0,9}(?:(?:notes?|notice|warning|update|important|metadata|date|authors?|deciders|rejected|deprecated|obsolete)(?:[^a-z]*$|[:,]| [(–—-]| (?:by|in|on|as|because|due|since|\w+ \d{4})\b)|super[sc]e|withdrawn|deprecation not|this \w+ (?:is|was|has)\b)/i;
 
@@ -41,8 +37,6 @@ export function getRecordHead(document: string): string {
   // A subsection's status is that of an option.
   return getFirstLevel(status) > Math.max(2, getFirstLevel(prose)) ? head : `${head}\n\n${status}`;
 }
-
-export const mentionsStatus = (document: string): boolean => STATUS_WORD.test(getRecordHead(document));
 
 const NAVIGATION_HEADING = /^#+ \W*(?:(?:table of )?contents|toc|change ?log)\W*$/i;
 

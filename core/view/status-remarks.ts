@@ -3,7 +3,6 @@
 import type { LifecycleFields, RelatedEntry, Stage } from '../entry/stage';
 import { toSingleLine } from '../entry/untrusted-text';
 import { parseRecordContent } from '../text/record-content';
-import { mentionsStatus } from '../text/record-head';
 import { findRejection, findRetiringSentence, statesRetirement } from '../text/status-doubt';
 
 const MAX_DOUBT_LENGTH = 240;
@@ -29,7 +28,5 @@ export function describeStatus(
   }
   if (successor === undefined) return { rejection: findRejection(record) };
   const claimant = replacements.findLast(({ project }) => project === successor.project);
-  // A record without a status is replaced by the new one's words alone, and nothing in it contradicts them.
-  if (claimant?.id === successor.id && !mentionsStatus(record.document)) return undefined;
   return statesRetirement(record) ? undefined : { retired_by: claimant };
 }

@@ -60,7 +60,6 @@ describe('writing ADRs (needs Git)', () => {
     for (const file of others) write(shop, file, text.replace('7. Use cron', `${file[12]}. Other`));
     commit(shop);
     assert.match(succeeded(await shop.run(...REPLACE)).stderr, /ADR-7 is now obsolete/);
-    assert.doesNotMatch(await shop.print('show', 'ADR-7'), /isn't marked/);
     assert.equal(listChanges(shop), `?? ${QUEUE}\n`);
     await shop.print('review', 'retire', 'ADR-5', 'No logs are left');
     await shop.print('review', 'retire', 'ADR-6', '--by', 'ADR-8');
