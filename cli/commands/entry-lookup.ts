@@ -1,6 +1,8 @@
 /** Finds the entry that a command works on. */
 
+import path from 'node:path';
 import { HubError } from '../../core/base/errors';
+import { shellCommand } from '../../core/base/shell-quote';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { findProject } from '../../core/client/project/project-directory';
 import { requireReadableProject, requireSearchScope } from '../../core/client/setup/reader-project';
@@ -26,6 +28,10 @@ interface ResolvedEntry extends FoundEntry, Pick<PagePlace, 'heading'> {
 }
 
 export function createUnknownIdError(id: string): HubError {
+  if (id.endsWith('/')) {
+    const search = shellCommand`ctx search ${path.posix.basename(id)} --type guide`;
+    return new HubError('bad_data', sanitizeLine(`"${id}" names a folder. To find its guides: ${search}`));
+  }
   const isWords = /^\p{L}[\p{L} ]*$/u.test(id) && /[^a-f]/.test(id);
   const idAdvice = /^#?\d+$/.test(id)
     ? 'You may not have access to it, or this project\'s subscription may leave it out. See "ctx connection status".'

@@ -78,6 +78,13 @@ story("other projects' guides, on a hub on another machine", () => {
     assert.match(stderr, /^ctx: No guide has this path(?!.*ctx list).*\n$/);
   });
 
+  it("leads from a folder's name to its guides", async () => {
+    const { code, stderr } = await web.run('show', 'shop/docs/');
+    assert.equal(code, 65);
+    assert.match(stderr, /names a folder.*: ctx search docs --type guide\n/);
+    assert.match(await web.print('search', 'docs', '--type', 'guide'), /shop\/docs\//);
+  });
+
   it('says that a guide is deprecated, and who owns it', async () => {
     writeFiles(shop.maintainer, {
       'docs/c#/tape.md': '---\nstatus: deprecated\nowner: Ops\n---\nRestore from tape.\n',
