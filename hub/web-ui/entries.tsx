@@ -352,7 +352,9 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
     stage === 'obsolete' &&
     entry.authors === undefined &&
     !/^(?:Retired|Deprecated|Obsolete|Superseded|Accepted)/i.test(entry.status ?? '');
-  const status = (hasStageNotice && !isOwnWord) || isInDoubt ? undefined : getShortStatus(entry);
+  const ownStatus = (hasStageNotice && !isOwnWord) || isInDoubt ? undefined : getShortStatus(entry);
+  // This version's status, such as "Active", would contradict the newer one.
+  const status = entry.replaced_by?.stage === 'obsolete' ? 'Earlier version' : ownStatus;
   const isEdit = replaces?.title.replaceAll(/[`*]/g, '') === title.replaceAll(/[`*]/g, '');
   return (
     <article>

@@ -293,6 +293,14 @@ const UNAUTHENTICATED = 401;
 const FORBIDDEN = 403;
 const NOT_FOUND = 404;
 
+let pendingCount = 0;
+
+/** Shows a bar at the top of the window while a request is on its way. */
+function countPending(change: 1 | -1): void {
+  pendingCount += change;
+  document.body.classList.toggle('loading', pendingCount > 0);
+}
+
 /**
  * @param onNotFound receives the body that says why
  * @returns null if not found, or undefined if the request failed, in which case the UI shows why
@@ -302,6 +310,7 @@ async function getJson<T>(
   signal?: AbortSignal,
   onNotFound?: (body: object) => void,
 ): Promise<T | null | undefined> {
+  countPending(1);
   try {
     const response = await fetchFromHub(path, { signal: signal ?? null });
     const body = response.ok ? ((await response.json()) as T) : undefined;
@@ -314,6 +323,8 @@ async function getJson<T>(
   } catch {
     if (signal?.aborted !== true) offlineSince.value ??= new Date();
     return undefined;
+  } finally {
+    countPending(-1);
   }
 }
 

@@ -249,7 +249,9 @@ describe("a project's pages", () => {
     await page.fill('#search', 'streams');
     await page.keyboard.press('Enter');
     await page.locator('.rows', { has: page.locator('ul[aria-busy=true]'), hasText: 'Searching…' }).waitFor();
+    await page.locator('body.loading').waitFor();
     release();
+    await page.locator('body:not(.loading)').waitFor();
     await page.locator('.rows ul[aria-busy=false]').waitFor();
     await page.waitForURL(/\/e\/\d+/);
     assert.equal(new URL(page.url()).pathname, '/e/4');

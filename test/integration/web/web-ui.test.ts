@@ -625,6 +625,7 @@ describe('the web UI', () => {
     assert.deepEqual(otherNumbers, [number + 1]);
     await page.getByRole('link', { name: 'docks shared' }).click();
     await page.getByText('There is a newer version, in which it is replaced').waitFor();
+    await page.locator('article .facts', { hasText: 'Earlier version' }).waitFor();
     assert.match(await page.locator('.entry > header').innerText(), new RegExp(`#${number}\\b`));
   });
 
