@@ -10,6 +10,7 @@ import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { type HubSession, openSession } from '../../core/client/transport/hub-session';
 import type { MarkKind } from '../../core/entry/entry';
 import { sha256Hex } from '../../core/machine/files/sha256';
+import { readHubFile } from '../../core/machine/local-hub/hub-file';
 import {
   INVITATION_CODE,
   formatInvitation,
@@ -216,7 +217,11 @@ onEachLayout('people', (layout) => {
       running.stdout() + running.stderr(),
       ...['environ', 'cmdline'].map((name) => textIn(`/proc/${running.process.pid}/${name}`)),
     ]);
-    assert.deepEqual(known.join('\n').match(/ctx_(?:cli|mac|inv)_[0-9a-f]{16}_[0-9a-f]{64}/g), null);
+    // Like its control token, a hub's own reader token is only in `hub.json`, and ends with the process.
+    assert.deepEqual(
+      known.join('\n').match(/ctx_(?:cli|mac|inv)_[0-9a-f]{16}_[0-9a-f]{64}/g),
+      layout().hubs.map(({ dataDir }) => readHubFile(dataDir)?.reader_token),
+    );
     assert.doesNotMatch(textsIn(machine.env['HOME'] ?? ''), /ctx_(?:cli|mac|inv)_/);
     for (const text of [...known, textsIn(machine.env['HOME'] ?? '')]) assert.doesNotMatch(text, INVITATION_CODE);
   });
