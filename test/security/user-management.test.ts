@@ -219,7 +219,7 @@ onEachLayout('people', (layout) => {
     ]);
     // Like its control token, a hub's own reader token is only in `hub.json`, and ends with the process.
     assert.deepEqual(
-      known.join('\n').match(/ctx_(?:cli|mac|inv)_[0-9a-f]{16}_[0-9a-f]{64}/g),
+      known.join('\n').match(/ctx_(?:cli|mac|inv)_[0-9a-f]{16}_[0-9a-f]{64}\w*/g),
       layout().hubs.map(({ dataDir }) => readHubFile(dataDir)?.reader_token),
     );
     assert.doesNotMatch(textsIn(machine.env['HOME'] ?? ''), /ctx_(?:cli|mac|inv)_/);
