@@ -114,6 +114,8 @@ story("a reader's window", function () {
   });
 
   it('starts a replacement in a document without an ID or a neighbor, and asks for its title', async () => {
+    // Closing the editors lets the feed move the updated row up, which would shift the row under the mouse.
+    await bob.page.locator('.sidebar .monaco-list-row[data-index="2"]', { hasText: 'Airships' }).waitFor();
     await bob.clickRow('Carts expire');
     await bob.webview.getByRole('link', { name: 'Replace…' }).click();
     await bob.writesIn('Replace - ');
