@@ -7,7 +7,20 @@ import { findSensitiveFolderReason } from './path-rules';
 import { getReasonLabel, type Omission } from './reasons';
 
 /** Documentation tools keep their images in these. */
-const TOOL_FOLDER = /^\.(?:git(?:book|hub|lab)|vuepress|vitepress|context|attachments|assets|images?|img|media)$/i;
+const TOOL_FOLDERS = new Set([
+  '.gitbook',
+  '.github',
+  '.gitlab',
+  '.vuepress',
+  '.vitepress',
+  '.context',
+  '.attachments',
+  '.assets',
+  '.image',
+  '.images',
+  '.img',
+  '.media',
+]);
 
 /**
  * Creates a function that says why a page may not show an image.
@@ -29,7 +42,8 @@ export function createImageGuard(
     // A glob such as `internal/**/*.md` means the images there too.
     if (isExcluded(`${folder}/*.md`)) return getReasonLabel('excluded');
     if (unpublishedFolders.has(folder) || /^_?unpublished$/i.test(name)) return 'unpublished';
-    const reason = name.startsWith('.') && !TOOL_FOLDER.test(name) ? 'hidden' : findSensitiveFolderReason(folder);
+    const isHidden = name.startsWith('.') && !TOOL_FOLDERS.has(name.toLowerCase());
+    const reason = isHidden ? 'hidden' : findSensitiveFolderReason(folder);
     return reason && getReasonLabel(reason);
   };
   return (image, page) => {

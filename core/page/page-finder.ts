@@ -10,6 +10,7 @@ import { countSharedFolders } from '../base/shared-folders';
 import type { GuideName } from '../guides/guide';
 import { isPage } from '../guides/page-names';
 import { splitHref } from '../markdown/site-links';
+import { listParents } from '../records/paths';
 
 export type NamedPage = Pick<GuideName, 'path' | 'urls'> & { readonly title?: string };
 
@@ -194,15 +195,11 @@ export class PageFinder {
   }
 }
 
-/** Lists the folders above a page, with a trailing slash. */
-const listFolders = ({ path }: NamedPage): string[] =>
-  Array.from(path.matchAll(/\//g), ({ index }) => path.slice(0, index + 1));
-
 /** Returns a function that finds the folder of pages that a link means, with a trailing slash. */
 export function createFolderFinder(pages: readonly NamedPage[]): (href: string, from: string) => string | undefined {
   // A folder has the addresses that its index page would have.
-  const folders = new Set(pages.flatMap(listFolders));
-  const finder = new PageFinder(Array.from(folders, (folder) => ({ path: folder + INDEX })));
+  const folders = new Set(pages.flatMap(({ path }) => listParents(path)));
+  const finder = new PageFinder(Array.from(folders, (folder) => ({ path: `${folder}/${INDEX}` })));
   return (href, from) => {
     const { file, isWikiLink } = splitHref(href);
     return isWikiLink || isPage(file) ? undefined : finder.find(href, from)?.slice(0, -INDEX.length);

@@ -54,7 +54,7 @@ export async function warnAboutPrivateHub(run: InviteRun): Promise<void> {
   );
 }
 
-/** Only the hub's machine can add a mirror. The invitation is already made, so a failed check is no error. */
+/** Only the hub's machine can add a mirror. The invitation exists already, so a failed check is ignored. */
 export async function suggestMirror(run: InviteRun): Promise<void> {
   const hub = await findAddressedHub(run);
   const status = hub && (await readLocalStatus(run.dataDir, hub).catch(onHubError(() => undefined)));

@@ -50,7 +50,7 @@ export interface ClientIdentity extends Owner {
 
 export interface MachineIdentity extends Owner {
   readonly kind: 'machine';
-  /** `host` is whoever can read hub.json. No user or machine is stored for it. */
+  /** `host` is anyone who can read hub.json. No user or machine is stored for it. */
   readonly credential: 'machine' | 'agent' | 'page' | 'host';
   /** Set for a browser that signed in without ctx. It only reads, whatever its user's role. */
   readonly isBrowser?: true;

@@ -1,4 +1,4 @@
-/** Lets whoever runs a hub read it without an invitation. The hub stores nothing about such a reader. */
+/** Lets the user who runs a hub read it without an invitation. The hub stores nothing about such a reader. */
 
 import { readGitUserName } from '../../git/config';
 import { ctxHome, type Env } from '../../machine/files/platform';

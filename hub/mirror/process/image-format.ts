@@ -19,7 +19,7 @@ const SIGNATURES: readonly (readonly [ImageType, isAt: (head: string) => boolean
 const findRootName = (head: string): string | undefined =>
   /<(?:\w+:)?(\w+)/.exec(head.replaceAll(/<!--.*?(?:-->|$)/gs, ''))?.[1];
 
-/** @returns a reason if it is no image that a mirror publishes */
+/** @returns the reason, if a mirror can't publish the file as an image */
 export function readImageFormat(bytes: Buffer): ImageFormat | string {
   const head = bytes.toString('latin1', 0, HEAD_BYTES);
   if (head.startsWith('version https://git-lfs')) return 'stored in Git LFS';

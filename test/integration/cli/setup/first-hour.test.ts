@@ -1,4 +1,4 @@
-/** Whoever starts a hub can use it at once, without joining it or connecting a project. */
+/** The user who starts a hub can use it at once, without joining it or connecting a project. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
