@@ -37,7 +37,8 @@ export async function withStepProgress<T>(
   const begin = (step: string): void => {
     currentStep = step;
     // The timer can't fire while the previous step keeps the thread busy.
-    if (performance.now() - startMs >= QUIET_MS) show();
+    const isDue = performance.now() - startMs >= QUIET_MS;
+    if (isShown || isDue) show();
   };
   const timer = setTimeout(show, QUIET_MS);
   try {
