@@ -1,6 +1,6 @@
 /**
  * Benchmarks three nodes on one machine: publish throughput at the leader with 64 entries in flight, and failover time
- * after `kill -9` of the leader.
+ * after `kill -9` of the leader. To compare with another build, set CTX_BASELINE to its `ctx.js`.
  */
 
 import path from 'node:path';

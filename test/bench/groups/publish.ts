@@ -1,6 +1,6 @@
 /**
  * Benchmarks publishing with 1, 16 and 64 entries in flight on one connection. Entries are acknowledged only after they
- * are durable.
+ * are durable. To compare with another build, set CTX_BASELINE to its `ctx.js`.
  */
 
 import path from 'node:path';

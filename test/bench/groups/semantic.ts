@@ -1,4 +1,7 @@
-/** Measures semantic search with the real model: recall, and what it costs a hub and `ctx search`. */
+/**
+ * Measures semantic search with the real model: recall, and what it costs a hub and `ctx search`. To compare with
+ * another version, set CTX_BENCH_BASELINE to its `ctx.js`.
+ */
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
