@@ -2,7 +2,7 @@
 
 import { HubError } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
-import { WatermarkTimer } from '../engine/batch';
+import { WatermarkTimer } from '../engine/watermark-timer';
 import type { CommandResult } from '../state/commands';
 import type { DiskFullRetry } from './disk-full-retry';
 import type { RaftLog } from './raft-log/raft-log';

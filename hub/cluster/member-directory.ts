@@ -2,7 +2,7 @@
 
 import { EventEmitter } from 'node:events';
 import { HubError } from '../../core/base/errors';
-import type { RunningNode } from '../engine/batch';
+import type { RunningNode } from '../engine/node-versions';
 import { describeRestrictions } from '../state/commands';
 import { type MemberResponse, type Member, type MemberInfo, parseNodeInfo } from './member-status';
 import { encodeMessage, type Frame, isBulk } from './peers/frame';

@@ -11,8 +11,8 @@ import {
   estimateCommandSize,
   takeBatch,
   createOverloadError,
-  rejectUnsupported,
 } from '../engine/batch';
+import { rejectUnsupported } from '../engine/node-versions';
 import type { Command, CommandResult } from '../state/commands';
 import {
   type CommandBatch,

@@ -8,8 +8,11 @@ import type { HubState, Plan } from '../state/hub-state';
 import { acceptManualQuarantine } from '../store/integrity/repair';
 import { openStore, type StoreOptions } from '../store/open';
 import type { Store } from '../store/store';
-import { resolveBatch, EngineLoop, type Scheduler, type QueuedCommand, WatermarkTimer } from './batch';
+import { resolveBatch, EngineLoop, type QueuedCommand } from './batch';
 import { type LogEngine, createStoreAccessors } from './log-engine';
+import { type Scheduler, WatermarkTimer } from './watermark-timer';
+
+const MAX_BATCH_BYTES = 4 * 1024 * 1024;
 
 /** Options for the file engine. The caller must hold the data directory lock. */
 export type FileEngineOptions = Omit<StoreOptions, 'disk' | 'now' | 'rejectClientEdits'> &
@@ -20,17 +23,13 @@ export type FileEngineOptions = Omit<StoreOptions, 'disk' | 'now' | 'rejectClien
  * @throws HubError that explains why the hub can't start and what to do
  */
 export async function openFileEngine(options: FileEngineOptions): Promise<LogEngine> {
-  const { folder, warn, disk = nodeDisk, now = Date.now } = options;
-  const open = (): Promise<Store> => openStore({ ...options, disk, now });
-  const store = await open().catch(async (error: unknown) => {
-    const repairOptions = { disk, files: dataFiles(folder), now: new Date(now()), warn };
-    if (!(error instanceof RepairableError) || !(await acceptManualQuarantine(repairOptions))) throw error;
-    return open();
-  });
+  const { disk = nodeDisk, now = Date.now } = options;
+  const store = await openOrRepairStore({ ...options, disk, now });
   // A restored cluster backup may still contain a Raft log.
   await store.forgetRaftLog();
   await store.redactMarked();
-  if (await store.isRedacting()) await store.endRedaction();
+  const isRedacting = await store.isRedacting();
+  if (isRedacting) await store.endRedaction();
   const engine = new FileEngine(store, { ...options, now });
   const { state, loop } = engine;
   // Recovery may have found acknowledged entries. Advance the watermark so that a later recovery can't truncate them.
@@ -52,10 +51,24 @@ export async function openFileEngine(options: FileEngineOptions): Promise<LogEng
   };
 }
 
+/** Opens the store. If an operator has quarantined lines by hand, records the gap that they left and tries again. */
+async function openOrRepairStore(options: StoreOptions): Promise<Store> {
+  const { folder, warn, disk, now } = options;
+  try {
+    return await openStore(options);
+  } catch (error) {
+    const repairOptions = { disk, files: dataFiles(folder), now: new Date(now()), warn };
+    if (!(error instanceof RepairableError)) throw error;
+    const isRepaired = await acceptManualQuarantine(repairOptions);
+    if (!isRepaired) throw error;
+    return openStore(options);
+  }
+}
+
 class FileEngine {
   readonly state: HubState;
   readonly loop = new EngineLoop({
-    maxBatchBytes: 4 * 1024 * 1024,
+    maxBatchBytes: MAX_BATCH_BYTES,
     write: (batch) => this.runBatch(batch),
     finish: () => this.finish(),
   });
@@ -67,14 +80,11 @@ class FileEngine {
     private readonly options: FileEngineOptions & { readonly now: () => number },
   ) {
     this.state = store.createState();
-    this.watermarkTimer = new WatermarkTimer(() => this.loop.schedule(this.advanceWatermark), options.scheduler);
+    const onDue = (): void => this.loop.schedule(this.advanceWatermark);
+    this.watermarkTimer = new WatermarkTimer(onDue, options.scheduler);
   }
 
-  private async finish(): Promise<void> {
-    this.watermarkTimer.close();
-    await this.store.close().catch(onHubError(this.createWatermarkWarner(' during shutdown')));
-  }
-
+  /** Writes one batch, responds to its commands, and passes the new lines on to the feed. */
   private async runBatch(batch: readonly QueuedCommand[]): Promise<void> {
     this.watermarkTimer.restart();
     let plan: Plan;
@@ -88,12 +98,7 @@ class FileEngine {
     }
     plan.commit();
     const { lines, redactedSequences } = plan;
-    // If the redaction fails, the commands fail with the same error, and the hub finishes the redaction on its next
-    // start.
-    if (redactedSequences.length > 0) {
-      const redactionPromise = this.store.redact(redactedSequences).then(() => this.store.endRedaction());
-      await redactionPromise.catch((error: unknown) => rejectBatch(batch, error));
-    }
+    if (redactedSequences.length > 0) await this.redact(batch, redactedSequences);
     resolveBatch(batch, plan.results);
     if (lines.length > 0) this.loop.emit('lines', lines);
     if (plan.clients !== undefined) this.loop.emit('clients');
@@ -101,8 +106,23 @@ class FileEngine {
 
   private async plan(batch: readonly QueuedCommand[]): Promise<Plan> {
     const commands = batch.map(({ command }) => command);
-    const existingEntries = await this.store.findEntries(getEntryKeys(commands));
-    return this.state.plan(commands, new Date(this.options.now()).toISOString(), (key) => existingEntries.get(key));
+    const entryKeys = getEntryKeys(commands);
+    const existingEntries = await this.store.findEntries(entryKeys);
+    const receivedAt = new Date(this.options.now()).toISOString();
+    return this.state.plan(commands, receivedAt, (key) => existingEntries.get(key));
+  }
+
+  /** If redacting fails, the commands fail with the same error, and the hub finishes the job on its next start. */
+  private redact(batch: readonly QueuedCommand[], sequences: readonly number[]): Promise<void> {
+    return this.store
+      .redact(sequences)
+      .then(() => this.store.endRedaction())
+      .catch((error: unknown) => rejectBatch(batch, error));
+  }
+
+  private async finish(): Promise<void> {
+    this.watermarkTimer.close();
+    await this.store.close().catch(onHubError((error) => this.warnOfWatermark(error, ' during shutdown')));
   }
 
   /** Checks for free disk space. Errors are ignored here because the store reports its own failure. */
@@ -110,10 +130,10 @@ class FileEngine {
 
   /** Moves the watermark to the end of the log. If that fails, recovery starts from the previous watermark. */
   readonly advanceWatermark = (): Promise<void> =>
-    this.store.writeWatermark('in use').catch(onHubError(this.createWatermarkWarner('')));
+    this.store.writeWatermark('in use').catch(onHubError((error) => this.warnOfWatermark(error, '')));
 
-  private createWatermarkWarner(phase: string): (error: HubError) => void {
-    return ({ message }) => this.options.warn(`Failed to write the watermark${phase}: ${message}`);
+  private warnOfWatermark(error: HubError, phase: string): void {
+    this.options.warn(`Failed to write the watermark${phase}: ${error.message}`);
   }
 }
 

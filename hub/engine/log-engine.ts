@@ -9,7 +9,7 @@ import type { Command, CommandResult } from '../state/commands';
 import type { HubState } from '../state/hub-state';
 import type { LogReader } from '../store/log-reader';
 import type { Store } from '../store/store';
-import type { RunningNode } from './batch';
+import type { RunningNode } from './node-versions';
 
 export interface EngineStatus {
   readonly engine: string;

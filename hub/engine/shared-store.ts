@@ -3,8 +3,8 @@
 import { HubError } from '../../core/base/errors';
 import { COMMAND_VERSION } from '../state/commands';
 import { findSharedItem, getSharingMode, type SharedItem } from '../state/shared-items';
-import { assumeVersions, type RunningNode } from './batch';
 import { executeCommand, type LogEngine } from './log-engine';
+import { assumeVersions, type RunningNode } from './node-versions';
 
 /** Each attempt means that another node's change has succeeded. */
 const MAX_ATTEMPTS = 8;

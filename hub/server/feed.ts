@@ -35,21 +35,7 @@ export interface FeedListener {
   readonly fail: (error: unknown) => void;
 }
 
-/** Splits lines into groups of at most {@link MAX_FEED_FRAME_BYTES}. A longer line gets its own group. */
-function* splitIntoFrames(lines: readonly LogLine[]): Generator<readonly LogLine[]> {
-  let start = 0;
-  let bytes = 0;
-  for (const [index, line] of lines.entries()) {
-    if (index > start && bytes + line.bytes.length > MAX_FEED_FRAME_BYTES) {
-      yield lines.slice(start, index);
-      start = index;
-      bytes = 0;
-    }
-    bytes += line.bytes.length;
-  }
-  if (start < lines.length) yield start === 0 ? lines : lines.slice(start);
-}
-
+/** The live listeners that have the same filter, and so get the same frames. */
 interface ListenerGroup {
   readonly filter: LineFilter;
   readonly listeners: Set<FeedListener>;
@@ -57,8 +43,10 @@ interface ListenerGroup {
 
 export class Feed {
   readonly lineReader: LineReader;
+  /** The listeners that have caught up, by filter key. */
   private readonly liveGroups = new Map<string, ListenerGroup>();
   private readonly laggingListeners = new Set<FeedListener>();
+  /** Stops following the log. */
   readonly close: () => void;
   /** The cursor that live listeners have reached. Newer lines stay in `pendingLines` until the next event loop tick. */
   private flushedCursor: Cursor;
@@ -68,15 +56,46 @@ export class Feed {
   constructor(log: LogReader, hiddenEntries: Pick<HiddenEntries, 'sequences' | 'keys'>) {
     this.lineReader = new LineReader(log, hiddenEntries);
     this.flushedCursor = log.head();
-    this.close = log.onCommit((lines) => {
-      // Send this batch's acknowledgments first. Batches committed in the meantime share a frame.
-      if (this.pendingLines.length === 0) setImmediate(() => this.flush());
-      this.pendingLines.push(...lines);
-    });
+    this.close = log.onCommit((lines) => this.queueLines(lines));
+  }
+
+  private queueLines(lines: readonly LogLine[]): void {
+    // Send this batch's acknowledgments first. Batches committed in the meantime share a frame.
+    if (this.pendingLines.length === 0) setImmediate(() => this.flush());
+    this.pendingLines.push(...lines);
+  }
+
+  /** Sends the pending lines to all live listeners. */
+  private flush(): void {
+    const lines = this.pendingLines;
+    this.pendingLines = [];
+    for (const frameLines of splitIntoFrames(lines)) {
+      const lastLine = frameLines.at(-1);
+      if (lastLine === undefined) continue;
+      this.flushedCursor = { sequence: lastLine.sequence, digest: lastLine.digest };
+      for (const group of this.liveGroups.values()) this.deliver(group, frameLines, lastLine);
+    }
+  }
+
+  private deliver({ filter, listeners }: ListenerGroup, frameLines: readonly LogLine[], end: Cursor): void {
+    if (listeners.size === 0) return;
+    const matchingLines = this.lineReader.filterVisible(filter, frameLines);
+    if (matchingLines.length === 0) {
+      for (const listener of listeners) listener.position = end.sequence;
+      return;
+    }
+    const readerCursor = toReaderCursor(filter, end);
+    const frame = encodeEntriesFrame(matchingLines, readerCursor);
+    for (const listener of listeners) {
+      const wasSent = listener.socket.offer(frame, MAX_UNSENT_FEED_BYTES);
+      // A listener whose socket is full gets these lines from the log later.
+      if (wasSent) this.recordSent(listener, end);
+      else this.catchUp(listener);
+    }
   }
 
   /**
-   * Adds a listener.
+   * Creates a listener, which gets no lines until it is passed to {@link catchUp}.
    * @throws HubError `diverged` if the cursor doesn't match this log
    */
   async listen(
@@ -98,11 +117,13 @@ export class Feed {
   /** Sends the current cursor to listeners whose filter hasn't matched any recent lines. */
   sendCursors(): void {
     for (const { filter, listeners } of this.liveGroups.values()) {
-      const hasStaleCursor = ({ lastSentSequence }: FeedListener): boolean =>
-        lastSentSequence < this.flushedCursor.sequence;
-      const staleListeners = matchesEverything(filter) ? [] : [...listeners].filter(hasStaleCursor);
+      if (matchesEverything(filter)) continue;
+      const staleListeners = [...listeners].filter(
+        (listener) => listener.lastSentSequence < this.flushedCursor.sequence,
+      );
       if (staleListeners.length === 0) continue;
-      const frame = encodeEntriesFrame([], toReaderCursor(filter, this.flushedCursor));
+      const readerCursor = toReaderCursor(filter, this.flushedCursor);
+      const frame = encodeEntriesFrame([], readerCursor);
       for (const listener of staleListeners) this.write(listener, frame, this.flushedCursor);
     }
   }
@@ -112,29 +133,6 @@ export class Feed {
     let listeners = this.laggingListeners.size;
     for (const group of this.liveGroups.values()) listeners += group.listeners.size;
     return { listeners, lagging: this.laggingListeners.size, frames: this.frameCount };
-  }
-
-  private flush(): void {
-    const lines = this.pendingLines;
-    this.pendingLines = [];
-    for (const frameLines of splitIntoFrames(lines)) {
-      const lastLine = frameLines.at(-1);
-      if (lastLine === undefined) continue;
-      this.flushedCursor = { sequence: lastLine.sequence, digest: lastLine.digest };
-      for (const group of this.liveGroups.values()) this.deliver(group, frameLines, lastLine);
-    }
-  }
-
-  private deliver({ filter, listeners }: ListenerGroup, frameLines: readonly LogLine[], end: Cursor): void {
-    if (listeners.size === 0) return;
-    const matchingLines = this.lineReader.filterVisible(filter, frameLines);
-    const frame =
-      matchingLines.length === 0 ? undefined : encodeEntriesFrame(matchingLines, toReaderCursor(filter, end));
-    for (const listener of listeners) {
-      if (frame === undefined) listener.position = end.sequence;
-      else if (listener.socket.offer(frame, MAX_UNSENT_FEED_BYTES)) this.recordSent(listener, end);
-      else this.catchUp(listener);
-    }
   }
 
   private write(listener: FeedListener, frame: Buffer, end: Cursor): void {
@@ -174,20 +172,19 @@ export class Feed {
    * range.
    */
   private async streamBacklog(listener: FeedListener): Promise<void> {
-    const isLagging = (): boolean => this.laggingListeners.has(listener) && listener.socket.isOpen();
     for (;;) {
-      const bytesPerListener = Math.floor(MAX_UNSENT_FEED_BYTES_TOTAL / Math.max(1, this.laggingListeners.size));
-      const maxUnsentBytes = Math.max(MIN_UNSENT_FEED_BYTES, Math.min(MAX_UNSENT_FEED_BYTES, bytesPerListener));
+      const maxUnsentBytes = this.getMaxUnsentBytes();
       await listener.socket.waitForDrain(maxUnsentBytes / 2);
       // The listener may already have lines that the next flush is about to send. Wait for that flush, so that the
       // lines aren't sent twice.
       while (listener.position > this.flushedCursor.sequence) await nextTurn();
-      if (!isLagging()) return;
+      if (!this.isLagging(listener)) return;
       const { position, owner } = listener;
       if (position === this.flushedCursor.sequence) break;
-      const range = await this.lineReader.read(owner, position, Math.min(maxUnsentBytes / 2, MAX_FEED_FRAME_BYTES));
+      const maxRangeBytes = Math.min(maxUnsentBytes / 2, MAX_FEED_FRAME_BYTES);
+      const range = await this.lineReader.read(owner, position, maxRangeBytes);
       const withheld = await this.lineReader.findWithheldParents(listener.filter, range.lines);
-      if (!isLagging()) return;
+      if (!this.isLagging(listener)) return;
       if (range.lastSequence === position) {
         throw new HubError('store_failed', `The log after sequence ${position} could not be read.`);
       }
@@ -196,11 +193,25 @@ export class Feed {
       const lastLine = range.lines.at(-1);
       if (lastLine !== undefined) {
         const lines = this.lineReader.filterVisible(filter, range.lines);
-        this.write(listener, encodeEntriesFrame(lines, toReaderCursor(filter, lastLine), withheld), lastLine);
+        const readerCursor = toReaderCursor(filter, lastLine);
+        const frame = encodeEntriesFrame(lines, readerCursor, withheld);
+        this.write(listener, frame, lastLine);
       }
       listener.position = range.lastSequence;
     }
     this.joinGroup(listener);
+  }
+
+  private isLagging(listener: FeedListener): boolean {
+    return this.laggingListeners.has(listener) && listener.socket.isOpen();
+  }
+
+  /** Returns how much one lagging listener's socket may buffer. All lagging listeners share one budget. */
+  private getMaxUnsentBytes(): number {
+    const listenerCount = Math.max(1, this.laggingListeners.size);
+    const bytesPerListener = Math.floor(MAX_UNSENT_FEED_BYTES_TOTAL / listenerCount);
+    const cappedBytes = Math.min(MAX_UNSENT_FEED_BYTES, bytesPerListener);
+    return Math.max(MIN_UNSENT_FEED_BYTES, cappedBytes);
   }
 
   private joinGroup(listener: FeedListener): void {
@@ -210,4 +221,22 @@ export class Feed {
     group.listeners.add(listener);
     this.liveGroups.set(filter.key, group);
   }
+}
+
+/** Splits lines into groups of at most {@link MAX_FEED_FRAME_BYTES}. A longer line gets its own group. */
+function* splitIntoFrames(lines: readonly LogLine[]): Generator<readonly LogLine[]> {
+  let start = 0;
+  let bytes = 0;
+  for (const [index, line] of lines.entries()) {
+    const isFrameFull = index > start && bytes + line.bytes.length > MAX_FEED_FRAME_BYTES;
+    if (isFrameFull) {
+      yield lines.slice(start, index);
+      start = index;
+      bytes = 0;
+    }
+    bytes += line.bytes.length;
+  }
+  if (start === lines.length) return;
+  // Most batches fit in one frame, and need no copy.
+  yield start === 0 ? lines : lines.slice(start);
 }

@@ -10,13 +10,125 @@ import { ACCEPT_TOOL, isMergeTool } from '../../core/entry/stage';
 import { encodeJsonString } from '../../core/protocol/log-line';
 import { type PublishResult, toWireError } from '../../core/protocol/responses';
 import { checkForSecrets, type FoundSecret } from '../../core/protocol/secret-scanner';
-import type { LogEngine } from '../engine/log-engine';
 import { proposeEntries } from '../engine/propose-entries';
 import type { AcceptedEntry, EntryResult } from '../state/commands';
 import { parseLineTail } from '../store/log-reader';
 import type { ClientIdentity } from './authenticator';
 import type { HubContext } from './hub-context';
 
+interface PublishOptions {
+  /** The rejections of the entries that must wait for an operator. */
+  readonly holds?: ReadonlyMap<PublishedEntry, HubError> | undefined;
+  /** The epoch of the mirror that sends the entries, if another node could take that mirror over. */
+  readonly epoch?: string | undefined;
+}
+
+/**
+ * Publishes a batch.
+ * @throws HubError if the whole batch fails: `disk_full`, `store_failed`, `no_leader`, …
+ */
+export const handlePublish = (
+  context: HubContext,
+  identity: ClientIdentity,
+  entries: readonly PublishedEntry[],
+  options: PublishOptions = {},
+): Promise<readonly PublishResult[]> => new BatchPublisher(context, identity, options).publish(entries);
+
+class BatchPublisher {
+  /** Whether the project is mirrored and the sender isn't its repository. Such a sender's versions become drafts. */
+  private readonly isMirrored: boolean;
+  /**
+   * The versions that skip the promotion and retraction checks, because the hub already has them. For example, a client
+   * resends versions after a restore.
+   */
+  private readonly storedIds = new Set<string>();
+  /** The secrets that the sender has chosen to share, by entry ID. */
+  private readonly allowedSecrets = new Map<string, FoundSecret>();
+
+  constructor(
+    private readonly context: HubContext,
+    private readonly identity: ClientIdentity,
+    private readonly options: PublishOptions,
+  ) {
+    const { credential, project } = identity;
+    this.isMirrored = credential !== 'repository' && context.engine.clients.findMirror(project) !== undefined;
+  }
+
+  async publish(entries: readonly PublishedEntry[]): Promise<readonly PublishResult[]> {
+    const { engine } = this.context;
+    const entriesToLookUp = entries.filter((entry) => this.needsLookup(entry));
+    for (const { id } of entriesToLookUp) {
+      const storedLine = await engine.find({ origin: this.identity.project, id });
+      if (storedLine !== undefined) this.storedIds.add(id);
+    }
+    const stamp = (entry: PublishedEntry): AcceptedEntry => this.checkAndStamp(entry);
+    const entryResults = await proposeEntries(engine, entries, stamp, this.options.epoch);
+    const results = entryResults.map(toPublishResult);
+    this.auditAllowedSecrets(results);
+    if (!this.isMirrored) return results;
+    return this.addDraftMarks(entries, results);
+  }
+
+  /** Whether the promotion or retraction check may reject the entry, unless the hub already has it. */
+  private needsLookup(entry: PublishedEntry): boolean {
+    if (this.isMirrored && isPromotion(entry)) return true;
+    if (entry.supersedes === undefined) return false;
+    return this.context.hiddenEntries.isRedacted({ origin: this.identity.project, id: entry.supersedes });
+  }
+
+  /** @throws HubError that rejects only this entry */
+  private checkAndStamp(entry: PublishedEntry): AcceptedEntry {
+    const { hiddenEntries } = this.context;
+    const hold = this.options.holds?.get(entry);
+    if (hold !== undefined) throw hold;
+    const allowedSecret = checkForSecrets(entry);
+    if (allowedSecret !== undefined) this.allowedSecrets.set(entry.id, allowedSecret);
+    const version = this.isMirrored ? markAsDraft(entry, this.identity.project, this.storedIds) : entry;
+    const stampedEntry = stampEntry(version, this.identity);
+    if (!this.storedIds.has(entry.id)) hiddenEntries.checkVersion(stampedEntry);
+    return stampedEntry;
+  }
+
+  /** Writes an audit record for each newly stored entry that contains a secret. */
+  private auditAllowedSecrets(results: readonly PublishResult[]): void {
+    const { audit } = this.context;
+    const { id, project, client } = this.identity;
+    for (const result of results) {
+      const secret = this.allowedSecrets.get(result.id);
+      if (secret === undefined) continue;
+      if ('error' in result || result.duplicate) continue;
+      const { kind, line } = secret;
+      audit.note('secret_allowed', { client_id: id, project, client, entry_id: result.id, secret: kind, line });
+    }
+  }
+
+  /** Tells the sender which versions the hub has marked as drafts. */
+  private async addDraftMarks(
+    entries: readonly PublishedEntry[],
+    results: readonly PublishResult[],
+  ): Promise<readonly PublishResult[]> {
+    const markedEntries = entries.filter(lacksMark);
+    const markedIds = new Set(markedEntries.map(({ id }) => id));
+    const markedResults: PublishResult[] = [];
+    for (const result of results) {
+      const markedResult = markedIds.has(result.id) ? await this.addDraftMark(result) : result;
+      markedResults.push(markedResult);
+    }
+    return markedResults;
+  }
+
+  private async addDraftMark(result: PublishResult): Promise<PublishResult> {
+    if ('error' in result) return result;
+    if (!result.duplicate) return { ...result, draft: '' };
+    // A duplicate stays as it was first stored, so report the stored version's mark.
+    const storedLine = await this.context.engine.find({ origin: this.identity.project, id: result.id });
+    if (storedLine === undefined) return { ...result, draft: '' };
+    const { meta } = parseLineTail(storedLine);
+    return { ...result, draft: meta?.draft };
+  }
+}
+
+/** Sets the entry's `origin` and `client` from the sender's token. */
 function stampEntry(entry: PublishedEntry, identity: ClientIdentity): AcceptedEntry {
   if (entry.origin !== undefined && entry.origin !== identity.project) {
     throw new HubError(
@@ -26,22 +138,27 @@ function stampEntry(entry: PublishedEntry, identity: ClientIdentity): AcceptedEn
   }
   const { id, type, timestamp, meta, supersedes } = entry;
   const { project: origin, client } = identity;
-  const stampedEntry = { id, type, content: encodeJsonString(entry.content), timestamp, origin, client };
-  // Avoid spread syntax, which would take longer than the rest of this function.
-  if (meta === undefined && supersedes === undefined) return stampedEntry;
-  return { ...stampedEntry, ...(meta && { meta }), ...(supersedes !== undefined && { supersedes }) };
+  const content = encodeJsonString(entry.content);
+  let stampedEntry: AcceptedEntry = { id, type, content, timestamp, origin, client };
+  // Spread only for a field that is present, because a spread takes longer than the rest of this function.
+  if (meta) stampedEntry = { ...stampedEntry, meta };
+  if (supersedes !== undefined) stampedEntry = { ...stampedEntry, supersedes };
+  return stampedEntry;
 }
 
 function toPublishResult(result: EntryResult): PublishResult {
   const { id } = result;
-  if (result.kind === 'refused') return { id, error: toWireError(result.error, toWireCode(result.error.code)) };
+  if (result.kind === 'refused') {
+    const wireCode = toWireCode(result.error.code);
+    return { id, error: toWireError(result.error, wireCode) };
+  }
   return { id, sequence: result.sequence, duplicate: result.kind === 'duplicate' };
 }
 
 /** Whether a version exists only to make a draft count. */
 const isPromotion = ({ meta }: PublishedEntry): boolean => isMergeTool(meta?.tool) || meta?.tool === ACCEPT_TOOL;
 
-/** Whether the hub must mark this version if a person sends it to a mirrored project. */
+/** Whether the hub must mark this version as a draft if a person sends it to a mirrored project. */
 const lacksMark = (entry: PublishedEntry): boolean => entry.meta?.draft === undefined && !isAdoptionEntry(entry);
 
 /**
@@ -57,62 +174,4 @@ function markAsDraft(entry: PublishedEntry, project: string, storedIds: Readonly
     throw new HubError('id_conflict', message);
   }
   return { ...entry, meta: { ...entry.meta, draft: '' } };
-}
-
-/** Tells the sender which versions the hub has marked. A duplicate stays as it was first stored. */
-async function withMark(engine: LogEngine, origin: string, result: PublishResult): Promise<PublishResult> {
-  if ('error' in result) return result;
-  const line = result.duplicate ? await engine.find({ origin, id: result.id }) : undefined;
-  return { ...result, draft: line === undefined ? '' : parseLineTail(line).meta?.draft };
-}
-
-interface PublishOptions {
-  /** The rejections of the entries that must wait for an operator. */
-  readonly holds?: ReadonlyMap<PublishedEntry, HubError> | undefined;
-  /** A mirror's, if another node could take it over. */
-  readonly epoch?: string | undefined;
-}
-
-/**
- * Publishes a batch.
- * @throws HubError if the whole batch fails: `disk_full`, `store_failed`, `no_leader`, …
- */
-export async function handlePublish(
-  { engine, hiddenEntries, audit }: HubContext,
-  identity: ClientIdentity,
-  entries: readonly PublishedEntry[],
-  { holds, epoch }: PublishOptions = {},
-): Promise<readonly PublishResult[]> {
-  const allowedSecrets = new Map<string, FoundSecret>();
-  const { project, client, id: client_id } = identity;
-  const isMirrored = identity.credential !== 'repository' && engine.clients.findMirror(project) !== undefined;
-  const followsRedacted = ({ supersedes }: PublishedEntry): boolean =>
-    supersedes !== undefined && hiddenEntries.isRedacted({ origin: project, id: supersedes });
-  // Skip the promotion and retraction checks for a version that the hub already has, such as one resent after a restore.
-  const storedIds = new Set<string>();
-  for (const { id } of entries.filter((entry) => (isMirrored && isPromotion(entry)) || followsRedacted(entry)))
-    if ((await engine.find({ origin: project, id })) !== undefined) storedIds.add(id);
-  const stamp = (entry: PublishedEntry): AcceptedEntry => {
-    const hold = holds?.get(entry);
-    if (hold !== undefined) throw hold;
-    const secret = checkForSecrets(entry);
-    if (secret !== undefined) allowedSecrets.set(entry.id, secret);
-    const stampedEntry = stampEntry(isMirrored ? markAsDraft(entry, project, storedIds) : entry, identity);
-    if (!storedIds.has(entry.id)) hiddenEntries.checkVersion(stampedEntry);
-    return stampedEntry;
-  };
-  const entryResults = await proposeEntries(engine, entries, stamp, epoch);
-  const results = entryResults.map(toPublishResult);
-  for (const result of results) {
-    const secret = allowedSecrets.get(result.id);
-    if (secret === undefined || 'error' in result || result.duplicate) continue;
-    const { kind, line } = secret;
-    audit.note('secret_allowed', { client_id, project, client, entry_id: result.id, secret: kind, line });
-  }
-  if (!isMirrored) return results;
-  const markedIds = new Set(entries.filter(lacksMark).map(({ id }) => id));
-  const markedResults: PublishResult[] = [];
-  for (const result of results)
-    markedResults.push(markedIds.has(result.id) ? await withMark(engine, project, result) : result);
-  return markedResults;
 }

@@ -138,7 +138,8 @@ export class Session {
     try {
       const message = parseStrictJson(data.toString('utf8'));
       requestNumber = getRequestNumber(message);
-      this.beginRequest(parseRequest(message), data.length);
+      const request = parseRequest(message);
+      this.beginRequest(request, data.length);
     } catch (error) {
       if (requestNumber === null) this.endWith(error);
       else this.fail(requestNumber, error);
@@ -337,17 +338,23 @@ export class Session {
     return this.identity;
   }
 
-  private async publish({ request: requestNumber, entries }: RequestOfKind<'publish'>): Promise<void> {
+  private async publish(request: RequestOfKind<'publish'>): Promise<void> {
+    const { entries } = request;
+    const requestNumber = request.request;
     const { quota, hiddenEntries, countEvent } = this.context;
     const identity = this.requireClient();
     try {
       const redactedEntries = entries.filter(({ id }) => hiddenEntries.isRedacted({ origin: identity.project, id }));
       this.spend(entries.length + redactedEntries.length * REDACTED_RESEND_COST);
-      await quota?.assertAvailable(identity.person ?? identity.client, this.pendingRequests.get(requestNumber) ?? 0);
+      const quotaOwner = identity.person ?? identity.client;
+      const requestBytes = this.pendingRequests.get(requestNumber) ?? 0;
+      await quota?.assertAvailable(quotaOwner, requestBytes);
       const jobEntries = entries.filter((entry) => isFromJob(identity, entry));
       const holds = jobEntries.length > 0 ? await findJobHolds(this.context, identity.project, jobEntries) : undefined;
       const results = await handlePublish(this.context, identity, entries, { holds });
-      for (const result of results) if ('error' in result) countEvent('refused entry', result.error.code);
+      for (const result of results) {
+        if ('error' in result) countEvent('refused entry', result.error.code);
+      }
       this.respond({ kind: 'published', request: requestNumber, results });
     } catch (error) {
       if (error instanceof HubError) entries.forEach(() => countEvent('refused entry', error.code));

@@ -22,7 +22,12 @@ import type { Env } from '../../machine/files/platform';
 import type { Cursor } from '../../protocol/log-line';
 import { accessKey } from '../../protocol/read-access';
 import type { EntriesPush, Hello } from '../../protocol/responses';
-import { type IncomingFilter, type SequencedMark, classifyIncoming } from '../../sync/validate-incoming';
+import {
+  type IncomingBatch,
+  type IncomingFilter,
+  type SequencedMark,
+  classifyIncoming,
+} from '../../sync/validate-incoming';
 import type { Outbox } from '../outbox/outbox';
 import type { Connection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
@@ -67,6 +72,11 @@ interface CacheWriterOptions extends CacheListener {
 
 const getSequence = (cursor: Cursor | undefined): number => cursor?.sequence ?? 0;
 
+function subtractDays(time: string, days: number): string {
+  const earlierMs = Date.parse(time) - days * DAY_MS;
+  return new Date(earlierMs).toISOString();
+}
+
 export class CacheWriter {
   private readonly ledger: LedgerUpdater;
   private readonly exporter: ExportScheduler;
@@ -98,11 +108,13 @@ export class CacheWriter {
 
   static async open(options: CacheWriterOptions): Promise<CacheWriter> {
     const { folder, env, connection, log } = options;
-    const writer = new CacheWriter(options, await openProjectCache(folder, env, connection, log));
+    const cache = await openProjectCache(folder, env, connection, log);
+    const writer = new CacheWriter(options, cache);
     const { ledger, exporter } = writer;
     await ledger.load();
     await writer.reloadProgress();
-    if (await removeAdoptionEntries(writer.cache.entries)) exporter.schedule(['convention']);
+    const hadAdoptionEntries = await removeAdoptionEntries(writer.cache.entries);
+    if (hadAdoptionEntries) exporter.schedule(['convention']);
     writer.reportedSequence = getSequence(writer.appliedCursor);
     exporter.exportedPosition = readExportPosition(folder.project);
     // Even when offline, replace the export if it was edited or was generated from another database.
@@ -124,7 +136,8 @@ export class CacheWriter {
 
   /** How far this project has followed the hub's current log itself. Other projects also advance the cache. */
   get confirmedSequence(): number {
-    return Math.min(getSequence(this.cursor), readAuthorizedSequence(this.cache, this.progress?.epoch));
+    const authorizedSequence = readAuthorizedSequence(this.cache, this.progress?.epoch);
+    return Math.min(getSequence(this.cursor), authorizedSequence);
   }
 
   get filter(): FeedFilter {
@@ -138,59 +151,68 @@ export class CacheWriter {
    * @returns `rebased` if the caller must listen again from {@link cursor}
    * @throws HubError, in which case no cursor has moved
    */
-  async apply({ entries, cursor, withheld = [] }: EntriesPush): Promise<'applied' | 'rebased'> {
-    const { journal, connection, log, onEntries, onMarks } = this.options;
-    const startSequence = getSequence(this.appliedCursor);
-    const isAhead = cursor.sequence > startSequence;
-    const { receivedEntries, localEntries, adoptions, marks, skippedCount } = classifyIncoming(
-      entries,
-      this.incomingFilter,
-    );
+  async apply(batch: EntriesPush): Promise<'applied' | 'rebased'> {
+    const { journal, log } = this.options;
+    const { entries, cursor } = batch;
+    // A batch that isn't ahead is already in the cache, but the journal may still lack it.
+    const isAhead = cursor.sequence > getSequence(this.appliedCursor);
+    const incoming = classifyIncoming(entries, this.incomingFilter);
+    const { receivedEntries, localEntries, marks, skippedCount } = incoming;
     if (isAhead) {
-      const sortedEntries = [...receivedEntries, ...localEntries].sort((a, b) => a.sequence - b.sequence);
-      const batch = {
-        afterSequence: startSequence,
-        entries: skipWithheldVersions(sortedEntries, withheld),
-        marks,
-        cursor,
-      };
-      if ((await this.cache.entries.applyBatch(batch)) === 'behind') {
+      const outcome = await this.storeInCache(batch, incoming);
+      if (outcome === 'behind') {
         await this.reloadProgress();
         return 'rebased';
       }
     }
-    if (marks.some(({ kind }) => kind === 'redacted')) this.exporter.requestSweep();
+    const hasRedaction = marks.some(({ kind }) => kind === 'redacted');
+    if (hasRedaction) this.exporter.requestSweep();
     await journal?.append(entries, cursor);
-    await this.ledger.recordWithheldVersions(withheld.filter(({ origin }) => origin === connection.project));
-    await this.ledger.recordEntries([
-      ...localEntries,
-      ...adoptions.filter(({ origin }) => origin === connection.project),
-    ]);
-    await this.ledger.applyMarks(marks.filter(({ origin }) => origin === connection.project));
-    const incomingEntries = [...receivedEntries, ...(await this.filterNotInFiles(localEntries))];
+    await this.recordInLedger(batch, incoming);
+    const entriesNotInFiles = await this.filterNotInFiles(localEntries);
     if (isAhead) this.appliedCursor = cursor;
     this.saveAuthorizedPosition();
     if (isAhead && skippedCount > 0) log(`Skipped ${skippedCount} entries that this version of ctx can't read.`);
     // Re-export the types of local entries too, because an export that was already running would have mistaken those
     // entries for another project's.
-    this.exporter.schedule([...receivedEntries, ...localEntries, ...marks].map(({ type }) => type));
+    const changedTypes = [...receivedEntries, ...localEntries, ...marks].map(({ type }) => type);
+    this.exporter.schedule(changedTypes);
+    this.notifyListener([...receivedEntries, ...entriesNotInFiles], marks, cursor);
+    return 'applied';
+  }
+
+  private storeInCache({ cursor, withheld = [] }: EntriesPush, incoming: IncomingBatch): Promise<'taken' | 'behind'> {
+    const { receivedEntries, localEntries, marks } = incoming;
+    const sortedEntries = [...receivedEntries, ...localEntries].sort((a, b) => a.sequence - b.sequence);
+    const entries = skipWithheldVersions(sortedEntries, withheld);
+    const afterSequence = getSequence(this.appliedCursor);
+    return this.cache.entries.applyBatch({ afterSequence, entries, marks, cursor });
+  }
+
+  /** Records the part of a batch that belongs to this project. */
+  private async recordInLedger({ withheld = [] }: EntriesPush, incoming: IncomingBatch): Promise<void> {
+    const { localEntries, adoptions, marks } = incoming;
+    const isLocal = ({ origin }: { readonly origin: string }): boolean => origin === this.options.connection.project;
+    await this.ledger.recordWithheldVersions(withheld.filter(isLocal));
+    const localAdoptions = adoptions.filter(isLocal);
+    await this.ledger.recordEntries([...localEntries, ...localAdoptions]);
+    await this.ledger.applyMarks(marks.filter(isLocal));
+  }
+
+  /** Reports the entries and marks that the listener hasn't seen yet. */
+  private notifyListener(entries: readonly StoredEntry[], marks: readonly SequencedMark[], cursor: Cursor): void {
+    const { onEntries, onMarks } = this.options;
     const isNew = ({ sequence }: { readonly sequence: number }): boolean => sequence > this.reportedSequence;
-    const newEntries = incomingEntries.filter(isNew);
+    const newEntries = entries.filter(isNew);
     const newMarks = marks.filter(isNew);
     this.reportedSequence = Math.max(this.reportedSequence, cursor.sequence);
     if (newEntries.length > 0) onEntries(newEntries);
     if (newMarks.length > 0) onMarks?.(newMarks);
-    return 'applied';
   }
 
   /** Applies the client's read limits from the hub's `hello`. Called after each successful connection. */
-  async applyAccess({
-    access,
-    time,
-    head,
-    archived,
-    held,
-  }: Pick<Hello, 'access' | 'time' | 'head' | 'archived' | 'held'>): Promise<void> {
+  async applyAccess(hello: Pick<Hello, 'access' | 'time' | 'head' | 'archived' | 'held'>): Promise<void> {
+    const { access, time, head, archived, held } = hello;
     const { journal, env, log, folder } = this.options;
     const { connection } = this.cache;
     await unfreezeCache(env, connection);
@@ -207,14 +229,16 @@ export class CacheWriter {
       if (hadSynced) log("An operator changed this client's read limits. Resyncing all entries.");
     }
     const { days } = connection;
-    const since = days === undefined ? undefined : new Date(Date.parse(time) - days * DAY_MS).toISOString();
+    const since = days === undefined ? undefined : subtractDays(time, days);
     const isCurrent = head.sequence <= getSequence(this.progress?.cursor);
-    const isFirstSync = this.progress === undefined || (isSeeded(this.progress) && connection.types?.length !== 0);
-    if (isFirstSync || (isCurrent && !isSyncTimeFresh(this.progress)))
-      this.progress = await this.cache.entries.beginSync(since, isCurrent);
+    const isSubscribed = connection.types?.length !== 0;
+    const isFirstSync = this.progress === undefined || (isSeeded(this.progress) && isSubscribed);
+    const needsSyncTime = isCurrent && !isSyncTimeFresh(this.progress);
+    if (isFirstSync || needsSyncTime) this.progress = await this.cache.entries.beginSync(since, isCurrent);
     this.saveAuthorizedPosition();
     await this.applyMirrorLabels({ archived, held });
-    this.exporter.schedule(readExportPosition(folder.project) === this.exportPosition ? [] : ENTRY_TYPES);
+    const isExportCurrent = readExportPosition(folder.project) === this.exportPosition;
+    this.exporter.schedule(isExportCurrent ? [] : ENTRY_TYPES);
   }
 
   /** Records which projects are archived and which files are held, so that their entries are labeled offline too. */
@@ -231,12 +255,8 @@ export class CacheWriter {
    * updates to the shared cache.
    */
   async freeze(): Promise<void> {
-    const { env, folder } = this.options;
-    const epoch = this.progress?.epoch;
-    // Earlier versions of ctx recorded only the export's position.
-    const lastSequence = this.isAuthorized
-      ? getSequence(this.appliedCursor)
-      : Math.max(readAuthorizedSequence(this.cache, epoch), readExportedSequence(folder.project, epoch) ?? 0);
+    const { env } = this.options;
+    const lastSequence = this.findLastReadableSequence();
     this.isAuthorized = false;
     await this.exporter.runExclusively(async () => {
       await freezeCache(env, this.cache, lastSequence);
@@ -253,12 +273,12 @@ export class CacheWriter {
     const endCursor = this.progress?.cursor;
     for (const origin of this.progress?.lacks ?? []) {
       if (origin === project || endCursor === undefined) continue;
-      for await (const page of readSyncPages(session, { ...this.filter, origins: [origin], to: endCursor })) {
+      const pages = readSyncPages(session, { ...this.filter, origins: [origin], to: endCursor });
+      for await (const page of pages) {
         const { receivedEntries } = classifyIncoming(page.entries, { ...this.incomingFilter, origins: [origin] });
-        await this.cache.entries.backfill(
-          skipWithheldVersions(receivedEntries, page.withheld ?? []),
-          page.more ? undefined : origin,
-        );
+        const entries = skipWithheldVersions(receivedEntries, page.withheld ?? []);
+        const completedProject = page.more ? undefined : origin;
+        await this.cache.entries.backfill(entries, completedProject);
         this.options.onEntries(receivedEntries);
       }
       this.exporter.schedule(ENTRY_TYPES);
@@ -282,7 +302,20 @@ export class CacheWriter {
     return this.exporter.flush();
   }
 
-  /** The export can't serve as the record, because it is written later, and the process may exit first. */
+  /** Returns the last log position that this project was allowed to read. */
+  private findLastReadableSequence(): number {
+    if (this.isAuthorized) return getSequence(this.appliedCursor);
+    const epoch = this.progress?.epoch;
+    const authorizedSequence = readAuthorizedSequence(this.cache, epoch);
+    // Earlier versions of ctx recorded only the export's position.
+    const exportedSequence = readExportedSequence(this.options.folder.project, epoch) ?? 0;
+    return Math.max(authorizedSequence, exportedSequence);
+  }
+
+  /**
+   * Records how far this project was allowed to read. The export can't serve as the record, because it is written
+   * later, and the process may exit first.
+   */
   private saveAuthorizedPosition(): void {
     if (this.isAuthorized) saveAuthorizedSequence(this.cache, this.progress?.epoch, getSequence(this.appliedCursor));
   }
@@ -316,7 +349,8 @@ export class CacheWriter {
     }));
     this.progress = cacheState?.progress;
     this.appliedCursor = this.progress?.cursor;
-    const { projectEntries = [], projectRetractions = [] } = cacheState ?? {};
+    const projectEntries = cacheState?.projectEntries ?? [];
+    const projectRetractions = cacheState?.projectRetractions ?? [];
     await this.ledger.recordCachedEntries(projectEntries, projectRetractions);
     await this.ledger.applyRetractions(projectRetractions);
   }
@@ -344,6 +378,7 @@ export class CacheWriter {
     const { connection, entries } = this.cache;
     // `freeze` relies on this position, so advance it only after confirming that this token may read the entries.
     const isConfirmed = this.isAuthorized || entries.file === getFrozenCachePath(this.options.env, connection);
-    return formatExportPosition(this.progress?.epoch, isConfirmed ? this.appliedCursor : undefined, this.progress);
+    const cursor = isConfirmed ? this.appliedCursor : undefined;
+    return formatExportPosition(this.progress?.epoch, cursor, this.progress);
   }
 }

@@ -33,18 +33,10 @@ import { type SessionFailure, SyncConnector, type SyncOptions } from './sync-con
  */
 const REPLACED_TOKEN_GRACE_MS = 2_000;
 
-type AttemptResult = 'reconnect now' | SessionFailure | { readonly kind: 'file error'; readonly error: HubError };
+type AttemptFailure = SessionFailure | { readonly kind: 'file error'; readonly error: HubError };
+type AttemptResult = 'reconnect now' | AttemptFailure;
 
-/** Updates the heartbeat file that tells other processes that a sync client is keeping the cache up to date. */
-function updateLiveMarker(env: Env, connection: Connection, isLive: boolean): void {
-  const file = getLiveMarkerPath(env, connection);
-  try {
-    if (isLive) fs.writeFileSync(file, `${process.pid}`, { mode: PRIVATE_FILE_MODE });
-    else fs.rmSync(file, { force: true });
-  } catch {
-    // Without the heartbeat file, other processes just query the hub themselves.
-  }
-}
+const toFileError = (error: unknown): AttemptFailure => ({ kind: 'file error', error: asHubError(error) });
 
 export class SyncClient {
   private readonly connector: SyncConnector;
@@ -84,16 +76,8 @@ export class SyncClient {
 
   /** Starts the client. Errors are reported in the client's snapshot instead of being thrown. */
   start(): void {
-    const { env, log } = this.options;
-    const { outbox, connection } = this.connector.folder;
     if (this.stopWatching === undefined) {
-      // Also watch the list of joined hubs, which is updated when the hub moves to a new address.
-      const mainFile = findMainFolder(this.connector.folder)?.connection.file ?? [];
-      this.stopWatching = watchFiles([outbox.file, connection.file, mainFile, joinedHubsPath(env)].flat(), () => {
-        this.fileChangeQueue
-          .run(() => this.handleFileChange())
-          .catch((error: unknown) => log(asHubError(error).message));
-      });
+      this.stopWatching = watchFiles(this.listWatchedFiles(), () => this.queueFileChange());
       this.liveMarkerTimer = setInterval(() => this.refreshLiveMarker(), LIVE_MARKER_INTERVAL_MS).unref();
     }
     this.runTask ??= this.run();
@@ -129,45 +113,77 @@ export class SyncClient {
     await this.connector.close(this.attemptController, remainingWork, graceMs);
   }
 
+  /** Connects, and reconnects whenever the session ends, until the client is closed. */
   private async run(): Promise<void> {
-    for (let failureCount = 0; this.closeTask === undefined;) {
+    let failureCount = 0;
+    while (this.closeTask === undefined) {
       this.attemptController = new AbortController();
       this.backoffController = new AbortController();
       const { signal } = this.attemptController;
       const startMs = performance.now();
-      const result = await this.connect(signal).catch((error: unknown): AttemptResult => {
-        return { kind: 'file error', error: asHubError(error) };
-      });
+      const result = await this.connect(signal).catch(toFileError);
       if (result === 'reconnect now' || signal.aborted) continue;
-      if (performance.now() - startMs >= HEALTHY_AFTER_MS) failureCount = 0;
-      const { kind, error } = result;
-      const backoffMs = Math.max(
-        pickBackoffMs(failureCount++, this.options.random ?? Math.random),
-        error.retryAfterMs ?? 0,
-      );
-      if (kind === 'session lost')
-        this.connector.status.update({ phase: 'waiting', lastError: error, retryInMs: backoffMs });
-      else
-        this.connector.status.update({
-          phase: 'stopped',
-          lastError: error,
-          ...(kind === 'file error' && { address: undefined }),
-        });
-      // Retry after a file error, because disk space may be freed or a lock released. After a rejection, wait until the
-      // project's connection is replaced.
-      const [delayMs, wakeSignals] =
-        kind === 'rejected' ? [MAX_TIMER_MS, [signal]] : [backoffMs, [signal, this.backoffController.signal]];
-      await delay(delayMs, undefined, { signal: AbortSignal.any(wakeSignals) }).catch(() => undefined);
+      const wasHealthy = performance.now() - startMs >= HEALTHY_AFTER_MS;
+      if (wasHealthy) failureCount = 0;
+      const backoffMs = this.getBackoffMs(failureCount, result.error);
+      failureCount++;
+      this.reportFailure(result, backoffMs);
+      // The wait rejects if it is ended early, which isn't an error.
+      await this.waitToRetry(result, backoffMs, signal).catch(() => undefined);
       this.connector.status.updateSilently({ retryInMs: undefined });
     }
   }
 
   /** @throws HubError if the project's files are unusable */
   private async connect(signal: AbortSignal): Promise<AttemptResult> {
-    // Report this at the start, instead of when the first entry arrives.
+    // Report files that Git tracks by mistake at the start, instead of when the first entry arrives.
     if (!this.hasCheckedGit) await assertNotTracked(this.connector.folder.project);
     this.hasCheckedGit = true;
     return this.connector.connect(signal);
+  }
+
+  private getBackoffMs(failureCount: number, error: HubError): number {
+    const random = this.options.random ?? Math.random;
+    const backoffMs = pickBackoffMs(failureCount, random);
+    const requestedMs = error.retryAfterMs ?? 0;
+    return Math.max(backoffMs, requestedMs);
+  }
+
+  private reportFailure({ kind, error }: AttemptFailure, backoffMs: number): void {
+    const { status } = this.connector;
+    switch (kind) {
+      case 'session lost':
+        return status.update({ phase: 'waiting', lastError: error, retryInMs: backoffMs });
+      case 'rejected':
+        return status.update({ phase: 'stopped', lastError: error });
+      case 'file error':
+        return status.update({ phase: 'stopped', lastError: error, address: undefined });
+    }
+  }
+
+  /**
+   * After a rejection, waits until the project's connection is replaced. Otherwise, waits for the backoff, even after a
+   * file error, because disk space may be freed or a lock released.
+   */
+  private waitToRetry({ kind }: AttemptFailure, backoffMs: number, attemptSignal: AbortSignal): Promise<void> {
+    if (kind === 'rejected') return delay(MAX_TIMER_MS, undefined, { signal: attemptSignal });
+    const signal = AbortSignal.any([attemptSignal, this.backoffController.signal]);
+    return delay(backoffMs, undefined, { signal });
+  }
+
+  private listWatchedFiles(): string[] {
+    const { folder } = this.connector;
+    const files = [folder.outbox.file, folder.connection.file];
+    const mainFolder = findMainFolder(folder);
+    if (mainFolder !== undefined) files.push(mainFolder.connection.file);
+    // The list of joined hubs is updated when the hub moves to a new address.
+    files.push(joinedHubsPath(this.options.env));
+    return files;
+  }
+
+  private queueFileChange(): void {
+    const { log } = this.options;
+    this.fileChangeQueue.run(() => this.handleFileChange()).catch((error: unknown) => log(asHubError(error).message));
   }
 
   /** Handles a change to the outbox, the connection, its subscription or the hub's address. */
@@ -184,12 +200,26 @@ export class SyncClient {
     if (isReader === true) return;
     this.worktreeQueue
       .run(() => sendWorktreeOutboxes(this.connector.folder, { signal, log }))
-      .catch((error: unknown) => signal.aborted || log(asHubError(error).message));
+      .catch((error: unknown) => {
+        if (!signal.aborted) log(asHubError(error).message);
+      });
   }
 
   private refreshLiveMarker(): void {
-    const { value: connection } = this.connector.connection;
+    const connection = this.connector.connection.value;
     if (connection === undefined || this.liveMarkerTimer === undefined) return;
-    updateLiveMarker(this.options.env, connection, isUpToDate(this.connector.status.state));
+    const isLive = isUpToDate(this.connector.status.state);
+    updateLiveMarker(this.options.env, connection, isLive);
+  }
+}
+
+/** Updates the heartbeat file that tells other processes that a sync client is keeping the cache up to date. */
+function updateLiveMarker(env: Env, connection: Connection, isLive: boolean): void {
+  const file = getLiveMarkerPath(env, connection);
+  try {
+    if (isLive) fs.writeFileSync(file, `${process.pid}`, { mode: PRIVATE_FILE_MODE });
+    else fs.rmSync(file, { force: true });
+  } catch {
+    // Without the heartbeat file, other processes just query the hub themselves.
   }
 }

@@ -10,8 +10,8 @@ import type { QueryResultRow } from 'pg';
 import { NODE_ID_LENGTH } from '../../data-dir/node-id';
 import type { AlertCause } from '../../monitoring/alerts';
 import { COMMAND_VERSION } from '../../state/commands';
-import type { RunningNode } from '../batch';
 import type { EngineStatus } from '../log-engine';
+import type { RunningNode } from '../node-versions';
 import type { HubProcesses } from '../shared-log/shared-engine';
 import type { PgConnection, PgConnectionPool } from './connection';
 

@@ -16,15 +16,9 @@ import { HubState } from '../../state/hub-state';
 import { emptyLogEnd } from '../../store/integrity/hash-chain';
 import { toIndexedEntry } from '../../store/log-ranges';
 import { type LogLine, StoredLine } from '../../store/log-reader';
-import {
-  getRequiredVersion,
-  resolveBatch,
-  EngineLoop,
-  type RunningNode,
-  type QueuedCommand,
-  rejectUnsupported,
-} from '../batch';
+import { resolveBatch, EngineLoop, type QueuedCommand } from '../batch';
 import type { EngineStatus, LogEngine } from '../log-engine';
+import { getRequiredVersion, type RunningNode, rejectUnsupported } from '../node-versions';
 import { type LogStatements, type SharedLog, LogUnreachableError, withChanges } from './shared-log';
 
 /** The live hub processes that share the log. Only processes that accept clients have an address. */

@@ -236,7 +236,11 @@ export const mutants = [
     name: 'P3 stores the same ID twice in one batch',
     tests: ['test/integration/conformance/engine/file-engine.test.ts'],
     edits: [
-      ['Draft.find', 'return this.newEntries.get(key) ?? this.lookUpEntry(key);', 'return this.lookUpEntry(key);'],
+      [
+        'BatchPlanner.find',
+        'return this.newEntries.get(key) ?? this.lookUpEntry(key);',
+        'return this.lookUpEntry(key);',
+      ],
     ],
   },
   {
@@ -287,7 +291,7 @@ export const mutants = [
     name: 'T16 stores a queued version after its entry was redacted',
     tests: ['test/integration/hub/publish-listen.test.ts'],
     grep: 'written before a redaction',
-    edits: [['handlePublish', 'hiddenEntries.checkVersion(stampedEntry);', 'void hiddenEntries;']],
+    edits: [['BatchPublisher.checkAndStamp', 'hiddenEntries.checkVersion(stampedEntry);', 'void hiddenEntries;']],
   },
   {
     name: "T08 a client can retract other users' entries",
@@ -418,12 +422,12 @@ export const mutants = [
     name: 'reports all entries again when one is unhidden',
     tests: ['test/integration/modules/client/cache/sync-client.test.ts'],
     grep: 'reports no entry twice',
-    edits: [['CacheWriter.apply', 'sequence > this.reportedSequence', 'sequence > 0']],
+    edits: [['CacheWriter.notifyListener', 'sequence > this.reportedSequence', 'sequence > 0']],
   },
   {
     name: 'reports a resent entry twice',
     tests: ['test/fault-injection/failure-modes/no-duplicates.test.ts'],
-    edits: [['CacheWriter.apply', 'sequence > this.reportedSequence', 'sequence > 0']],
+    edits: [['CacheWriter.notifyListener', 'sequence > this.reportedSequence', 'sequence > 0']],
   },
   {
     name: 'stores a resent entry twice',
@@ -434,7 +438,9 @@ export const mutants = [
     name: 'mistakes a lagging node for a diverged history',
     tests: ['test/integration/modules/client/cache/sync-client.test.ts'],
     grep: 'that lags behind a local entry',
-    edits: [['assertNoLostEntries', 'sequence > head.sequence && cluster.length === 0', 'sequence > head.sequence']],
+    edits: [
+      ['assertNoLostEntries', 'lastSequence > head.sequence && cluster.length === 0', 'lastSequence > head.sequence'],
+    ],
   },
   {
     name: 'FM-44 keeps entries cached under previous permissions',
