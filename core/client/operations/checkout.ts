@@ -45,12 +45,15 @@ import type { SendOptions } from './send-steps';
 
 type Planner<K extends ChangeKind> = (loaded: LoadedProject, change: Change<K>, policy: Policy) => Promise<Plan>;
 
+/** The function that plans each kind of change. */
 const PLANNERS = {
   add: async (...args) => (await import('./plan-add')).planAddition(...args),
   'add record': async (...args) => (await import('./plan-record')).planRecord(...args),
   copy: async (loaded, change) => (await import('./plan-add')).planCopy(loaded, change),
-  edit: (_, { item: { id, type, title, location }, text }): Promise<Plan> =>
-    Promise.resolve({ steps: [{ id, type, title, location, edit: { kind: 'replace', text } }] }),
+  edit: (_, { item, text }): Promise<Plan> => {
+    const { id, type, title, location } = item;
+    return Promise.resolve({ steps: [{ id, type, title, location, edit: { kind: 'replace', text } }] });
+  },
   update: async (...args) => (await import('./plan-update')).planRequestedUpdates(...args),
   accept: async (...args) => (await import('./plan-accept')).planAcceptance(...args),
   promote: async (loaded) => (await import('./plan-promotion')).planPromotions(loaded),
@@ -72,15 +75,28 @@ const PLANNERS = {
 
 export type PlanOf<K extends ChangeKind> = Awaited<ReturnType<(typeof PLANNERS)[K]>>;
 
-/** Plain data, like a plan. */
+/** The result of deleting an item. It is plain data, like a plan. */
 export interface Deletion extends Pick<RuleChangeResult, 'files' | 'warnings'> {
   /** Has nothing to send if readers don't see the item as current, or already have its retirement as a draft. */
   readonly retirement: Plan;
 }
 
-/** Short, because the user is waiting for the editor or the first question. */
+interface RestoredEntry {
+  readonly id: string;
+  readonly title: string;
+  /** Whether readers still see the entry as superseded. */
+  readonly unshared: boolean;
+}
+
+/** The wait for the hub is short, because the user is waiting for the editor or the first question. */
 const LOOKUP_TIMEOUT_MS = 1_000;
 const MAX_ATTEMPTS = 5;
+
+export async function openCheckout(paths: ProjectPaths, options: CheckoutOptions, policy: Policy): Promise<Checkout> {
+  const onNotice = options.onNotice ?? (() => undefined);
+  const project = await readProjectName(paths, options.env, onNotice);
+  return new Checkout(new LoadedProject(paths, project, options), policy);
+}
 
 export class Checkout {
   private hasReceived = false;
@@ -101,7 +117,7 @@ export class Checkout {
 
   /**
    * Fetches teammates' versions and retractions if the hub responds in time. Sends nothing.
-   * @returns whether it did
+   * @returns whether the hub responded in time
    */
   async receive(timeoutMs = LOOKUP_TIMEOUT_MS): Promise<boolean> {
     const { loaded, isCurrent } = await this.loaded.receive(timeoutMs);
@@ -120,10 +136,12 @@ export class Checkout {
    * @throws HubError `usage` if several entries match
    */
   async identify(reference: string): Promise<Identity | undefined> {
-    return (await import('./identify')).identify(this.loaded, reference, this.policy, async () => {
+    const { identify } = await import('./identify');
+    const receiveOnce = async (): Promise<LoadedProject> => {
       if (!this.hasReceived) await this.receive();
       return this.loaded;
-    });
+    };
+    return identify(this.loaded, reference, this.policy, receiveOnce);
   }
 
   /**
@@ -133,16 +151,22 @@ export class Checkout {
   async findReference(reference: string, { prefersOwn = false } = {}): Promise<EntryReference | undefined> {
     const identity = await this.identify(reference);
     if (identity?.owner === 'another project') {
-      const { origin, id, superseded_by: newestId = id } = identity.entry;
-      return { origin, id: newestId };
+      const { entry } = identity;
+      const newestId = entry.superseded_by ?? entry.id;
+      return { origin: entry.origin, id: newestId };
     }
-    if (!prefersOwn) await (await import('./identify')).lookUpAnywhere(this.loaded, reference, this.policy);
-    return identity && { id: identity.id };
+    if (!prefersOwn) {
+      // The lookup throws if another project's entry matches too.
+      const { lookUpAnywhere } = await import('./identify');
+      await lookUpAnywhere(this.loaded, reference, this.policy);
+    }
+    return identity === undefined ? undefined : { id: identity.id };
   }
 
   /** Finds the folder on this machine in which the user can change another project's entry. */
   async findOwnerFolder(entry: EntryView): Promise<string | undefined> {
-    return (await import('./identify')).findOwnerFolder(this.loaded, entry);
+    const { findOwnerFolder } = await import('./identify');
+    return findOwnerFolder(this.loaded, entry);
   }
 
   /**
@@ -155,7 +179,7 @@ export class Checkout {
 
   /**
    * Like {@link findItem}, for text that the user is about to edit.
-   * @throws HubError `bad_data` if it has copies
+   * @throws HubError `bad_data` if the item has copies
    */
   async findItemToEdit(id: string): Promise<ProjectItem> {
     const item = await this.loaded.requireItem(id);
@@ -165,12 +189,14 @@ export class Checkout {
 
   /** Returns the path of the decision record that an item comes from, relative to the project. */
   async findRecord(item: ProjectItem): Promise<string | undefined> {
-    return (await import('./mirrored-records')).findRecord(this.loaded, item);
+    const { findRecord } = await import('./mirrored-records');
+    return findRecord(this.loaded, item);
   }
 
   /** Says whether a new decision is an ADR, and in which folder. */
   async findDecisionPlace(hints: PlaceHints = {}): Promise<DecisionPlace> {
-    return (await import('./record-folders')).findDecisionPlace(this.loaded, hints);
+    const { findDecisionPlace } = await import('./record-folders');
+    return findDecisionPlace(this.loaded, hints);
   }
 
   /**
@@ -178,7 +204,8 @@ export class Checkout {
    * @param folder undefined for `.context`
    */
   async saveDecisionPlace(folder: string | undefined): Promise<void> {
-    await (await import('./record-folders')).saveDecisionPlace(this.paths, folder);
+    const { saveDecisionPlace } = await import('./record-folders');
+    await saveDecisionPlace(this.paths, folder);
     this.reload();
   }
 
@@ -194,7 +221,9 @@ export class Checkout {
 
   /** Lists the entries that are marked as superseded by one of these versions. */
   async listSuperseded(replacementIds: readonly string[]): Promise<readonly LocalEntry[]> {
-    return (await import('./superseded-entries')).selectSuperseded(await this.listEntries(), replacementIds);
+    const { selectSuperseded } = await import('./superseded-entries');
+    const entries = await this.listEntries();
+    return selectSuperseded(entries, replacementIds);
   }
 
   /** Reads the project as it is after the last change. */
@@ -208,37 +237,47 @@ export class Checkout {
     return findFlaggedEdits(this.catalog, outcomes, () => this.receive());
   }
 
-  /** See `predictDraft`. */
+  /** See `predictDraft` in `mark-drafts.ts`. */
   async predictDraft(type: EntryType): Promise<string | undefined> {
-    return (await import('./mark-drafts')).predictDraft(this.loaded, type);
+    const { predictDraft } = await import('./mark-drafts');
+    return predictDraft(this.loaded, type);
   }
 
   /** Decides what a change would do. Changes no entry, and sends nothing. */
   async plan<K extends ChangeKind>(change: Change<K>): Promise<PlanOf<K>> {
     await this.receiveIfUnknown(change as Change);
     const { loaded } = this;
-    const plan = (await (PLANNERS[change.kind] as Planner<K>)(loaded, change, this.policy)) as PlanOf<K>;
+    const planner = PLANNERS[change.kind] as Planner<K>;
+    const plan = (await planner(loaded, change, this.policy)) as PlanOf<K>;
     const hasVersions = plan.steps.some(({ version }) => version !== undefined);
-    return hasVersions ? (await import('./mark-drafts')).markDrafts(loaded, plan) : plan;
+    if (!hasVersions) return plan;
+    const { markDrafts } = await import('./mark-drafts');
+    return markDrafts(loaded, plan);
   }
 
   /**
    * Offers to join the sections that hold entries back, and writes those that the user agrees to.
    * @returns the plan, in which those entries are shared whole
-   * @throws HubError `locked` if one has changed since the plan was made
+   * @throws HubError `locked` if one of those entries has changed since the plan was made
    */
   async joinSections(plan: Plan, ask: (step: Step, sections: LeftOutSections) => Promise<boolean>): Promise<Plan> {
     const ids: string[] = [];
     for (const step of plan.steps) {
       const { id, leftOutSections } = step;
-      if (leftOutSections === undefined || !(await ask(step, leftOutSections))) continue;
-      await (await import('./join-sections')).writeJoinedEntry(this.loaded, step, leftOutSections);
+      if (leftOutSections === undefined) continue;
+      const shouldJoin = await ask(step, leftOutSections);
+      if (!shouldJoin) continue;
+      const { writeJoinedEntry } = await import('./join-sections');
+      await writeJoinedEntry(this.loaded, step, leftOutSections);
       ids.push(id);
     }
     if (ids.length === 0) return plan;
     this.reload();
-    const { steps } = await this.plan({ ...plan.shareOptions, kind: 'share', ids });
-    return { ...plan, steps: [...new Map([...plan.steps, ...steps].map((step) => [step.id, step])).values()] };
+    const joinedPlan = await this.plan({ ...plan.shareOptions, kind: 'share', ids });
+    // A joined entry's new step takes the place of its old one.
+    const stepsById = new Map(plan.steps.map((step) => [step.id, step]));
+    for (const step of joinedPlan.steps) stepsById.set(step.id, step);
+    return { ...plan, steps: [...stepsById.values()] };
   }
 
   /**
@@ -251,7 +290,8 @@ export class Checkout {
       const { steps, totals } = await this.send(plan, savedSteps, options);
       const finishedSteps: StepResult[] = [];
       for (const step of steps) finishedSteps.push(await this.clearFlag(step));
-      return { steps: finishedSteps, outcomes: finishedSteps.flatMap(({ outcome }) => outcome ?? []), totals };
+      const outcomes = finishedSteps.flatMap(({ outcome }) => outcome ?? []);
+      return { steps: finishedSteps, outcomes, totals };
     } finally {
       this.reload();
     }
@@ -261,13 +301,14 @@ export class Checkout {
   async change<K extends ChangeKind>(change: Change<K>, options?: SendOptions): Promise<ChangeResult> {
     for (let attempt = 1; ; attempt++) {
       const plan: Plan = await this.plan(change);
-      // Another process may change the entry first. With one step, or only records, nothing has been written then.
-      const kinds = plan.steps.map(({ edit }) => edit?.kind);
-      const mayRetry = attempt < MAX_ATTEMPTS && (kinds.join() === 'update' || [...new Set(kinds)].join() === 'record');
-      const result = await this.apply(plan, options).catch(
-        onHubError((error) => (mayRetry ? undefined : Promise.reject(error)), 'locked'),
-      );
-      if (result !== undefined) return result;
+      const mayRetry = attempt < MAX_ATTEMPTS && isAllOrNothing(plan);
+      try {
+        return await this.apply(plan, options);
+      } catch (error) {
+        // Another process may have changed the entry first.
+        const isLocked = error instanceof HubError && error.code === 'locked';
+        if (!isLocked || !mayRetry) throw error;
+      }
     }
   }
 
@@ -280,25 +321,29 @@ export class Checkout {
     const planRetirement = async (): Promise<Plan> =>
       plan.canRetire ? this.plan({ kind: 'share deletion', id }) : { steps: [] };
     if (mustRetire) await planRetirement();
-    const { files = [], warnings = [] } = (await this.apply(plan)).steps[0]?.ruleUpdate ?? {};
+    const { steps } = await this.apply(plan);
+    const ruleUpdate = steps[0]?.ruleUpdate;
+    const toRefusedPlan = ({ code, message }: HubError): Plan => ({
+      steps: [{ id, type, title, refusal: { code, problem: message } }],
+    });
     // Only now does the retirement repeat the shared text, and not an edit that was still queued.
-    const retirement = await planRetirement().catch(
-      onHubError(({ code, message }) => ({ steps: [{ id, type, title, refusal: { code, problem: message } }] })),
-    );
-    return { files, warnings, retirement };
+    const retirement = await planRetirement().catch(onHubError(toRefusedPlan));
+    return { files: ruleUpdate?.files ?? [], warnings: ruleUpdate?.warnings ?? [], retirement };
   }
 
   /** Adds and updates the entries that other files contain. Sharing them is a change of its own. */
   async import(input: ImportInput): Promise<ImportResult> {
     const { signal } = this.loaded.options;
     const { importSources } = await import('./import-entries');
-    const options = { project: this.project, ...(signal && { signal }) };
+    const { project } = this;
+    const options = signal === undefined ? { project } : { project, signal };
     return importSources(this.paths, input, options).finally(() => this.reload());
   }
 
   /** Adds a rule, or changes which rules apply. Editing, deleting and sharing one are changes like those of entries. */
   async changeRules(change: RuleChange): Promise<RuleChangeResult> {
-    return (await import('./change-rules')).changeRules(this.loaded, change).finally(() => this.reload());
+    const { changeRules } = await import('./change-rules');
+    return changeRules(this.loaded, change).finally(() => this.reload());
   }
 
   /**
@@ -307,7 +352,8 @@ export class Checkout {
    */
   async reportAdoption(): Promise<readonly string[]> {
     const { env, signal = new AbortController().signal } = this.loaded.options;
-    return (await import('../follow/report-adoption')).reportAdoption({ paths: this.paths, env, signal });
+    const { reportAdoption } = await import('../follow/report-adoption');
+    return reportAdoption({ paths: this.paths, env, signal });
   }
 
   /**
@@ -317,18 +363,18 @@ export class Checkout {
   async promote(): Promise<{ readonly merged: readonly MergedDraft[]; readonly mayRetry: boolean }> {
     const { steps, totals } = await this.change({ kind: 'promote' });
     await this.dropUnsent(steps);
-    const merged = steps.flatMap(({ title, version, outcome }) =>
-      version !== undefined && outcome?.kind === 'shared'
-        ? { title, isRetired: getDeclaredStage(version) === 'obsolete' }
-        : [],
-    );
+    const merged: MergedDraft[] = [];
+    for (const { title, version, outcome } of steps) {
+      if (version === undefined || outcome?.kind !== 'shared') continue;
+      merged.push({ title, isRetired: getDeclaredStage(version) === 'obsolete' });
+    }
     if (merged.length > 0) await this.receive();
     return { merged, mayRetry: totals?.sendError?.codeInfo.retry === true };
   }
 
   /**
    * Withdraws a draft now or not at all. A queued withdrawal could hide work that its user has never seen.
-   * @throws HubError if the hub doesn't confirm it
+   * @throws HubError if the hub doesn't confirm the withdrawal
    */
   async withdrawDraft(plan: PlanOf<'withdraw draft'>): Promise<void> {
     const { steps, outcomes } = await this.apply(plan);
@@ -347,23 +393,27 @@ export class Checkout {
    * @returns the number of texts
    */
   async dropRejected(id: string): Promise<number> {
-    return (await import('./unqueue')).dropRejected(this.loaded.getFolder(), id);
+    const { dropRejected } = await import('./unqueue');
+    return dropRejected(this.loaded.getFolder(), id);
   }
 
   /** Lists the user's open drafts as of the last sync, and what has become of each. */
   async listOwnDrafts(): Promise<readonly OwnDraft[]> {
-    return (await import('./own-drafts')).listOwnDrafts(this.loaded);
+    const { listOwnDrafts } = await import('./own-drafts');
+    return listOwnDrafts(this.loaded);
   }
 
   /** Lists the files of those rules that have never been committed on this branch. */
   async listUncommittedRules(ruleIds: readonly string[]): Promise<string[]> {
-    return (await import('../share-states/uncommitted-rules')).listUncommittedRules(this.loaded.getFolder(), ruleIds);
+    const { listUncommittedRules } = await import('../share-states/uncommitted-rules');
+    return listUncommittedRules(this.loaded.getFolder(), ruleIds);
   }
 
-  /** Sends what the project's linked worktrees have queued. Call it before a sync, which then receives those entries. */
+  /** Sends what the project's linked worktrees have queued. Call this before a sync, which then receives those entries. */
   async sendFromWorktrees(log: (message: string) => void) {
     const { signal = new AbortController().signal } = this.loaded.options;
-    return (await import('../outbox/worktree-outboxes')).sendWorktreeOutboxes(this.loaded.getFolder(), { signal, log });
+    const { sendWorktreeOutboxes } = await import('../outbox/worktree-outboxes');
+    return sendWorktreeOutboxes(this.loaded.getFolder(), { signal, log });
   }
 
   /** Sets or clears any project's flag, and then receives it, so that it shows at once. */
@@ -375,29 +425,35 @@ export class Checkout {
 
   /**
    * Erases the versions of an entry that this user shared, and makes the entries that it superseded current again.
-   * @returns the hub's report, and those entries. `unshared` says that readers still see one as superseded.
+   * @returns the hub's report, and the entries that are current again
    */
   async retract(id: string) {
-    const ids = [id, ...((await this.loaded.readVersions()).get(id) ?? []).map((version) => version.id)];
+    const versionIndex = await this.loaded.readVersions();
+    const versions = versionIndex.get(id) ?? [];
+    const ids = [id, ...versions.map((version) => version.id)];
     const { retractVersions } = await import('./flag-and-retract');
     const report = await retractVersions(this.paths.root, id, this.loaded.options).finally(() => this.reload());
-    // Readers still have the entry if another user shared a version of it. An unreadable file must not make a completed
-    // retraction look like a failure.
-    const restored = report.others.length > 0 ? [] : await this.restore(ids).catch(onHubError(() => []));
+    let restored: RestoredEntry[] = [];
+    // Readers still have the entry if another user shared a version of it.
+    if (report.others.length === 0) {
+      // An unreadable file must not make a completed retraction look like a failure.
+      restored = await this.restore(ids).catch(onHubError(() => []));
+    }
     // Restoring an entry removes the retracted title from its status.
-    const copies = report.copies.filter(
-      (copy) => copy.place === undefined || !restored.some((entry) => entry.id === copy.id),
-    );
+    const restoredIds = new Set(restored.map((entry) => entry.id));
+    const copies = report.copies.filter((copy) => copy.place === undefined || !restoredIds.has(copy.id));
     return { ...report, copies, restored };
   }
 
-  /** Makes the entries that another one superseded current again. See {@link retract} for the result. */
-  async restore(replacementIds: readonly string[], isLocal = false) {
+  /** Makes the entries that another one superseded current again. */
+  async restore(replacementIds: readonly string[], isLocal = false): Promise<RestoredEntry[]> {
     const { steps } = await this.change({ kind: 'restore', replacementIds, isLocal });
-    const restored: { readonly id: string; readonly title: string; readonly unshared: boolean }[] = [];
+    const restored: RestoredEntry[] = [];
     for (const { id, title } of steps) {
-      const { state = 'local' } = (await this.findItem(id)) ?? {};
-      restored.push({ id, title, unshared: !['local', 'shared', 'pending', 'retracted'].includes(state) });
+      const item = await this.findItem(id);
+      const state = item?.state ?? 'local';
+      const unshared = !['local', 'shared', 'pending', 'retracted'].includes(state);
+      restored.push({ id, title, unshared });
     }
     return restored;
   }
@@ -407,35 +463,48 @@ export class Checkout {
     if (change.kind !== 'share' || change.isAddition === true) return;
     if (this.hasReceived || findRepositoryRoot(this.paths.root) === undefined) return;
     const versions = await this.loaded.readVersions();
-    if (!change.ids.every((id) => versions.has(id))) await this.receive();
+    const hasUnknownId = change.ids.some((id) => !versions.has(id));
+    if (hasUnknownId) await this.receive();
   }
 
-  /** Only for versions that repeat shared text, so that nothing is lost. */
+  /** Unqueues the versions that the hub hasn't accepted. They must repeat shared text, so that nothing is lost. */
   private async dropUnsent(steps: readonly StepResult[]): Promise<void> {
-    const ids = steps.flatMap(({ version, outcome }) =>
-      version !== undefined && outcome?.kind !== 'shared' ? version.id : [],
-    );
-    if (ids.length > 0) await (await import('./unqueue')).unqueueVersions(this.loaded.getFolder(), ids);
+    const ids: string[] = [];
+    for (const { version, outcome } of steps) {
+      if (version !== undefined && outcome?.kind !== 'shared') ids.push(version.id);
+    }
+    if (ids.length === 0) return;
+    const { unqueueVersions } = await import('./unqueue');
+    await unqueueVersions(this.loaded.getFolder(), ids);
   }
 
+  /** Does the local part of a plan: writes the files, and drops the queued versions that the plan makes obsolete. */
   private async save({ steps }: Plan): Promise<StepResult[]> {
-    const saveSteps = async (): Promise<StepResult[]> => {
-      const savedSteps: StepResult[] = [];
-      for (const step of steps) savedSteps.push(await this.unqueue(await editFiles(this.loaded, step)));
-      return savedSteps;
-    };
-    const records = steps.flatMap(({ edit }) => (edit?.kind === 'record' ? edit : []));
-    return records.length === 0
-      ? saveSteps()
-      : (await import('./record-files')).writeRecords(this.loaded, records, saveSteps);
+    const recordEdits = steps.flatMap(({ edit }) => (edit?.kind === 'record' ? edit : []));
+    if (recordEdits.length === 0) return this.saveSteps(steps);
+    const { writeRecords } = await import('./record-files');
+    return writeRecords(this.loaded, recordEdits, () => this.saveSteps(steps));
+  }
+
+  private async saveSteps(steps: readonly Step[]): Promise<StepResult[]> {
+    const savedSteps: StepResult[] = [];
+    for (const step of steps) {
+      const editedStep = await editFiles(this.loaded, step);
+      const savedStep = await this.unqueue(editedStep);
+      savedSteps.push(savedStep);
+    }
+    return savedSteps;
   }
 
   private async unqueue(step: StepResult): Promise<StepResult> {
     if (step.unqueueReason === undefined) return step;
     const { unqueueDeleted, unqueueItem } = await import('./unqueue');
-    if (step.unqueueReason === 'edited')
-      return { ...step, wasUnqueued: await unqueueItem(this.loaded.getFolder(), step.id) };
-    await unqueueDeleted(this.loaded.getFolder(), step.id);
+    const folder = this.loaded.getFolder();
+    if (step.unqueueReason === 'edited') {
+      const wasUnqueued = await unqueueItem(folder, step.id);
+      return { ...step, wasUnqueued };
+    }
+    await unqueueDeleted(folder, step.id);
     return step;
   }
 
@@ -444,34 +513,48 @@ export class Checkout {
     steps: readonly StepResult[],
     options: SendOptions,
   ): Promise<Omit<ChangeResult, 'outcomes'>> {
-    if (options.sendsQueued !== true && steps.every(({ version, refusal }) => (version ?? refusal) === undefined))
-      return { steps };
-    const sending = (await import('./send-steps')).sendSteps(this.loaded, plan, steps, options);
-    if (!steps.some(({ isChanged }) => isChanged)) return sending;
-    const refuse = (step: StepResult, error: HubError): StepResult =>
-      (step.version ?? step.refusal) === undefined
-        ? step
-        : { ...step, outcome: { kind: 'refused', id: step.id, error } };
-    return sending.catch(onHubError((error) => ({ steps: steps.map((step) => refuse(step, error)) })));
+    const hasWork = options.sendsQueued === true || steps.some(needsOutcome);
+    if (!hasWork) return { steps };
+    const { sendSteps } = await import('./send-steps');
+    const sending = sendSteps(this.loaded, plan, steps, options);
+    const hasWritten = steps.some(({ isChanged }) => isChanged);
+    if (!hasWritten) return sending;
+    // The caller still has to report what was written, so an error becomes the steps' outcome.
+    return sending.catch(onHubError((error) => ({ steps: refuseSteps(steps, error) })));
   }
 
+  /** Clears the flag that a step answers. The result has `clearsFlag` only if the flag was cleared. */
   private async clearFlag(step: StepResult): Promise<StepResult> {
     const { id, type, clearsFlag, outcome } = step;
     if (clearsFlag === undefined) return step;
-    if (outcome?.kind === 'refused' || (clearsFlag === 'version' && outcome?.kind !== 'shared'))
-      return { ...step, clearsFlag: undefined };
-    if (clearsFlag === 'version') return step;
-    const clearing = this.flag({ origin: this.project, type, id }, 'unflagged').then(() => step);
-    if (step.edit === undefined) return clearing;
-    return clearing.catch(
-      onHubError((error): StepResult => ({ ...step, clearsFlag: undefined, outcome: { kind: 'refused', id, error } })),
-    );
+    const stillFlagged: StepResult = { ...step, clearsFlag: undefined };
+    if (outcome?.kind === 'refused') return stillFlagged;
+    if (clearsFlag === 'version') return outcome?.kind === 'shared' ? step : stillFlagged;
+    try {
+      await this.flag({ origin: this.project, type, id }, 'unflagged');
+      return step;
+    } catch (error) {
+      // An error becomes an outcome only if the step has also edited a file.
+      if (step.edit === undefined || !(error instanceof HubError)) throw error;
+      return { ...stillFlagged, outcome: { kind: 'refused', id, error } };
+    }
   }
 }
 
-export async function openCheckout(paths: ProjectPaths, options: CheckoutOptions, policy: Policy): Promise<Checkout> {
-  const project = await readProjectName(paths, options.env, options.onNotice ?? (() => undefined));
-  return new Checkout(new LoadedProject(paths, project, options), policy);
+/** Whether a plan has written nothing when it fails with `locked`: it has a single update, or only decision records. */
+function isAllOrNothing({ steps }: Plan): boolean {
+  if (steps.length === 1 && steps[0]?.edit?.kind === 'update') return true;
+  return steps.length > 0 && steps.every(({ edit }) => edit?.kind === 'record');
+}
+
+/** Whether a step has a version to send, or a refusal to report. */
+const needsOutcome = ({ version, refusal }: Step): boolean => version !== undefined || refusal !== undefined;
+
+function refuseSteps(steps: readonly StepResult[], error: HubError): StepResult[] {
+  return steps.map((step) => {
+    if (!needsOutcome(step)) return step;
+    return { ...step, outcome: { kind: 'refused', id: step.id, error } };
+  });
 }
 
 export type { CheckoutOptions, OwnDraft, RuleChange, RuleChangeResult, SendOptions };

@@ -8,7 +8,7 @@ import { getLineNumberAt } from '../../base/blocks';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { formatSeconds } from '../../base/program-io';
-import type { EntryMeta, PublishedEntry } from '../../entry/entry';
+import type { PublishedEntry } from '../../entry/entry';
 import { addLinkFolder } from '../../entry/file-via';
 import { markImport, markLateArrivals } from '../../lifecycle/imports';
 import { raceAbort, withTimeout } from '../../machine/deadline';
@@ -21,7 +21,7 @@ import { isPrivateHub } from '../../machine/local-hub/private-hub';
 import { FOOTER_NOTICE } from '../../markdown/entry-bounds';
 import { hasHeadingEntries } from '../../markdown/parse';
 import { checkForSecrets } from '../../protocol/secret-scanner';
-import type { BatchOutcome, RejectedResult } from '../../sync/outbox-batches';
+import type { BatchOutcome, RejectedResult, SharedResult } from '../../sync/outbox-batches';
 import { describeFileProvenance } from '../history/provenance';
 import { Outbox, toStoredCopy } from '../outbox/outbox';
 import { sendOutbox } from '../outbox/send-outbox';
@@ -75,7 +75,7 @@ interface ShareOptions {
   readonly assertCurrent?: () => Promise<void>;
 }
 
-/** For any number of entries: sharing has no overall timeout, and waits out rate limits. */
+/** Options for sharing any number of entries. Sharing then has no overall timeout, and waits out rate limits. */
 export interface BulkOptions {
   readonly onProgress: (sentCount: number, totalCount: number) => void;
   /** Called before each pause that the hub asks for. */
@@ -93,152 +93,80 @@ export interface ShareResult {
   readonly sendError: HubError | undefined;
 }
 
+interface QueueResult {
+  /** One entry for each of the given ones. An edit that took a queued version's place may have another ID. */
+  readonly queuedEntries: readonly PublishedEntry[];
+  /** The entries that contain a secret. */
+  readonly rejections: readonly RejectedResult[];
+}
+
+/** The hub's responses so far, and the entries that were rejected before sending. */
+interface Results {
+  readonly sharedResults: SharedResult[];
+  readonly rejectedResults: RejectedResult[];
+}
+
 /** Shares these entries along with any that are already queued. Errors that occur after queueing are returned. */
 export async function share(
   projectDir: string,
   entries: readonly PublishedEntry[],
-  {
-    env,
-    tool,
-    timeoutMs = REQUEST_TIMEOUT_MS,
-    signal,
-    onNotice,
-    bulk,
-    linkFolders,
-    isArrival = () => false,
-    isFirstShare = false,
-    isAfterFirstImport = false,
-    assertCurrent,
-  }: ShareOptions,
+  options: ShareOptions,
 ): Promise<ShareResult> {
-  const outbox = new Outbox(ensureHubFolder(projectPaths(projectDir), env), { onNotice });
-  const meta = tool !== undefined && entries.length > 0 && { tool, via: await describeFileProvenance(outbox.folder) };
-  const stampedEntries = meta
-    ? markImport(
-        entries.map((entry) => ({
-          ...entry,
-          meta: { tool: meta.tool, via: addLinkFolder(meta.via, linkFolders?.get(entry.id)), ...entry.meta },
-        })),
-        isArrival,
-        isFirstShare,
-      )
-    : entries;
-  const markedEntries = isAfterFirstImport ? markLateArrivals(stampedEntries, new Date()) : stampedEntries;
-  const { queuedEntries, rejections } = await queueEntries(outbox, markedEntries, assertCurrent);
-  if (onNotice !== undefined)
-    (await describeOmittedFooters(outbox.folder.project, entries)).forEach((text) => onNotice(text));
-  const secretCount = rejections.length;
-  const totalCount = await outbox.count();
-  const sharedResults: BatchOutcome['sharedResults'][number][] = [];
-  const onBatch = (outcome: BatchOutcome): void => {
-    sharedResults.push(...outcome.sharedResults);
-    rejections.push(...outcome.rejectedResults);
-    bulk?.onProgress(sharedResults.length + rejections.length - secretCount, totalCount);
-  };
-  const send = (): Promise<HubError | undefined> => {
-    if (bulk !== undefined) {
-      const onRateLimit = (): void => bulk.onRateLimit(sharedResults.length);
-      return sendOutbox(outbox, {
-        signal: signal ?? new AbortController().signal,
-        onBatch,
-        onRateLimit,
-        onNotice,
-      }).catch(onHubError((error) => error));
-    }
-    const createTimeoutError = (): HubError =>
-      new HubError('timeout', `Sharing timed out after ${formatSeconds(timeoutMs)}.`, { outcome: 'unknown' });
-    return withTimeout(timeoutMs, createTimeoutError, signal, (timeoutSignal) =>
-      raceAbort(timeoutSignal, sendOutbox(outbox, { timeoutMs, signal: timeoutSignal, onBatch, onNotice })),
-    ).catch(asHubError);
-  };
-  const sendError = totalCount === 0 ? undefined : await send();
-  // An edit gets another ID if the hub turns out to have the text that it replaced in the outbox.
-  const sentIds = new Set(sharedResults.map(({ entry }) => entry.id));
-  const sentByText = new Map(sharedResults.map(({ entry }) => [entry.content, entry]));
-  const sentEntries = queuedEntries.map((entry) => {
-    const sentEntry = sentIds.has(entry.id) ? undefined : sentByText.get(entry.content);
-    return sentEntry?.supersedes === undefined ? entry : sentEntry;
-  });
-  const outcomes = await listOutcomes(outbox, sentEntries, { sharedResults, rejectedResults: rejections }, sendError);
-  const isPrivate = outcomes.some(({ kind }) => kind === 'shared') && (await usesPrivateHub(outbox.folder, env));
+  const { env, onNotice } = options;
+  const folder = ensureHubFolder(projectPaths(projectDir), env);
+  const outbox = new Outbox(folder, { onNotice });
+
+  let versions = await addProvenance(folder, entries, options);
+  if (options.isAfterFirstImport === true) versions = markLateArrivals(versions, new Date());
+  const { queuedEntries, rejections } = await queueEntries(outbox, versions, options.assertCurrent);
+  if (onNotice !== undefined) {
+    const notices = await describeOmittedFooters(folder.project, entries);
+    for (const notice of notices) onNotice(notice);
+  }
+
+  const results: Results = { sharedResults: [], rejectedResults: [...rejections] };
+  const sendError = await sendQueued(outbox, results, options);
+
+  const sentEntries = findSentEntries(queuedEntries, results.sharedResults);
+  const outcomes = await listOutcomes(outbox, sentEntries, results, sendError);
+  const hasShared = outcomes.some(({ kind }) => kind === 'shared');
+  const isPrivate = hasShared && (await usesPrivateHub(folder, env));
+  const pendingCount = await outbox.count();
   return {
-    outcomes: outcomes.map((outcome) => (isPrivate && outcome.kind === 'shared' ? { ...outcome, isPrivate } : outcome)),
-    sharedCount: sharedResults.length,
-    pendingCount: await outbox.count(),
-    rejections,
+    outcomes: isPrivate ? outcomes.map(markPrivate) : outcomes,
+    sharedCount: results.sharedResults.length,
+    pendingCount,
+    rejections: results.rejectedResults,
     sendError,
   };
 }
 
-/** Text below a `---` in a file's last entry may have been meant as part of that entry. */
-async function describeOmittedFooters(paths: ProjectPaths, entries: readonly PublishedEntry[]): Promise<string[]> {
-  const notices: string[] = [];
-  for (const type of new Set(entries.map((entry) => entry.type).filter(hasHeadingEntries))) {
-    const { text = '', document } =
-      (await readContextFile(paths.files[type], type).catch(onHubError(() => undefined))) ?? {};
-    const { content, footer } = document?.entries.at(-1) ?? {};
-    if (footer !== undefined && entries.some((entry) => entry.content === content))
-      notices.push(`${paths.files[type]}:${getLineNumberAt(text, footer.start)}: ${FOOTER_NOTICE}`);
-  }
-  return notices;
-}
-
-/** Looks at the hub's own files, because a loopback address may also be a tunnel to a team's hub. */
-async function usesPrivateHub(folder: HubFolder, env: Env): Promise<boolean> {
-  try {
-    const connection = await readFolderConnection(folder);
-    if (connection === undefined) return false;
-    const { admin_token_file: tokenFile, hub_addr: address, trust } = connection;
-    const hub = readHubFile(tokenFile === undefined ? defaultDataDir(env) : path.dirname(tokenFile));
-    return hub?.trust === trust && localAddress(hub) === address && isPrivateHub(hub);
-  } catch (error) {
-    return onHubError(() => false)(error); // The entries are shared either way.
-  }
-}
-
-async function listOutcomes(
-  outbox: Outbox,
+/** Records in each entry's `meta` which program wrote it, where it comes from, and whether it is part of an import. */
+async function addProvenance(
+  folder: HubFolder,
   entries: readonly PublishedEntry[],
-  { sharedResults, rejectedResults }: Pick<BatchOutcome, 'sharedResults' | 'rejectedResults'>,
-  sendError: HubError | undefined,
-): Promise<readonly ShareOutcome[]> {
-  const outcomes = new Map<string, ShareOutcome>();
-  const recordRejection = ({ entry: { id }, error }: RejectedResult): void =>
-    void outcomes.set(id, { kind: 'refused', id, error });
-  rejectedResults.forEach(recordRejection);
-  const recordShared = (id: string, sequence: number, duplicate: boolean, { draft }: EntryMeta = {}): void =>
-    void outcomes.set(id, { kind: 'shared', id, sequence, duplicate, ...(draft !== undefined && { draft }) });
-  for (const result of sharedResults)
-    recordShared(result.entry.id, result.sequence, result.duplicate, toStoredCopy(result).meta);
-  if (entries.some(({ id }) => !outcomes.has(id))) {
-    // Another process may have sent these entries in the meantime.
-    const pendingIds = new Set((await outbox.listPending()).map(({ id }) => id));
-    const wasSettledEarlier = ({ id }: { readonly id: string }): boolean => !pendingIds.has(id) && !outcomes.has(id);
-    for (const { id, sequence, entry } of [...(await readLedger(outbox.folder)).values()].filter(wasSettledEarlier))
-      recordShared(id, sequence, false, entry?.meta);
-    (await outbox.listRejected()).filter(({ entry }) => wasSettledEarlier(entry)).forEach(recordRejection);
-    // Another process has dropped these, after a retraction or for a later edit.
-    const error = new HubError(
-      'invalid',
-      "The entry was retracted or changed in the meantime, so this text wasn't shared.",
-    );
-    for (const entry of entries.filter(wasSettledEarlier)) recordRejection({ entry, error });
-  }
-  const reason =
-    sendError ?? new HubError('unreachable', "The hub hasn't acknowledged the entry yet.", { outcome: 'unknown' });
-  return entries.map(({ id }) => outcomes.get(id) ?? { kind: 'pending', id, reason });
+  options: ShareOptions,
+): Promise<readonly PublishedEntry[]> {
+  const { tool, linkFolders } = options;
+  if (tool === undefined || entries.length === 0) return entries;
+  const provenance = await describeFileProvenance(folder);
+  const stampedEntries = entries.map((entry) => {
+    const via = addLinkFolder(provenance, linkFolders?.get(entry.id));
+    return { ...entry, meta: { tool, via, ...entry.meta } };
+  });
+  const isArrival = options.isArrival ?? (() => false);
+  return markImport(stampedEntries, isArrival, options.isFirstShare);
 }
 
 /**
- * Queues entries after checking them for secrets. All new entries must go through this function.
- * @returns each entry as it was queued, and the entries that contain a secret. These aren't queued, since they would
- * stay on disk and be sent later.
+ * Queues entries after checking them for secrets. All new entries must go through this function. An entry with a secret
+ * isn't queued, since it would stay on disk and be sent later.
  */
 async function queueEntries(
   outbox: Outbox,
   entries: readonly PublishedEntry[],
   assertCurrent: ShareOptions['assertCurrent'],
-) {
+): Promise<QueueResult> {
   const safeEntries: PublishedEntry[] = [];
   const rejections: RejectedResult[] = [];
   for (const entry of entries) {
@@ -249,7 +177,159 @@ async function queueEntries(
       rejections.push({ entry, error: asHubError(error) });
     }
   }
-  const addedEntries = safeEntries.length === 0 ? [] : await outbox.add(safeEntries, assertCurrent);
-  const queuedByEntry = new Map(safeEntries.map((entry, index) => [entry, addedEntries[index]]));
-  return { queuedEntries: entries.map((entry) => queuedByEntry.get(entry) ?? entry), rejections };
+  if (safeEntries.length === 0) return { queuedEntries: entries, rejections };
+  const addedEntries = await outbox.add(safeEntries, assertCurrent);
+  const addedByEntry = new Map(safeEntries.map((entry, index) => [entry, addedEntries[index]]));
+  const queuedEntries = entries.map((entry) => addedByEntry.get(entry) ?? entry);
+  return { queuedEntries, rejections };
+}
+
+/**
+ * Sends the whole outbox, and adds the hub's responses to `results` as they arrive.
+ * @returns the error that prevented the remaining entries from being sent, if any
+ */
+async function sendQueued(outbox: Outbox, results: Results, options: ShareOptions): Promise<HubError | undefined> {
+  const { bulk, onNotice } = options;
+  const { sharedResults, rejectedResults } = results;
+  const secretCount = rejectedResults.length;
+  const totalCount = await outbox.count();
+  if (totalCount === 0) return undefined;
+
+  const onBatch = (outcome: BatchOutcome): void => {
+    sharedResults.push(...outcome.sharedResults);
+    rejectedResults.push(...outcome.rejectedResults);
+    const sentCount = sharedResults.length + rejectedResults.length - secretCount;
+    bulk?.onProgress(sentCount, totalCount);
+  };
+  if (bulk !== undefined) {
+    const signal = options.signal ?? new AbortController().signal;
+    const onRateLimit = (): void => bulk.onRateLimit(sharedResults.length);
+    const sending = sendOutbox(outbox, { signal, onBatch, onRateLimit, onNotice });
+    return sending.catch(onHubError((error) => error));
+  }
+
+  const timeoutMs = options.timeoutMs ?? REQUEST_TIMEOUT_MS;
+  const createTimeoutError = (): HubError =>
+    new HubError('timeout', `Sharing timed out after ${formatSeconds(timeoutMs)}.`, { outcome: 'unknown' });
+  const send = (signal: AbortSignal): Promise<HubError | undefined> => {
+    const sending = sendOutbox(outbox, { timeoutMs, signal, onBatch, onNotice });
+    return raceAbort(signal, sending);
+  };
+  return withTimeout(timeoutMs, createTimeoutError, options.signal, send).catch(asHubError);
+}
+
+/**
+ * Returns each queued entry as it was sent. An edit gets another ID if the hub turns out to have the text that the edit
+ * replaced in the outbox.
+ */
+function findSentEntries(
+  queuedEntries: readonly PublishedEntry[],
+  sharedResults: readonly SharedResult[],
+): PublishedEntry[] {
+  const sentIds = new Set(sharedResults.map(({ entry }) => entry.id));
+  const sentByText = new Map(sharedResults.map(({ entry }) => [entry.content, entry]));
+  return queuedEntries.map((entry) => {
+    if (sentIds.has(entry.id)) return entry;
+    const sentEntry = sentByText.get(entry.content);
+    return sentEntry?.supersedes === undefined ? entry : sentEntry;
+  });
+}
+
+/** Returns one outcome for each entry. An entry that was neither accepted nor rejected is pending. */
+async function listOutcomes(
+  outbox: Outbox,
+  entries: readonly PublishedEntry[],
+  { sharedResults, rejectedResults }: Results,
+  sendError: HubError | undefined,
+): Promise<readonly ShareOutcome[]> {
+  const outcomes = new Map<string, ShareOutcome>();
+  for (const { entry, error } of rejectedResults) outcomes.set(entry.id, toRefused(entry.id, error));
+  for (const result of sharedResults) {
+    const { entry, sequence, duplicate } = result;
+    outcomes.set(entry.id, toShared(entry.id, sequence, duplicate, toStoredCopy(result)));
+  }
+  const lacksOutcome = entries.some(({ id }) => !outcomes.has(id));
+  if (lacksOutcome) await addOutcomesFromDisk(outbox, entries, outcomes);
+  const reason =
+    sendError ?? new HubError('unreachable', "The hub hasn't acknowledged the entry yet.", { outcome: 'unknown' });
+  return entries.map(({ id }) => outcomes.get(id) ?? { kind: 'pending', id, reason });
+}
+
+/** Adds the outcomes of the entries that another process has sent or dropped in the meantime. */
+async function addOutcomesFromDisk(
+  outbox: Outbox,
+  entries: readonly PublishedEntry[],
+  outcomes: Map<string, ShareOutcome>,
+): Promise<void> {
+  const pendingEntries = await outbox.listPending();
+  const pendingIds = new Set(pendingEntries.map(({ id }) => id));
+  const isUnexplained = (id: string): boolean => !pendingIds.has(id) && !outcomes.has(id);
+
+  const ledger = await readLedger(outbox.folder);
+  for (const { id, sequence, entry } of ledger.values()) {
+    if (isUnexplained(id)) outcomes.set(id, toShared(id, sequence, false, entry));
+  }
+  const rejections = await outbox.listRejected();
+  for (const { entry, error } of rejections) {
+    if (isUnexplained(entry.id)) outcomes.set(entry.id, toRefused(entry.id, error));
+  }
+  // Another process has dropped the remaining entries, after a retraction or for a later edit.
+  const problem = "The entry was retracted or changed in the meantime, so this text wasn't shared.";
+  const droppedError = new HubError('invalid', problem);
+  for (const { id } of entries) {
+    if (isUnexplained(id)) outcomes.set(id, toRefused(id, droppedError));
+  }
+}
+
+const toRefused = (id: string, error: HubError): ShareOutcome => ({ kind: 'refused', id, error });
+
+function toShared(
+  id: string,
+  sequence: number,
+  duplicate: boolean,
+  storedCopy: PublishedEntry | undefined,
+): ShareOutcome {
+  const outcome: ShareOutcome = { kind: 'shared', id, sequence, duplicate };
+  const draft = storedCopy?.meta?.draft;
+  return draft === undefined ? outcome : { ...outcome, draft };
+}
+
+const markPrivate = (outcome: ShareOutcome): ShareOutcome =>
+  outcome.kind === 'shared' ? { ...outcome, isPrivate: true } : outcome;
+
+/** Text below a `---` in a file's last entry may have been meant as part of that entry. */
+async function describeOmittedFooters(paths: ProjectPaths, entries: readonly PublishedEntry[]): Promise<string[]> {
+  const notices: string[] = [];
+  const types = entries.map((entry) => entry.type).filter(hasHeadingEntries);
+  for (const type of new Set(types)) {
+    const file = paths.files[type];
+    const contextFile = await readContextFile(file, type).catch(onHubError(() => undefined));
+    if (contextFile === undefined) continue;
+    const lastEntry = contextFile.document.entries.at(-1);
+    if (lastEntry?.footer === undefined) continue;
+    const isBeingShared = entries.some(({ content }) => content === lastEntry.content);
+    if (!isBeingShared) continue;
+    const line = getLineNumberAt(contextFile.text, lastEntry.footer.start);
+    notices.push(`${file}:${line}: ${FOOTER_NOTICE}`);
+  }
+  return notices;
+}
+
+/**
+ * Whether no other machine can reach the hub. The check reads the hub's own files, because a loopback address may also
+ * be a tunnel to a team's hub.
+ */
+async function usesPrivateHub(folder: HubFolder, env: Env): Promise<boolean> {
+  try {
+    const connection = await readFolderConnection(folder);
+    if (connection === undefined) return false;
+    const tokenFile = connection.admin_token_file;
+    const dataDir = tokenFile === undefined ? defaultDataDir(env) : path.dirname(tokenFile);
+    const hub = readHubFile(dataDir);
+    const isSameHub = hub?.trust === connection.trust && localAddress(hub) === connection.hub_addr;
+    return isSameHub && isPrivateHub(hub);
+  } catch (error) {
+    if (error instanceof HubError) return false; // The entries are shared either way.
+    throw error;
+  }
 }
