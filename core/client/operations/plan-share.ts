@@ -20,10 +20,19 @@ import type { LoadedProject } from './loaded-project';
 import { type ItemWithText, planOwnChange, planWholeText, requireWholeEntry, toVersionStep } from './share-rules';
 import { listReplacedIds, listRetirements, type Replacement } from './superseded-entries';
 
-/** A rule without a file sends its deletion. */
-async function addText(item: ProjectItem): Promise<ItemWithText> {
-  if (item.content !== undefined) return { ...item, content: item.content };
-  return { ...item, ...(await import('../share-states/rule-versions')).toRuleText(item) };
+/** Plans the change `share`: one step for each item, and the retirements of the entries that those items replace. */
+export async function planShare(loaded: LoadedProject, change: Change<'share'>, policy: Policy): Promise<Plan> {
+  const itemSteps: Step[] = [];
+  for (const id of change.ids) {
+    if (change.optionalIds?.has(id) === true) {
+      const item = await loaded.findItem(id);
+      if (item?.state === 'behind') continue;
+    }
+    itemSteps.push(await planById(loaded, id, change));
+  }
+  const { isDeliberate = false, shouldReplace = false, originalText } = change;
+  const steps = await addRetirements(loaded, itemSteps, policy);
+  return { steps, shareOptions: { isDeliberate, shouldReplace, originalText } };
 }
 
 /** @throws HubError `bad_data` if there is nothing to send */
@@ -31,34 +40,97 @@ async function planById(loaded: LoadedProject, id: string, change: Change<'share
   const item = await loaded.findItem(id);
   if (item?.ownerId !== undefined) return planById(loaded, item.ownerId, change);
   // The outbox would create `.context`, and so change where the next decision goes.
-  if (!fs.existsSync(loaded.paths.contextDir))
-    throw new HubError('config', "This repository isn't connected to a hub.", {
-      advice: 'Run "ctx init --share" first.',
-    });
+  if (!fs.existsSync(loaded.paths.contextDir)) {
+    const advice = 'Run "ctx init --share" first.';
+    throw new HubError('config', "This repository isn't connected to a hub.", { advice });
+  }
   if (item?.record !== undefined && item.versions.length === 0 && isBlankRecord(item.record.document))
     throw new HubError('invalid', `"${toSingleLine(item.title)}" has only empty sections. Write a sentence first.`);
-  if (item?.content !== undefined)
-    return requireWholeEntry(item, await planWholeText(loaded, await addText(item), change));
-  if (isRuleEntryId(id)) {
-    // While a rule file is invalid, a missing rule may just be unreadable.
-    const [problem] = (await loaded.readRuleStates()).conflicts;
-    if (item !== undefined && problem === undefined) return planWholeText(loaded, await addText(item), change);
+  if (item?.content !== undefined) {
+    const itemWithText = await addText(item);
+    const step = await planWholeText(loaded, itemWithText, change);
+    return requireWholeEntry(item, step);
+  }
+  if (isRuleEntryId(id)) return planMissingRule(loaded, id, item, change);
+  return planStoredCopy(loaded, id, item);
+}
+
+/** Plans sending the deletion of a rule that has no file. */
+async function planMissingRule(
+  loaded: LoadedProject,
+  id: string,
+  item: ProjectItem | undefined,
+  change: Change<'share'>,
+): Promise<Step> {
+  // While a rule file is invalid, a missing rule may just be unreadable.
+  const { conflicts } = await loaded.readRuleStates();
+  const [problem] = conflicts;
+  if (item === undefined || problem !== undefined) {
     const advice = problem ?? 'Run "ctx rules" to list the rules.';
     throw new HubError('bad_data', `This project has no valid rule with the ID ${toSingleLine(id)}.`, { advice });
   }
-  // Local files are the source of truth. Only if none has the entry is a stored copy sent again.
-  const storedEntry =
-    item?.versions.at(-1)?.entry ??
-    (await viewOutbox(loaded.getFolder()).listRejected()).find(({ entry }) => entry.id === id)?.entry;
-  if (storedEntry !== undefined) return toVersionStep(storedEntry);
+  const deletion = await addText(item);
+  return planWholeText(loaded, deletion, change);
+}
+
+/** Plans sending a stored copy again. Local files are the source of truth, so this is only for an entry that none has. */
+async function planStoredCopy(loaded: LoadedProject, id: string, item: ProjectItem | undefined): Promise<Step> {
+  const newestCopy = item?.versions.at(-1)?.entry;
+  if (newestCopy !== undefined) return toVersionStep(newestCopy);
+  const rejections = await viewOutbox(loaded.getFolder()).listRejected();
+  const rejection = rejections.find(({ entry }) => entry.id === id);
+  if (rejection !== undefined) return toVersionStep(rejection.entry);
   throw new HubError('bad_data', `This project has no entry with the ID ${id}. Run "ctx list" to see all IDs.`);
+}
+
+/** Adds the text that an item would send. A rule without a file sends its deletion. */
+async function addText(item: ProjectItem): Promise<ItemWithText> {
+  if (item.content !== undefined) return { ...item, content: item.content };
+  const { toRuleText } = await import('../share-states/rule-versions');
+  return { ...item, ...toRuleText(item) };
+}
+
+/** Adds the retirements that go with these steps. A handwritten `Replaces` field then works like `--replaces`. */
+async function addRetirements(loaded: LoadedProject, steps: readonly Step[], policy: Policy): Promise<Step[]> {
+  const waitingRetirements = await planWaitingRetirements(loaded, steps);
+  const recordRetirements = await planRecordRetirements(loaded, steps);
+  const plannedSteps = [...steps, ...waitingRetirements, ...recordRetirements];
+  const stepsById = new Map(plannedSteps.map((step) => [step.id, step]));
+
+  const replacements = await listReplacements(loaded, steps);
+  const updates = await listRetirements(loaded, replacements);
+  if (updates.length === 0) return [...stepsById.values()];
+  const { planUpdates } = await import('./plan-update');
+  const sentIds = new Set(stepsById.keys());
+  const updatePlan = await planUpdates(loaded, { updates, sentIds }, { ...policy, sendsEditsWithVerdict: false });
+  for (const [index, retirement] of updatePlan.steps.entries()) {
+    const { id, edit, contents } = retirement;
+    const verdict = updates[index]?.verdict;
+    const awaitedId = verdict?.kind === 'retire' ? verdict.by?.id : undefined;
+    const ownStep = stepsById.get(id);
+    if (ownStep?.version === undefined || contents === undefined) {
+      stepsById.set(id, { ...retirement, awaitedId });
+      continue;
+    }
+    // The retired entry's whole text was to be sent anyway, and now says that the entry is superseded.
+    const item = await loaded.requireItem(id);
+    const retiredText = { ...item, content: contents.after, legacyContent: undefined };
+    const version = buildVersion(retiredText, new Date());
+    stepsById.set(id, { ...ownStep, edit, contents, awaitedId, version });
+  }
+  return [...stepsById.values()];
 }
 
 /** Plans the retirements that have waited for these new entries. */
 async function planWaitingRetirements(loaded: LoadedProject, steps: readonly Step[]): Promise<Step[]> {
-  const newIds = new Set(steps.flatMap(({ id, version, base }) => (version && base === undefined ? id : [])));
-  const isReplaced = (content = ''): boolean => newIds.has(findSuccessorReference(content)?.id ?? '');
-  if (!(await loaded.readEntries()).some(({ entry }) => isReplaced(entry.content))) return [];
+  const newSteps = steps.filter(({ version, base }) => version !== undefined && base === undefined);
+  const newIds = new Set(newSteps.map(({ id }) => id));
+  const isReplaced = (content = ''): boolean => {
+    const successor = findSuccessorReference(content);
+    return successor !== undefined && newIds.has(successor.id);
+  };
+  const localEntries = await loaded.readEntries();
+  if (!localEntries.some(({ entry }) => isReplaced(entry.content))) return [];
   const plannedIds = new Set(steps.map(({ id }) => id));
   const retirements: Step[] = [];
   const { items, blockedItems } = await loaded.readEntryStates();
@@ -69,7 +141,8 @@ async function planWaitingRetirements(loaded: LoadedProject, steps: readonly Ste
     const isWaiting = newIds.has(awaitedId) || (candidate.state === 'retracted' && isReplaced(candidate.content));
     if (!isWaiting || plannedIds.has(id)) continue;
     const item = await addText(candidate);
-    retirements.push({ ...(await planOwnChange(loaded, { item, after: item, fields: ['status'] })), awaitedId });
+    const retirement = await planOwnChange(loaded, { item, after: item, fields: ['status'] });
+    retirements.push({ ...retirement, awaitedId });
   }
   return retirements;
 }
@@ -77,12 +150,16 @@ async function planWaitingRetirements(loaded: LoadedProject, steps: readonly Ste
 /** Plans the retirements of the shared decision records that these steps replace. Their files already say so. */
 async function planRecordRetirements(loaded: LoadedProject, steps: readonly Step[]): Promise<Step[]> {
   const retirements: Step[] = [];
-  for (const { id: awaitedId, version } of steps) {
-    for (const id of version === undefined ? [] : listReplacedIds(version)) {
+  for (const replacement of steps) {
+    if (replacement.version === undefined) continue;
+    for (const id of listReplacedIds(replacement.version)) {
       const item = await loaded.findItem(id);
-      if (item?.record === undefined || item.state !== 'edited' || steps.some((step) => step.id === item.id)) continue;
+      if (item?.record === undefined || item.state !== 'edited') continue;
+      const isPlanned = steps.some((step) => step.id === item.id);
+      if (isPlanned) continue;
       const { planStatusShare } = await import('./plan-record-status');
-      retirements.push({ ...(await planStatusShare(loaded, item, item.record)), awaitedId });
+      const retirement = await planStatusShare(loaded, item, item.record);
+      retirements.push({ ...retirement, awaitedId: replacement.id });
     }
   }
   return retirements;
@@ -94,51 +171,13 @@ async function listReplacements(loaded: LoadedProject, steps: readonly Step[]): 
   for (const { id, type, version, location, refusal, base } of steps) {
     if (version === undefined || location === undefined || refusal !== undefined) continue;
     if (isRuleEntryId(id) || listReplacedIds(version).length === 0) continue;
-    const versions = (await loaded.readVersions()).get(base?.id ?? '') ?? [];
-    const content = (await loaded.getHistory().readNewestText(versions)) ?? '';
-    replacements.push({ id, type, content: version.content, earlierIds: listReplacedIds({ type, content }) });
+    const versionIndex = await loaded.readVersions();
+    const versions = versionIndex.get(base?.id ?? '') ?? [];
+    const sharedText = await loaded.getHistory().readNewestText(versions);
+    const earlierIds = listReplacedIds({ type, content: sharedText ?? '' });
+    replacements.push({ id, type, content: version.content, earlierIds });
   }
   return replacements;
-}
-
-/** Adds the retirements that go with these steps. A handwritten `Replaces` field then works like `--replaces`. */
-async function addRetirements(loaded: LoadedProject, steps: readonly Step[], policy: Policy): Promise<Step[]> {
-  const stepsById = new Map(
-    [...steps, ...(await planWaitingRetirements(loaded, steps)), ...(await planRecordRetirements(loaded, steps))].map(
-      (step) => [step.id, step],
-    ),
-  );
-  const updates = await listRetirements(loaded, await listReplacements(loaded, steps));
-  if (updates.length === 0) return [...stepsById.values()];
-  const { steps: retirements } = await (
-    await import('./plan-update')
-  ).planUpdates(loaded, { updates, sentIds: new Set(stepsById.keys()) }, { ...policy, sendsEditsWithVerdict: false });
-  for (const [index, retirement] of retirements.entries()) {
-    const { id, edit, contents } = retirement;
-    const verdict = updates[index]?.verdict;
-    const ownStep = stepsById.get(id);
-    const awaitedId = verdict?.kind === 'retire' ? verdict.by?.id : undefined;
-    if (ownStep?.version === undefined || contents === undefined) stepsById.set(id, { ...retirement, awaitedId });
-    else {
-      // Its whole text was to be sent anyway, and now says that it is superseded.
-      const text = { ...(await loaded.requireItem(id)), content: contents.after, legacyContent: undefined };
-      stepsById.set(id, { ...ownStep, edit, contents, awaitedId, version: buildVersion(text, new Date()) });
-    }
-  }
-  return [...stepsById.values()];
-}
-
-export async function planShare(loaded: LoadedProject, change: Change<'share'>, policy: Policy): Promise<Plan> {
-  const steps: Step[] = [];
-  for (const id of change.ids) {
-    if (change.optionalIds?.has(id) === true && (await loaded.findItem(id))?.state === 'behind') continue;
-    steps.push(await planById(loaded, id, change));
-  }
-  const { isDeliberate = false, shouldReplace = false, originalText } = change;
-  return {
-    steps: await addRetirements(loaded, steps, policy),
-    shareOptions: { isDeliberate, shouldReplace, originalText },
-  };
 }
 
 export interface EditsPlan extends Plan {
@@ -149,6 +188,7 @@ export interface EditsPlan extends Plan {
   readonly states: ProjectStates;
 }
 
+/** Plans the change `share edits`. Items that were never shared are sent only if the change lists their kinds. */
 export async function planEditShare(
   loaded: LoadedProject,
   { kinds }: Change<'share edits'>,
@@ -156,22 +196,29 @@ export async function planEditShare(
 ): Promise<EditsPlan> {
   const isRulesOnly = kinds?.every((kind) => kind === 'rule') === true;
   const states = await (isRulesOnly ? loaded.readRuleStates() : loaded.readStates());
-  const candidates = states.items.filter((item) => kinds?.includes(getEntryKind(item)) !== false);
+  const candidates = states.items.filter((item) => kinds === undefined || kinds.includes(getEntryKind(item)));
   const edits = candidates.filter(({ hasUnsharedEdit }) => hasUnsharedEdit);
-  const additions = candidates.filter(
-    (item) => kinds !== undefined && !item.hasUnsharedEdit && isNewAndCurrent(item) && item.isLocalGuideline !== true,
-  );
+  const additions = kinds === undefined ? [] : candidates.filter(isAddition);
   const newIds = new Set(additions.map(({ id }) => id));
-  const retirements = candidates.filter(({ awaitedId = '', newerVersion }) => newIds.has(awaitedId) && !newerVersion);
-  const items = [...edits, ...additions, ...retirements];
-  const steps: Step[] = [];
-  for (const item of items) steps.push(toBulkStep(item, buildVersion(await addText(item), new Date())));
-  const sentIds = new Set(items.map(({ id }) => id));
-  const leftOutItems = candidates.filter(
-    ({ id, state }) => kinds !== undefined && state === 'local' && !sentIds.has(id),
+  const retirements = candidates.filter(
+    ({ awaitedId, newerVersion }) => awaitedId !== undefined && newIds.has(awaitedId) && newerVersion === undefined,
   );
-  return { steps: await addRetirements(loaded, steps, policy), items, leftOutItems, states };
+  const items = [...edits, ...additions, ...retirements];
+  const itemSteps: Step[] = [];
+  for (const item of items) {
+    const itemWithText = await addText(item);
+    const version = buildVersion(itemWithText, new Date());
+    itemSteps.push(toBulkStep(item, version));
+  }
+  const sentIds = new Set(items.map(({ id }) => id));
+  const isLeftOut = ({ id, state }: ProjectItem): boolean => state === 'local' && !sentIds.has(id);
+  const leftOutItems = kinds === undefined ? [] : candidates.filter(isLeftOut);
+  const steps = await addRetirements(loaded, itemSteps, policy);
+  return { steps, items, leftOutItems, states };
 }
+
+const isAddition = (item: ProjectItem): boolean =>
+  !item.hasUnsharedEdit && isNewAndCurrent(item) && item.isLocalGuideline !== true;
 
 export function planPublication({ type, content }: Change<'publish'>): Plan {
   const text = { id: uuid(), type, content: normalizeContent(content), versions: [] };

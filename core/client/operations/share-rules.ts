@@ -39,21 +39,25 @@ import type { LoadedProject } from './loaded-project';
 /** An item with the text that it would send. */
 export type ItemWithText = ProjectItem & TextForms;
 type FieldName = keyof MetadataFields;
+type ShareOptions = Omit<ChangeArguments['share'], 'ids'>;
 
 export const toStep = ({ id, type, title, location }: ProjectItem): Step => ({ id, type, title, location });
 
 /** Plans sending a version, which the caller has found to follow the rules. */
 export function toSendingStep(item: ProjectItem, version: PublishedEntry): Step {
   const newest = item.versions.at(-1);
-  return { ...toStep(item), version, base: newest && { id: newest.id, isRetracted: newest.redacted === true } };
+  const base = newest === undefined ? undefined : { id: newest.id, isRetracted: newest.redacted === true };
+  return { ...toStep(item), version, base };
 }
 
 /** Keeps a step that sends an item's whole text from losing or splitting some of it without a word. */
 export function requireWholeEntry(item: ProjectItem, step: Step): Step {
   const { title, leftOutSections, splitOffTitle } = item;
   if (step.version === undefined) return step;
-  if (leftOutSections === undefined)
-    return splitOffTitle === undefined ? step : { ...step, warning: describeSplitOffEntry(title, splitOffTitle) };
+  if (leftOutSections === undefined) {
+    if (splitOffTitle === undefined) return step;
+    return { ...step, warning: describeSplitOffEntry(title, splitOffTitle) };
+  }
   const problem = describeLeftOutSections(title, leftOutSections);
   const advice = `${formatSectionAdvice(leftOutSections)} Then share the entry again.`;
   return { ...toStep(item), leftOutSections, refusal: { code: 'bad_data', problem, advice } };
@@ -72,47 +76,116 @@ const quote = ({ title }: ProjectItem): string => `"${toSingleLine(title)}"`;
 const lacksNewestVersion = ({ newerVersion, hasUnsharedEdit }: ProjectItem): boolean =>
   newerVersion !== undefined && !hasUnsharedEdit;
 
-/** A clone that never received the retracted version has no hash of it, so there only Git shows this. */
+/**
+ * Whether a revert has brought retracted text back into the file. A clone that never received the retracted version has
+ * no hash of it, so there only Git shows the revert.
+ */
 const isRevertedToRetracted = ({ newerVersion }: ProjectItem): boolean => newerVersion?.revertedTo === 'retracted';
 
-/** Returns the last text that counts and the drafts that follow it, if a change to any of them may be sent. */
-async function readTextsSinceCounted(loaded: LoadedProject, { versions }: ProjectItem): Promise<readonly string[]> {
-  const texts = await SharedTexts.load(loaded.getFolder(), versions);
-  // An older text holds nothing private, and a draft of it overwrites nothing.
-  if (await loaded.isMirrored()) return versions.flatMap((version) => texts.getContent(version) ?? []);
-  const finalCount = texts.dropLastDrafts(versions).length;
-  if (finalCount === 0 || finalCount === versions.length) return [];
-  // A change would take a queued draft's place, which only the default branch's may do.
-  if (versions.at(-1)?.sequence === undefined && !(await isOnDefaultBranch(loaded.paths.root))) return [];
-  return versions.slice(finalCount - 1).flatMap((version) => texts.getContent(version) ?? []);
+/** Plans sending an item's whole text. */
+export async function planWholeText(
+  loaded: LoadedProject,
+  item: ItemWithText,
+  options: ShareOptions = {},
+): Promise<Step> {
+  const { blocker, state, versions } = item;
+  const { shouldReplace = false, originalText } = options;
+  // An entry that ctx has just added is outside any merge conflict in its file.
+  const isJustAdded = options.isAddition === true && versions.length === 0;
+  if (blocker !== undefined && !isJustAdded)
+    return { ...toStep(item), refusal: { code: 'bad_data', problem: blocker } };
+
+  const step = sendText(item);
+  const repeatsNewest = step.version?.id === versions.at(-1)?.id;
+  if (repeatsNewest && state !== 'retracted') return step;
+
+  if (await hasRetractedText(loaded, item)) {
+    const noun = isRuleEntryId(item.id) ? 'rule' : 'entry';
+    const advice = `Remove what had to be erased, and then share the ${noun} again.`;
+    return { ...toStep(item), refusal: { code: 'invalid', problem: 'This text was retracted.', advice } };
+  }
+  if (state === 'retracted') return planAfterRetraction(loaded, item, options);
+
+  // A mirrored project shares only drafts. They never conflict, because Git resolves conflicts before anything counts.
+  if (await loaded.isMirrored()) {
+    const repetition = await findCountedRepetition(loaded, item);
+    return repetition ?? step;
+  }
+
+  const isOutdated = wouldDiscardNewest(item);
+  if (shouldReplace || !isOutdated) return step;
+  if (await mayReplaceDraft(loaded, item)) return step;
+  if (await isEditOfNewest(loaded, item, originalText)) return step;
+  const refusal = await describeConflict(loaded, item);
+  return { ...step, question: 'overwrite', refusal };
+}
+
+async function hasRetractedText(loaded: LoadedProject, item: ItemWithText): Promise<boolean> {
+  if (isRevertedToRetracted(item)) return true;
+  const versionIndex = await loaded.readVersions();
+  return isWithheldText(item, versionIndex);
+}
+
+function wouldDiscardNewest(item: ProjectItem): boolean {
+  if (item.location !== undefined) return lacksNewestVersion(item);
+  // A rule without a file sends its deletion, which would discard a version that this branch never had.
+  return item.versions.length > 0 && !item.hasUnsharedEdit;
+}
+
+/** The default branch's text may always replace a draft. */
+async function mayReplaceDraft(loaded: LoadedProject, { state, newerVersion }: ProjectItem): Promise<boolean> {
+  const isOpenDraft = newerVersion?.draft !== undefined && newerVersion.merged !== true;
+  if (state === 'diverged' || !isOpenDraft) return false;
+  return isOnDefaultBranch(loaded.paths.root);
+}
+
+/** @param originalText the text before the edit, if ctx made the edit itself */
+async function isEditOfNewest(
+  loaded: LoadedProject,
+  item: ItemWithText,
+  originalText: string | undefined,
+): Promise<boolean> {
+  if (originalText === undefined) return false;
+  const history = loaded.getHistory();
+  if (isRuleEntryId(item.id)) {
+    const newestText = await history.readNewestText(item.versions);
+    return originalText === newestText;
+  }
+  const base = await history.findBase(item, item.versions, originalText);
+  return base === 'newest';
 }
 
 async function describeConflict({ paths }: LoadedProject, { id, versions }: ProjectItem): Promise<Refusal> {
   const name = isRuleEntryId(id) ? id : `entry ${id}`;
-  const problem =
-    versions.at(-1)?.entry === undefined
-      ? `Another machine has shared ${name} with different text, and your text isn't based on it.`
-      : `A newer version of ${name} was shared from another branch or is in a stash, and your text isn't based on it.`;
-  const advice = formatOverwriteAdvice(id, await findFetchCommand(paths.root));
+  const isFromOtherMachine = versions.at(-1)?.entry === undefined;
+  const problem = isFromOtherMachine
+    ? `Another machine has shared ${name} with different text, and your text isn't based on it.`
+    : `A newer version of ${name} was shared from another branch or is in a stash, and your text isn't based on it.`;
+  const fetchCommand = await findFetchCommand(paths.root);
+  const advice = formatOverwriteAdvice(id, fetchCommand);
   return { code: 'id_conflict', problem: `${problem} Your text is saved locally but wasn't shared.`, advice };
 }
 
 async function planAfterRetraction(
   loaded: LoadedProject,
   item: ItemWithText,
-  { isDeliberate = false, shouldReplace = false }: Omit<ChangeArguments['share'], 'ids'>,
+  { isDeliberate = false, shouldReplace = false }: ShareOptions,
 ): Promise<Step> {
   const { id, versions } = item;
-  const isOwn = isOwnRetraction(versions) && (await loaded.knewOfRetraction(versions.at(-1)?.id ?? ''));
+  const newestId = versions.at(-1)?.id ?? '';
+  const isOwn = isOwnRetraction(versions) && (await loaded.knewOfRetraction(newestId));
   if (isDeliberate && (shouldReplace || isOwn)) return sendText(item);
-  const problem = `${isRuleEntryId(id) ? id : `Entry ${id}`} was retracted, so your text wasn't shared.`;
-  const refusal = { problem, advice: formatRetractionAdvice(id, versions) };
-  return isDeliberate
-    ? { ...sendText(item), question: 'reshare', refusal: { ...refusal, code: 'id_conflict' } }
-    : { ...toStep(item), refusal: { ...refusal, code: 'invalid' } };
+  const name = isRuleEntryId(id) ? id : `Entry ${id}`;
+  const problem = `${name} was retracted, so your text wasn't shared.`;
+  const advice = formatRetractionAdvice(id, versions);
+  if (!isDeliberate) return { ...toStep(item), refusal: { problem, advice, code: 'invalid' } };
+  return { ...sendText(item), question: 'reshare', refusal: { problem, advice, code: 'id_conflict' } };
 }
 
-/** Sharing the merged text goes back on the user's own draft, but must not hide a colleague's. */
+/**
+ * Plans repeating the version that counts, if the file has that version's text. Sharing the merged text goes back on
+ * the user's own draft, but must not hide a colleague's.
+ */
 async function findCountedRepetition(loaded: LoadedProject, item: ItemWithText): Promise<Step | undefined> {
   if (item.isColleagues !== true) return undefined;
   const texts = await SharedTexts.load(loaded.getFolder(), item.versions);
@@ -120,43 +193,11 @@ async function findCountedRepetition(loaded: LoadedProject, item: ItemWithText):
   const version = buildVersion({ ...item, versions }, new Date());
   if (version.id !== versions.at(-1)?.id) return undefined;
   const hasDraft = texts.dropEndedDrafts(item.versions).length > versions.length;
-  const warning = `Readers already have this text, and still see a teammate's draft of ${quote(item)}. To withdraw that: ${shellCommand`ctx withdraw ${item.id}`}`;
-  return { ...toSendingStep(item, version), ...(hasDraft && { warning }) };
-}
-
-/** Plans sending an item's whole text. */
-export async function planWholeText(
-  loaded: LoadedProject,
-  item: ItemWithText,
-  options: Omit<ChangeArguments['share'], 'ids'> = {},
-): Promise<Step> {
-  const { blocker, state, versions } = item;
-  const { shouldReplace = false, originalText } = options;
-  if (blocker !== undefined && (options.isAddition !== true || versions.length > 0))
-    return { ...toStep(item), refusal: { code: 'bad_data', problem: blocker } };
-  const step = sendText(item);
-  if (state !== 'retracted' && step.version?.id === versions.at(-1)?.id) return step;
-  if (isRevertedToRetracted(item) || isWithheldText(item, await loaded.readVersions())) {
-    const advice = `Remove what had to be erased, and then share the ${isRuleEntryId(item.id) ? 'rule' : 'entry'} again.`;
-    return { ...toStep(item), refusal: { code: 'invalid', problem: 'This text was retracted.', advice } };
-  }
-  if (state === 'retracted') return planAfterRetraction(loaded, item, options);
-  // Drafts never conflict, because Git resolves conflicts before anything counts.
-  if (await loaded.isMirrored()) return (await findCountedRepetition(loaded, item)) ?? step;
-  // A rule without a file sends its deletion, which would discard a version that this branch never had.
-  const isOutdated =
-    item.location === undefined ? versions.length > 0 && !item.hasUnsharedEdit : lacksNewestVersion(item);
-  if (shouldReplace || !isOutdated) return step;
-  // The default branch's text may always replace a draft.
-  if (item.state !== 'diverged' && item.newerVersion?.draft !== undefined && item.newerVersion.merged !== true) {
-    if (await isOnDefaultBranch(loaded.paths.root)) return step;
-  }
-  const isEditOfNewest =
-    originalText !== undefined &&
-    (isRuleEntryId(item.id)
-      ? originalText === (await loaded.getHistory().readNewestText(versions))
-      : (await loaded.getHistory().findBase(item, versions, originalText)) === 'newest');
-  return isEditOfNewest ? step : { ...step, question: 'overwrite', refusal: await describeConflict(loaded, item) };
+  const step = toSendingStep(item, version);
+  if (!hasDraft) return step;
+  const command = shellCommand`ctx withdraw ${item.id}`;
+  const warning = `Readers already have this text, and still see a teammate's draft of ${quote(item)}. To withdraw that: ${command}`;
+  return { ...step, warning };
 }
 
 export interface OwnChange {
@@ -180,48 +221,82 @@ export async function planOwnChange(
   if (versions.length === 0) return step;
   if (state === 'retracted') return { ...step, held: `${quote(item)} was retracted, so this change wasn't shared.` };
   if (blocker !== undefined) return { ...step, refusal: { code: 'bad_data', problem: blocker } };
-  const sendingStep = {
-    ...toSendingStep(item, buildVersion({ ...item, legacyContent: undefined, ...after }, new Date())),
-    ...(leftOutSections && {
-      warning: formatLeftOutNotice(item.title, leftOutSections),
-    }),
-  };
-  // The change has undone one that readers never got.
-  if (sendingStep.version?.id === versions.at(-1)?.id) return step;
-  const knownVersions = recognizeUnseenVersion(item, after.content, await loaded.readUnseenIds());
+
+  const version = buildVersion({ ...item, legacyContent: undefined, ...after }, new Date());
+  let sendingStep = toSendingStep(item, version);
+  if (leftOutSections !== undefined) {
+    sendingStep = { ...sendingStep, warning: formatLeftOutNotice(item.title, leftOutSections) };
+  }
+  // The change has undone an earlier change that readers never got.
+  if (version.id === versions.at(-1)?.id) return step;
+
+  const unseenIds = await loaded.readUnseenIds();
+  const knownVersions = recognizeUnseenVersion(item, after.content, unseenIds);
   if (isRevertedToRetracted(item) || wasRetracted(knownVersions, sha256Hex(after.content)))
     return { ...step, held: `This text of ${quote(item)} was retracted, so this change wasn't shared.` };
   if (state === 'shared' || state === 'pending') return sendingStep;
 
   const newestText = await loaded.getHistory().readNewestText(versions, item);
-  const otherTexts =
-    item.newerVersion?.merged === true && item.isMirrored !== true ? [] : await readTextsSinceCounted(loaded, item);
-  const differsApartFrom = (names: readonly FieldName[]): boolean => {
-    // The after-merge job adds its warning without committing it.
-    const strip = (text: string): string => {
-      const record = names.includes('status') ? parseRecordContent(text) : undefined;
-      if (record !== undefined) return `${record.title}\n${omitStatus(record.document)}`;
-      return removeFormatting([...names, 'not confirmed' as const].reduce(removeField, text));
-    };
-    const baseTexts = [newestText, ...otherTexts].filter((text) => text !== undefined).map(strip);
-    return listForms(item).every((text) => !baseTexts.includes(strip(text)));
-  };
+  const onlyNewestCounts = item.newerVersion?.merged === true && item.isMirrored !== true;
+  const otherTexts = onlyNewestCounts ? [] : await readTextsSinceCounted(loaded, item);
+  const sharedTexts = [newestText, ...otherTexts].filter((text) => text !== undefined);
   if (lacksNewestVersion(item)) {
     // A retirement that waited for its replacement may be all that differs, unless the newest version is one too.
     const isWaiting =
       item.awaitedId !== undefined && getDeclaredStage({ type, content: newestText ?? '' }) !== 'obsolete';
-    return differsApartFrom(isWaiting ? ['status'] : [])
-      ? { ...step, refusal: await describeConflict(loaded, item) }
-      : sendingStep;
+    const ignoredFields: FieldName[] = isWaiting ? ['status'] : [];
+    if (!differsApartFrom(ignoredFields, item, sharedTexts)) return sendingStep;
+    const refusal = await describeConflict(loaded, item);
+    return { ...step, refusal };
   }
-  if (!differsApartFrom(fields)) return sendingStep;
-  const held = `${quote(item)} has edits that aren't shared, so this change wasn't shared either. To share all of it: ${shellCommand`ctx share --id ${id}`}`;
+  if (!differsApartFrom(fields, item, sharedTexts)) return sendingStep;
+
+  const command = shellCommand`ctx share --id ${id}`;
+  const held = `${quote(item)} has edits that aren't shared, so this change wasn't shared either. To share all of it: ${command}`;
   const maySendEdits = sendsEdits && leftOutSections === undefined;
   return maySendEdits ? { ...sendingStep, question: 'unshared edits', held } : { ...step, held };
 }
 
+/** Returns the last text that counts and the drafts that follow it, if a change to any of them may be sent. */
+async function readTextsSinceCounted(loaded: LoadedProject, { versions }: ProjectItem): Promise<readonly string[]> {
+  const texts = await SharedTexts.load(loaded.getFolder(), versions);
+  const getContents = (selection: ProjectItem['versions']): string[] =>
+    selection.flatMap((version) => texts.getContent(version) ?? []);
+  // In a mirrored project, an older text holds nothing private, and a draft of it overwrites nothing.
+  if (await loaded.isMirrored()) return getContents(versions);
+  const finalCount = texts.dropLastDrafts(versions).length;
+  if (finalCount === 0 || finalCount === versions.length) return [];
+  // A change would take a queued draft's place, which only a change on the default branch may do.
+  const isNewestQueued = versions.at(-1)?.sequence === undefined;
+  if (isNewestQueued) {
+    const isDefaultBranch = await isOnDefaultBranch(loaded.paths.root);
+    if (!isDefaultBranch) return [];
+  }
+  return getContents(versions.slice(finalCount - 1));
+}
+
+/** Whether an item's text differs from each of the shared texts in more than these fields and its formatting. */
+function differsApartFrom(fields: readonly FieldName[], item: ItemWithText, sharedTexts: readonly string[]): boolean {
+  const strippedTexts = sharedTexts.map((text) => stripFields(text, fields));
+  const isShared = (text: string): boolean => strippedTexts.includes(stripFields(text, fields));
+  return !listForms(item).some(isShared);
+}
+
+function stripFields(text: string, fields: readonly FieldName[]): string {
+  const record = fields.includes('status') ? parseRecordContent(text) : undefined;
+  if (record !== undefined) return `${record.title}\n${omitStatus(record.document)}`;
+  let strippedText = text;
+  for (const field of fields) strippedText = removeField(strippedText, field);
+  // The after-merge job adds its warning without committing it.
+  strippedText = removeField(strippedText, 'not confirmed');
+  return removeFormatting(strippedText);
+}
+
 /** Plans a retirement that waits for its replacement. */
-export const holdRetirement = (item: ProjectItem, replacementId: string): Step => ({
-  ...toStep(item),
-  held: `Readers see ${quote(item)} as current until ${item.isMirrored === true ? 'its replacement is merged.' : `you share its replacement: ${shellCommand`ctx share --id ${replacementId}`}`}`,
-});
+export function holdRetirement(item: ProjectItem, replacementId: string): Step {
+  const condition =
+    item.isMirrored === true
+      ? 'its replacement is merged.'
+      : `you share its replacement: ${shellCommand`ctx share --id ${replacementId}`}`;
+  return { ...toStep(item), held: `Readers see ${quote(item)} as current until ${condition}` };
+}

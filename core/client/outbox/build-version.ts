@@ -17,7 +17,7 @@ interface VersionedText extends TextForms {
   readonly type: EntryType;
   /** The date in the file, which the first version keeps. */
   readonly date?: string | undefined;
-  /** Oldest first. */
+  /** The versions that were shared or queued, oldest first. */
   readonly versions: readonly Omit<SharedRecord, 'sequence'>[];
 }
 
@@ -29,9 +29,14 @@ export function deriveVersionId({ id, type, content }: VersionText, supersedes: 
     : toRuleVersionId(ruleId, supersedes, content, sha256Hex);
 }
 
-/** A fresh clone never receives a retracted version, so it can't be the link to earlier ones. */
-const getBaseId = ({ id, versions }: VersionedText): string =>
-  versions.findLast(({ redacted }) => redacted !== true)?.id ?? id;
+/**
+ * Returns the ID that the next version supersedes. A fresh clone never receives a retracted version, so such a version
+ * can't be the link to earlier ones.
+ */
+function getBaseId({ id, versions }: VersionedText): string {
+  const base = versions.findLast(({ redacted }) => redacted !== true);
+  return base?.id ?? id;
+}
 
 /** Builds the version that follows `supersedes`, whatever the entry's newest version is. */
 export const buildSuccessor = (text: VersionText, supersedes: string, timestamp: string): PublishedEntry => ({
@@ -52,18 +57,22 @@ export function buildVersion(text: VersionedText, now: Date, { restates = false 
   const firstVersion = { id, type, content, timestamp: toEntryTimestamp(text, now) };
   const newest = versions.at(-1);
   if (newest === undefined) return firstVersion;
+
   const sharedText = getTextAsShared(text, versions);
-  if (!restates && newest.redacted !== true && newest.type === type && newest.sha256 === sha256Hex(sharedText)) {
-    const { supersedes } = newest;
-    const repetition = { ...firstVersion, id: newest.id, content: sharedText, ...(supersedes && { supersedes }) };
+  const mayRepeat = !restates && newest.redacted !== true && newest.type === type;
+  if (mayRepeat && newest.sha256 === sha256Hex(sharedText)) {
+    if (newest.entry !== undefined) return newest.entry;
+    let repetition: PublishedEntry = { ...firstVersion, id: newest.id, content: sharedText };
+    if (newest.supersedes) repetition = { ...repetition, supersedes: newest.supersedes };
     // Another folder's version is marked, or this folder would take it for its own and might undo it.
-    return newest.entry ?? { ...repetition, meta: { via: VIA_NO_FILE } };
+    return { ...repetition, meta: { via: VIA_NO_FILE } };
   }
+
   // A new title gives an entry without an ID comment a new ID, by which its file finds the version.
-  const isRenamed = !isRuleEntryId(id) && !versions.some((version) => [version.id, version.supersedes].includes(id));
-  return isRenamed
-    ? { ...firstVersion, supersedes: newest.id }
-    : buildSuccessor(text, getBaseId(text), now.toISOString());
+  const isKnownId = versions.some((version) => version.id === id || version.supersedes === id);
+  const isRenamed = !isKnownId && !isRuleEntryId(id);
+  if (isRenamed) return { ...firstVersion, supersedes: newest.id };
+  return buildSuccessor(text, getBaseId(text), now.toISOString());
 }
 
 /**
@@ -72,6 +81,11 @@ export function buildVersion(text: VersionedText, now: Date, { restates = false 
  */
 export function isWithheldText(text: VersionedText, knownIds: Pick<ReadonlySet<string>, 'has'>): boolean {
   if (text.versions.length === 0) return false;
-  if (wasRetracted(text.versions, sha256Hex(getTextAsShared(text, text.versions)))) return true;
-  return listForms(text).some((content) => knownIds.has(deriveVersionId({ ...text, content }, getBaseId(text))));
+  const sharedText = getTextAsShared(text, text.versions);
+  if (wasRetracted(text.versions, sha256Hex(sharedText))) return true;
+  const baseId = getBaseId(text);
+  return listForms(text).some((content) => {
+    const versionId = deriveVersionId({ ...text, content }, baseId);
+    return knownIds.has(versionId);
+  });
 }
