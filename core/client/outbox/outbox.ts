@@ -43,12 +43,25 @@ export const toStoredCopy = ({ entry, draft }: SharedResult): PublishedEntry =>
   draft === undefined ? entry : { ...entry, meta: { ...entry.meta, draft } };
 
 /** A line in the outbox file: either an entry or a tombstone for an earlier entry. */
-type OutboxLine = PublishedEntry | { readonly settled: string } | ReplacedVersion;
+type OutboxLine = PublishedEntry | Tombstone | ReplacedVersion;
 
+interface Tombstone {
+  /** The ID of an entry that is no longer queued. */
+  readonly settled: string;
+}
+
+const isTombstone = (line: OutboxLine): line is Tombstone => 'settled' in line;
+const isReplacedVersion = (line: OutboxLine): line is ReplacedVersion => 'replacement' in line;
+
+/** A line in the rejected list. */
 interface Rejection {
   readonly entry: PublishedEntry;
   readonly code: string;
   readonly message: string;
+  readonly at: string;
+}
+
+interface RejectedEntry extends RejectedResult {
   readonly at: string;
 }
 
@@ -61,12 +74,12 @@ interface OutboxContents {
 
 function replayOutboxLines({ values, unverifiedLines }: SignedLines): OutboxContents {
   const pendingById = new Map<string, PublishedEntry>();
-  for (const line of values as readonly OutboxLine[]) {
-    if ('settled' in line) pendingById.delete(line.settled);
+  const lines = values as readonly OutboxLine[];
+  for (const line of lines) {
+    if (isTombstone(line)) pendingById.delete(line.settled);
     else pendingById.set(line.id, line);
   }
-  const tombstones = (values as readonly OutboxLine[]).filter((line) => 'replacement' in line);
-  const replacedVersions = tombstones.filter(({ replacement }) => pendingById.has(replacement));
+  const replacedVersions = lines.filter(isReplacedVersion).filter(({ replacement }) => pendingById.has(replacement));
   return { pendingById, replacedVersions, lineCount: values.length, unverifiedLines };
 }
 
@@ -79,9 +92,13 @@ const isSameEntry = (a: PublishedEntry | undefined, b: PublishedEntry): boolean 
  */
 export function collectVersionIds(ids: readonly string[], entries: readonly PublishedEntry[]): Set<string> {
   const versionIds = new Set(ids);
-  for (const { id, supersedes = '' } of entries) if (versionIds.has(supersedes)) versionIds.add(id);
+  for (const { id, supersedes = '' } of entries) {
+    if (versionIds.has(supersedes)) versionIds.add(id);
+  }
   return versionIds;
 }
+
+const isSharedRecord = (version: SharedRecord | PublishedEntry): boolean => 'sequence' in version;
 
 /**
  * Drops the versions that were rejected as outdated, once the ledger contains the newer version. From then on, `ctx
@@ -92,14 +109,14 @@ function dropOutdatedRejections(rejections: readonly Rejection[], ledger: Ledger
   const conflicts = rejections.filter(({ code, entry }) => code === 'id_conflict' && entry.supersedes !== undefined);
   if (conflicts.length === 0) return rejections;
   const sharedRecords = [...ledger.values()].sort((a, b) => a.sequence - b.sequence);
-  const chains = buildVersionChains<SharedRecord | PublishedEntry>([
-    ...sharedRecords,
-    ...conflicts.map(({ entry }) => entry),
-  ]);
+  const rejectedEntries = conflicts.map(({ entry }) => entry);
+  const chains = buildVersionChains<SharedRecord | PublishedEntry>([...sharedRecords, ...rejectedEntries]);
   const isOutdated = ({ entry }: Rejection): boolean => {
     const chain = chains.get(entry.id) ?? [];
-    const newestVersion = chain.findLast((version) => 'sequence' in version);
-    return newestVersion !== undefined && !chain.some(({ supersedes }) => supersedes === newestVersion.id);
+    const newestShared = chain.findLast(isSharedRecord);
+    if (newestShared === undefined) return false;
+    const isBasedOnNewest = chain.some(({ supersedes }) => supersedes === newestShared.id);
+    return !isBasedOnNewest;
   };
   return rejections.filter((rejection) => !conflicts.includes(rejection) || !isOutdated(rejection));
 }
@@ -119,6 +136,23 @@ const onlyRetiresProposal = (entry: PublishedEntry, old: PublishedEntry): boolea
   getDeclaredStage(entry) === 'obsolete' &&
   removeField(entry.content, 'status') === removeField(old.content, 'status');
 
+/** Whether an edit may take the place of the unsent version that it supersedes. */
+function mayTakePlaceOf(old: PublishedEntry, edit: PublishedEntry): boolean {
+  // A draft may never be merged, so readers still need the text that counts.
+  if (isDraft(edit) && !isDraft(old)) return false;
+  // If the retirement is unqueued, only the old version shows that the entry was never accepted.
+  return !onlyRetiresProposal(edit, old);
+}
+
+/** Returns a ledger record without its text, and marks it as retracted. */
+function eraseRecord({ entry, received_at, ...record }: SharedRecord): SharedRecord {
+  // Without its text, only the missing time of receipt shows that this folder wrote a version.
+  if (entry === undefined) return { ...record, received_at, redacted: true };
+  if (!isMergeTool(entry.meta?.tool)) return { ...record, redacted: true };
+  // A version that only promotes a draft may have a teammate's text, so it gets a time of receipt.
+  return { ...record, received_at: received_at ?? entry.timestamp, redacted: true };
+}
+
 export class Outbox {
   private cache: { readonly stamp: string; readonly contents: OutboxContents } | undefined;
 
@@ -134,55 +168,63 @@ export class Outbox {
    * @returns the entries as they were queued
    */
   add(entries: readonly PublishedEntry[], assertCurrent?: () => Promise<void>): Promise<readonly PublishedEntry[]> {
-    const { maxEntries = MAX_OUTBOX_ENTRIES, maxBytes = MAX_OUTBOX_BYTES } = this.options;
-    const { outbox } = this.folder;
     return this.withOutboxLock(async (contents) => {
       await assertCurrent?.();
       const { pendingById } = contents;
       const newEntries = entries.filter((entry) => !isSameEntry(pendingById.get(entry.id), entry));
-      const fileBytes = fs.statSync(outbox.file, { throwIfNoEntry: false })?.size ?? 0;
-      const totalBytes = newEntries.reduce((sum, entry) => sum + Buffer.byteLength(JSON.stringify(entry)), fileBytes);
-      if (newEntries.length > 0 && (pendingById.size + newEntries.length > maxEntries || totalBytes > maxBytes)) {
-        const problem = `The outbox ${outbox.file} is full (${pendingById.size} queued)`;
-        throw new HubError('cannot_create', `${problem}. Run "ctx share" to send the queued entries first.`);
-      }
+      this.assertRoomFor(newEntries, pendingById.size);
       const editsQueuedText = newEntries.some(({ supersedes = '' }) => pendingById.has(supersedes));
       if (editsQueuedText) return this.replaceUnsent(entries, contents);
-      await outbox.append(newEntries);
+      await this.folder.outbox.append(newEntries);
       return entries;
     });
   }
 
-  /** Rewrites the file instead of appending to it, so that the old text doesn't stay on disk. */
-  private async replaceUnsent(entries: readonly PublishedEntry[], contents: OutboxContents) {
-    const unsentById = new Map((await this.listUnsent()).map((entry) => [entry.id, entry]));
+  private assertRoomFor(newEntries: readonly PublishedEntry[], pendingCount: number): void {
+    const { maxEntries = MAX_OUTBOX_ENTRIES, maxBytes = MAX_OUTBOX_BYTES } = this.options;
+    const { file } = this.folder.outbox;
+    let totalBytes = fs.statSync(file, { throwIfNoEntry: false })?.size ?? 0;
+    for (const entry of newEntries) totalBytes += Buffer.byteLength(JSON.stringify(entry));
+    const totalCount = pendingCount + newEntries.length;
+    const isFull = totalCount > maxEntries || totalBytes > maxBytes;
+    if (newEntries.length === 0 || !isFull) return;
+    const problem = `The outbox ${file} is full (${pendingCount} queued)`;
+    throw new HubError('cannot_create', `${problem}. Run "ctx share" to send the queued entries first.`);
+  }
+
+  /**
+   * Queues edits in the place of the unsent versions that they supersede. The file is rewritten instead of appended to,
+   * so that the old text doesn't stay on disk.
+   */
+  private async replaceUnsent(entries: readonly PublishedEntry[], contents: OutboxContents): Promise<PublishedEntry[]> {
+    const unsentEntries = await this.listUnsent();
+    const unsentById = new Map(unsentEntries.map((entry) => [entry.id, entry]));
     const pendingById = new Map(contents.pendingById);
-    const tombstonesById = new Map(groupBy(contents.replacedVersions, ({ replacement }) => replacement));
-    const queuedEntries = entries.map((edit) => {
+    const tombstonesByReplacement = new Map(groupBy(contents.replacedVersions, ({ replacement }) => replacement));
+    const queuedEntries: PublishedEntry[] = [];
+    for (const edit of entries) {
       let entry = edit;
       const tombstones: Omit<ReplacedVersion, 'replacement'>[] = [];
-      // Earlier releases queued every version of an entry.
+      // An edit may replace several versions, because earlier releases queued every version of an entry.
       for (;;) {
         const old = unsentById.get(entry.supersedes ?? '');
-        if (old === undefined) break;
-        // A draft may never be merged, so readers still need the text that counts.
-        if (isDraft(entry) && !isDraft(old)) break;
-        // If the retirement is unqueued, only this version shows that the entry was never accepted.
-        if (onlyRetiresProposal(entry, old)) break;
-        tombstones.push(...(tombstonesById.get(old.id) ?? []), { settled: old.id, sha256: sha256Hex(old.content) });
-        for (const map of [unsentById, pendingById, tombstonesById]) map.delete(old.id);
+        if (old === undefined || !mayTakePlaceOf(old, entry)) break;
+        const inheritedTombstones = tombstonesByReplacement.get(old.id) ?? [];
+        tombstones.push(...inheritedTombstones, { settled: old.id, sha256: sha256Hex(old.content) });
+        unsentById.delete(old.id);
+        pendingById.delete(old.id);
+        tombstonesByReplacement.delete(old.id);
         entry = takePlaceOf(old, entry);
       }
-      const { id: replacement } = entry;
-      if (tombstones.length > 0)
-        tombstonesById.set(
-          replacement,
-          tombstones.map((old) => ({ ...old, replacement })),
-        );
-      pendingById.set(replacement, entry);
-      return entry;
-    });
-    await this.folder.outbox.replace([...[...tombstonesById.values()].flat(), ...pendingById.values()]);
+      if (tombstones.length > 0) {
+        const replacedVersions = tombstones.map((tombstone) => ({ ...tombstone, replacement: entry.id }));
+        tombstonesByReplacement.set(entry.id, replacedVersions);
+      }
+      pendingById.set(entry.id, entry);
+      queuedEntries.push(entry);
+    }
+    const allTombstones = [...tombstonesByReplacement.values()].flat();
+    await this.folder.outbox.replace([...allTombstones, ...pendingById.values()]);
     return queuedEntries;
   }
 
@@ -195,7 +237,8 @@ export class Outbox {
   }
 
   async listReplaced(): Promise<readonly ReplacedVersion[]> {
-    return (await this.read()).replacedVersions;
+    const { replacedVersions } = await this.read();
+    return replacedVersions;
   }
 
   /** Drops queued entries, and optionally queues others in the same step. */
@@ -204,11 +247,9 @@ export class Outbox {
       const currentEntries = entries.filter((entry) => isSameEntry(pendingById.get(entry.id), entry));
       const ids = new Set(currentEntries.map(({ id }) => id));
       if (ids.size === 0) return;
-      await this.folder.outbox.replace([
-        ...replacedVersions.filter(({ replacement }) => !ids.has(replacement)),
-        ...[...pendingById.values()].filter(({ id }) => !ids.has(id)),
-        ...successors,
-      ]);
+      const remainingTombstones = replacedVersions.filter(({ replacement }) => !ids.has(replacement));
+      const remainingEntries = [...pendingById.values()].filter(({ id }) => !ids.has(id));
+      await this.folder.outbox.replace([...remainingTombstones, ...remainingEntries, ...successors]);
     });
   }
 
@@ -218,9 +259,10 @@ export class Outbox {
       const { draft, ...meta } = entry.meta ?? {};
       return draft === undefined ? entry : { ...entry, meta };
     };
-    return this.withOutboxLock(({ pendingById, replacedVersions }) =>
-      this.folder.outbox.replace([...replacedVersions, ...[...pendingById.values()].map(unmark)]),
-    );
+    return this.withOutboxLock(({ pendingById, replacedVersions }) => {
+      const unmarkedEntries = [...pendingById.values()].map(unmark);
+      return this.folder.outbox.replace([...replacedVersions, ...unmarkedEntries]);
+    });
   }
 
   /** Imports the ledger, rejected list and outbox from another of this user's folders. See `migrateMovedProject`. */
@@ -229,7 +271,10 @@ export class Outbox {
     names: readonly ('ledger' | 'rejected' | 'outbox')[] = ['ledger', 'rejected', 'outbox'],
   ): Promise<void> {
     return this.withOutboxLock(async () => {
-      for (const name of names) await this.folder[name].append((await sourceFolder[name].read()).values);
+      for (const name of names) {
+        const { values } = await sourceFolder[name].read();
+        await this.folder[name].append(values);
+      }
     });
   }
 
@@ -239,7 +284,8 @@ export class Outbox {
       let ledger: Ledger = new Map();
       await this.rewriteFile(this.folder.ledger, (values) => {
         ledger = buildLedger(values);
-        return values.length < ledger.size * 2 + LEDGER_SLACK_LINES ? undefined : [...ledger.values()];
+        const isCompact = values.length < ledger.size * 2 + LEDGER_SLACK_LINES;
+        return isCompact ? undefined : [...ledger.values()];
       });
       await this.rewriteFile<Rejection>(this.folder.rejected, (rejections) => {
         const remainingRejections = dropOutdatedRejections(rejections, ledger);
@@ -250,16 +296,19 @@ export class Outbox {
   }
 
   async listPending(): Promise<readonly PublishedEntry[]> {
-    return [...(await this.read()).pendingById.values()];
+    const { pendingById } = await this.read();
+    return [...pendingById.values()];
   }
 
   async count(): Promise<number> {
-    return (await this.read()).pendingById.size;
+    const { pendingById } = await this.read();
+    return pendingById.size;
   }
 
   /** Returns the outbox lines that lack a valid signature for this user and location. */
   async listUnverifiedLines(): Promise<readonly string[]> {
-    return (await this.read()).unverifiedLines;
+    const { unverifiedLines } = await this.read();
+    return unverifiedLines;
   }
 
   /**
@@ -272,55 +321,69 @@ export class Outbox {
   }): Promise<void> {
     const { sharedResults, rejectedResults } = batchOutcome;
     if (sharedResults.length + rejectedResults.length === 0) return;
-    await this.withOutboxLock(async ({ pendingById, replacedVersions: oldTombstones, lineCount }) => {
-      const { ledger, outbox } = this.folder;
-      await ledger.append(
-        sharedResults.map((result) => ({
-          ...createSeenRecord({ ...result.entry, sequence: result.sequence }),
-          entry: toStoredCopy(result),
-        })),
-      );
-      const rejectedAt = new Date().toISOString();
-      // Don't write entries back to disk if they were retracted in the meantime.
-      const pendingRejections = rejectedResults.filter(({ entry }) => pendingById.has(entry.id));
-      const rejections = pendingRejections.map(({ entry, error: { code, message } }): Rejection => ({
-        entry,
-        code,
-        message,
-        at: rejectedAt,
-      }));
-      await this.folder.rejected.append(rejections);
-      // If an entry was replaced while its old version was in flight, the new version stays queued.
-      const settledResults = [...sharedResults, ...rejectedResults].filter(({ entry }) =>
-        isSameEntry(pendingById.get(entry.id), entry),
-      );
-      const remainingById = new Map(pendingById);
-      for (const { entry } of settledResults) remainingById.delete(entry.id);
-      // Append tombstones while most lines are live, and rewrite the file otherwise. This keeps the total work linear.
-      const shouldRewrite = remainingById.size * 2 < lineCount + settledResults.length;
-      const replacedVersions = oldTombstones.filter(({ replacement }) => remainingById.has(replacement));
-      if (shouldRewrite) await outbox.replace([...replacedVersions, ...remainingById.values()]);
-      else await outbox.append(settledResults.map(({ entry }) => ({ settled: entry.id })));
-      // Update the cache, to avoid rereading the whole file after each batch.
-      const contents = {
-        pendingById: remainingById,
-        replacedVersions,
-        lineCount: shouldRewrite ? remainingById.size : lineCount + settledResults.length,
-        unverifiedLines: [],
-      };
-      this.cache = { stamp: getFileStamp(outbox.file), contents };
+    await this.withOutboxLock(async (contents) => {
+      await this.appendToLedger(sharedResults);
+      await this.appendRejections(rejectedResults, contents);
+      const sentEntries = [...sharedResults, ...rejectedResults].map(({ entry }) => entry);
+      await this.removeSettled(sentEntries, contents);
       // An edit is rejected under the first version's ID if the folder didn't know yet that the hub has the entry.
-      await this.dropRejections(
-        new Set(sharedResults.flatMap(({ entry }) => [entry.id, entry.supersedes ?? entry.id])),
-      );
-      const duplicates = sharedResults.filter(({ duplicate }) => duplicate);
-      if (duplicates.length === 0) return;
-      // The hub already had these entries, and their text may have been redacted in the meantime.
-      const savedLedger = await readLedger(this.folder);
-      await this.eraseIds(
-        new Set(duplicates.flatMap(({ entry: { id } }) => (savedLedger.get(id)?.redacted === true ? [id] : []))),
-      );
+      const acceptedIds = sharedResults.flatMap(({ entry }) => [entry.id, entry.supersedes ?? entry.id]);
+      await this.dropRejections(new Set(acceptedIds));
+      await this.eraseRedactedDuplicates(sharedResults);
     });
+  }
+
+  private async appendToLedger(sharedResults: readonly SharedResult[]): Promise<void> {
+    const records = sharedResults.map((result) => {
+      const record = createSeenRecord({ ...result.entry, sequence: result.sequence });
+      return { ...record, entry: toStoredCopy(result) };
+    });
+    await this.folder.ledger.append(records);
+  }
+
+  private async appendRejections(results: readonly RejectedResult[], { pendingById }: OutboxContents): Promise<void> {
+    const at = new Date().toISOString();
+    // Don't write entries back to disk if they were retracted in the meantime.
+    const pendingResults = results.filter(({ entry }) => pendingById.has(entry.id));
+    const rejections = pendingResults.map(({ entry, error }): Rejection => ({
+      entry,
+      code: error.code,
+      message: error.message,
+      at,
+    }));
+    await this.folder.rejected.append(rejections);
+  }
+
+  private async removeSettled(sentEntries: readonly PublishedEntry[], contents: OutboxContents): Promise<void> {
+    const { outbox } = this.folder;
+    // If an entry was replaced while its old version was in flight, the new version stays queued.
+    const settledEntries = sentEntries.filter((entry) => isSameEntry(contents.pendingById.get(entry.id), entry));
+    const pendingById = new Map(contents.pendingById);
+    for (const { id } of settledEntries) pendingById.delete(id);
+    const replacedVersions = contents.replacedVersions.filter(({ replacement }) => pendingById.has(replacement));
+
+    // Append tombstones while most lines are live, and rewrite the file otherwise. This keeps the total work linear.
+    let lineCount = contents.lineCount + settledEntries.length;
+    const shouldRewrite = pendingById.size * 2 < lineCount;
+    if (shouldRewrite) {
+      await outbox.replace([...replacedVersions, ...pendingById.values()]);
+      lineCount = pendingById.size;
+    } else {
+      const tombstones = settledEntries.map(({ id }) => ({ settled: id }));
+      await outbox.append(tombstones);
+    }
+    // Update the cache, to avoid rereading the whole file after each batch.
+    const stamp = getFileStamp(outbox.file);
+    this.cache = { stamp, contents: { pendingById, replacedVersions, lineCount, unverifiedLines: [] } };
+  }
+
+  /** The hub already had a duplicate, so its text may have been redacted in the meantime. */
+  private async eraseRedactedDuplicates(sharedResults: readonly SharedResult[]): Promise<void> {
+    const duplicateIds = sharedResults.filter(({ duplicate }) => duplicate).map(({ entry }) => entry.id);
+    if (duplicateIds.length === 0) return;
+    const ledger = await readLedger(this.folder);
+    const redactedIds = duplicateIds.filter((id) => ledger.get(id)?.redacted === true);
+    await this.eraseIds(new Set(redactedIds));
   }
 
   async recordSeen(entries: readonly Parameters<typeof createSeenRecord>[0][]): Promise<void> {
@@ -354,7 +417,8 @@ export class Outbox {
     return this.withOutboxLock(async ({ pendingById }) => {
       const ledger = await readLedger(this.folder);
       const baseIds = ids.filter((id) => !keepsCorrections || ledger.get(id)?.redacted !== true);
-      const rejectedEntries = (await this.readRejections()).map(({ entry }) => entry);
+      const rejections = await this.readRejections();
+      const rejectedEntries = rejections.map(({ entry }) => entry);
       const versionIds = collectVersionIds(baseIds, [...rejectedEntries, ...pendingById.values()]);
       await this.eraseIds(new Set([...ids, ...versionIds]));
       return [...pendingById.values()].filter(({ id }) => versionIds.has(id) && !ids.includes(id));
@@ -368,35 +432,28 @@ export class Outbox {
   async removeQueuedVersions(id: string): Promise<boolean> {
     const pendingEntries = await this.listPending();
     const versionIds = collectVersionIds([id], pendingEntries);
-    const queuedIds = pendingEntries.flatMap((entry) => (versionIds.has(entry.id) ? [entry.id] : []));
-    if (queuedIds.length > 0) await this.eraseText(queuedIds);
-    return queuedIds.length > 0;
+    const queuedIds = pendingEntries.map((entry) => entry.id).filter((queuedId) => versionIds.has(queuedId));
+    if (queuedIds.length === 0) return false;
+    await this.eraseText(queuedIds);
+    return true;
   }
 
   private async eraseIds(idsToErase: ReadonlySet<string>): Promise<void> {
     if (idsToErase.size === 0) return;
     // The outbox comes first: what is queued once the ledger knows of a retraction counts as a deliberate correction.
     await this.rewriteFile<OutboxLine>(this.folder.outbox, (lines) => {
-      const remainingLines = lines.filter((line) => 'settled' in line || !idsToErase.has(line.id));
+      const remainingLines = lines.filter((line) => isTombstone(line) || !idsToErase.has(line.id));
+      if (remainingLines.length === lines.length) return undefined;
       // An older ctx process may still have the entry in memory. Tombstones stop it from writing the entry back.
-      return remainingLines.length === lines.length
-        ? undefined
-        : [...remainingLines, ...[...idsToErase].map((id) => ({ settled: id }))];
+      const tombstones = [...idsToErase].map((id) => ({ settled: id }));
+      return [...remainingLines, ...tombstones];
     });
     const needsErasing = ({ id, entry, redacted }: SharedRecord): boolean =>
       idsToErase.has(id) && (entry !== undefined || redacted !== true);
-    // Without its text, only the missing time of receipt shows that this folder wrote a version. A version that
-    // only promotes a draft may have a teammate's text, so it gets such a time.
-    const erase = ({ entry, received_at, ...record }: SharedRecord): SharedRecord => ({
-      ...record,
-      ...(entry === undefined && { received_at }),
-      ...(isMergeTool(entry?.meta?.tool) && { received_at: received_at ?? entry?.timestamp }),
-      redacted: true,
-    });
     await this.rewriteFile<SharedRecord>(this.folder.ledger, (lines) => {
       const records = [...buildLedger(lines).values()];
       if (!records.some(needsErasing)) return undefined;
-      return records.map((record) => (needsErasing(record) ? erase(record) : record));
+      return records.map((record) => (needsErasing(record) ? eraseRecord(record) : record));
     });
     await this.dropRejections(idsToErase);
   }
@@ -407,23 +464,22 @@ export class Outbox {
    */
   refillFromLedger(): Promise<number> {
     return this.withOutboxLock(async ({ pendingById }) => {
-      const records = [...(await readLedger(this.folder)).values()];
-      const entriesToResend = records.flatMap(({ id, entry, dropped }) =>
-        entry === undefined || dropped === true || pendingById.has(id) ? [] : [entry],
-      );
+      const ledger = await readLedger(this.folder);
+      const records = [...ledger.values()];
+      const entriesToResend: PublishedEntry[] = [];
+      for (const { id, entry, dropped } of records) {
+        if (entry !== undefined && dropped !== true && !pendingById.has(id)) entriesToResend.push(entry);
+      }
       if (entriesToResend.length > 0) await startBackfill(this.folder);
       await this.folder.outbox.append(entriesToResend);
       // A correction of retracted text must still count as one when the retraction arrives again.
-      const baseIds = new Set([...entriesToResend, ...pendingById.values()].map(({ supersedes }) => supersedes));
+      const queuedEntries = [...entriesToResend, ...pendingById.values()];
+      const baseIds = new Set(queuedEntries.map(({ supersedes }) => supersedes));
       const retractedBases = records.filter(({ id, redacted }) => redacted === true && baseIds.has(id));
-      await this.rewriteFile(this.folder.ledger, (lines) =>
-        lines.length === 0
-          ? undefined
-          : [
-              ...records.filter(({ dropped }) => dropped === true),
-              ...retractedBases.map(({ id }) => createWithheldRecord(id)),
-            ],
-      );
+      const withheldRecords = retractedBases.map(({ id }) => createWithheldRecord(id));
+      const droppedRecords = records.filter(({ dropped }) => dropped === true);
+      const remainingRecords = [...droppedRecords, ...withheldRecords];
+      await this.rewriteFile(this.folder.ledger, (lines) => (lines.length === 0 ? undefined : remainingRecords));
       return entriesToResend.length;
     });
   }
@@ -431,23 +487,25 @@ export class Outbox {
   /** Records which of the entries that this machine has sent are in the gaps of the hub's log. */
   recordDropped(isInGap: (sequence: number) => boolean): Promise<void> {
     return this.withOutboxLock(async () => {
-      const changedRecords = [...(await readLedger(this.folder)).values()].filter(
+      const ledger = await readLedger(this.folder);
+      const changedRecords = [...ledger.values()].filter(
         ({ entry, sequence, dropped = false }) => entry !== undefined && dropped !== isInGap(sequence),
       );
-      await this.folder.ledger.append(
-        changedRecords.map((record) => ({ ...record, dropped: isInGap(record.sequence) })),
-      );
+      const newRecords = changedRecords.map((record) => ({ ...record, dropped: isInGap(record.sequence) }));
+      await this.folder.ledger.append(newRecords);
     });
   }
 
   /** Returns the latest rejection of each entry that hasn't been requeued. */
-  async listRejected() {
+  async listRejected(): Promise<RejectedEntry[]> {
     const { pendingById } = await this.read();
-    const latestById = new Map((await this.readRejections()).map((rejection) => [rejection.entry.id, rejection]));
-    return [...latestById.values()].flatMap(({ entry, code, message, at: rejectedAt }) => {
+    const rejections = await this.readRejections();
+    const latestById = new Map(rejections.map((rejection) => [rejection.entry.id, rejection]));
+    const openRejections = [...latestById.values()].filter(({ entry }) => !pendingById.has(entry.id));
+    return openRejections.map(({ entry, code, message, at }) => {
       // A newer ctx version may have written an error code that this version doesn't know.
       const errorCode = Object.hasOwn(ERROR_CODE_INFO, code) ? (code as ErrorCode) : 'internal';
-      return pendingById.has(entry.id) ? [] : [{ entry, error: new HubError(errorCode, message), at: rejectedAt }];
+      return { entry, error: new HubError(errorCode, message), at };
     });
   }
 
@@ -456,7 +514,8 @@ export class Outbox {
   }
 
   private async readRejections(): Promise<readonly Rejection[]> {
-    return (await this.folder.rejected.read()).values as readonly Rejection[];
+    const { values } = await this.folder.rejected.read();
+    return values as readonly Rejection[];
   }
 
   private dropRejections(ids: ReadonlySet<string>): Promise<void> {
@@ -473,24 +532,30 @@ export class Outbox {
   ): Promise<void> {
     const { values, unverifiedLines } = await signedFile.read();
     const newLines = transformLines(values as readonly T[]);
-    if (unverifiedLines.length > 0) {
-      const { project, quarantineDir } = this.folder;
-      // The unverified lines most likely came from a Git checkout.
-      await assertNotTracked(project);
-      await fsp.mkdir(quarantineDir, { recursive: true });
-      const quarantinePath = path.join(quarantineDir, path.basename(signedFile.file));
-      await appendLines(quarantinePath, unverifiedLines);
-      const problem = `${signedFile.file} contained ${pluralize(unverifiedLines.length, 'line')} without a valid signature for this user`;
-      const advice = `To inspect the ignored content, run: ctx share --dry-run --from ${shellQuote(quarantinePath)}`;
-      this.options.onNotice?.(`${problem}. ${advice}`);
-    }
-    if (newLines !== undefined || unverifiedLines.length > 0) await signedFile.replace(newLines ?? values);
+    const hasUnverifiedLines = unverifiedLines.length > 0;
+    if (hasUnverifiedLines) await this.quarantine(signedFile, unverifiedLines);
+    if (newLines !== undefined || hasUnverifiedLines) await signedFile.replace(newLines ?? values);
+  }
+
+  private async quarantine({ file }: SignedFile, unverifiedLines: readonly string[]): Promise<void> {
+    const { project, quarantineDir } = this.folder;
+    // The unverified lines most likely came from a Git checkout.
+    await assertNotTracked(project);
+    await fsp.mkdir(quarantineDir, { recursive: true });
+    const quarantinePath = path.join(quarantineDir, path.basename(file));
+    await appendLines(quarantinePath, unverifiedLines);
+    const problem = `${file} contained ${pluralize(unverifiedLines.length, 'line')} without a valid signature for this user`;
+    const advice = `To inspect the ignored content, run: ctx share --dry-run --from ${shellQuote(quarantinePath)}`;
+    this.options.onNotice?.(`${problem}. ${advice}`);
   }
 
   private async read(): Promise<OutboxContents> {
     const { outbox } = this.folder;
     const stamp = getFileStamp(outbox.file);
-    if (this.cache?.stamp !== stamp) this.cache = { stamp, contents: replayOutboxLines(await outbox.read()) };
+    if (this.cache?.stamp !== stamp) {
+      const lines = await outbox.read();
+      this.cache = { stamp, contents: replayOutboxLines(lines) };
+    }
     return this.cache.contents;
   }
 
@@ -499,9 +564,11 @@ export class Outbox {
     const { folder } = this;
     await createHubFolder(folder);
     return withLock(folder.outboxLock, { timeoutMs: LOCK_TIMEOUT_MS, resourceName: 'the outbox' }, async () => {
-      if ((await this.read()).unverifiedLines.length > 0) await this.rewriteFile(folder.outbox, () => undefined);
+      const { unverifiedLines } = await this.read();
+      if (unverifiedLines.length > 0) await this.rewriteFile(folder.outbox, () => undefined);
       try {
-        return await task(await this.read());
+        const contents = await this.read();
+        return await task(contents);
       } finally {
         backUpFolderFiles(folder);
       }

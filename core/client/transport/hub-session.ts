@@ -58,10 +58,9 @@ type WithoutRequestNumber<R> = R extends Request ? Omit<R, 'request'> : never;
 export type RequestBody = WithoutRequestNumber<Request>;
 type BodyOf<K extends Request['kind']> = Omit<Extract<Request, { kind: K }>, 'kind' | 'request'>;
 type ResponseOf<K extends HubResponse['kind']> = Extract<HubResponse, { kind: K }>;
-export type FeedFilter = Omit<
-  BodyOf<'listen'>,
-  'cursor' | 'watch_leader' | 'watch_archived' | 'watch_held' | 'watch_guides'
->;
+type WatchField = 'watch_leader' | 'watch_archived' | 'watch_held' | 'watch_guides';
+type Watches = Partial<Record<WatchField, boolean>>;
+export type FeedFilter = Omit<BodyOf<'listen'>, 'cursor' | WatchField>;
 
 /**
  * Handles pushed entries. If the handler returns a promise, the session pauses until the promise settles. If the
@@ -77,33 +76,45 @@ const CLOSE_GRACE_MS = 1_000;
  */
 export async function openSession(options: SessionOptions): Promise<HubSession> {
   const address = parseHubAddress(options.address);
-  const { token, trust = CERTIFICATE_AUTHORITY } = splitTrust(options.token);
-  const { timeoutMs = REQUEST_TIMEOUT_MS, openTimeoutMs = timeoutMs, hubId } = options;
+  const tokenParts = splitTrust(options.token);
+  const { token } = tokenParts;
+  const trust = options.trust ?? tokenParts.trust ?? CERTIFICATE_AUTHORITY;
+  const timeoutMs = options.timeoutMs ?? REQUEST_TIMEOUT_MS;
+  const openTimeoutMs = options.openTimeoutMs ?? timeoutMs;
+  const { hubId } = options;
+
+  // A timeout error says which step hung.
   let step: ConnectStep = 'dns';
   const onStep = (currentStep: ConnectStep): void => {
     step = currentStep;
   };
   const createTimeoutError = (): HubError => createConnectTimeoutError(address.text, step, openTimeoutMs);
+  const open = async (signal: AbortSignal): Promise<HubSession> => {
+    const ws = await connectToHub({ address, token, trust, signal, onStep });
+    onStep('protocol');
+    const session = new HubSession(ws, address.text, timeoutMs);
+    const hello = await raceAbort(signal, session.helloReceived, () => session.terminate());
+    if (hubId === undefined || hubId === hello.hub) return session;
+    session.terminate();
+    const problem = `The hub at ${address.text} has a different ID than the hub that this project was connected to.`;
+    const advice = 'If the hub was replaced, reconnect this project: ctx connection register.';
+    throw new HubError('wrong_hub', problem, { step: 'protocol', advice });
+  };
+
   try {
-    return await withTimeout(openTimeoutMs, createTimeoutError, options.signal, async (signal) => {
-      const ws = await connectToHub({ address, token, trust: options.trust ?? trust, signal, onStep });
-      step = 'protocol';
-      const session = new HubSession(ws, address.text, timeoutMs);
-      const { hub: actualHubId } = await raceAbort(signal, session.helloReceived, () => session.terminate());
-      if (hubId === undefined || hubId === actualHubId) return session;
-      session.terminate();
-      const problem = `The hub at ${address.text} has a different ID than the hub that this project was connected to.`;
-      const advice = 'If the hub was replaced, reconnect this project: ctx connection register.';
-      throw new HubError('wrong_hub', problem, { step: 'protocol', advice });
-    });
+    return await withTimeout(openTimeoutMs, createTimeoutError, options.signal, open);
   } catch (error) {
+    if (!(error instanceof HubError)) {
+      const message = `Connecting to the hub at ${address.text} was canceled: ${getErrorMessage(error)}.`;
+      throw new HubError('unreachable', message, { cause: error });
+    }
     const isKnownHub = hubId !== undefined || parseToken(token)?.kind === 'mac';
-    if (error instanceof HubError) throw isKnownHub ? addMoveAdvice(error, options.move?.is_local === false) : error;
-    const message = `Connecting to the hub at ${address.text} was canceled: ${getErrorMessage(error)}.`;
-    throw new HubError('unreachable', message, { cause: error });
+    if (!isKnownHub) throw error;
+    throw addMoveAdvice(error, options.move?.is_local === false);
   }
 }
 
+/** Runs `useSession` once the session is open, and closes the session afterward. */
 export async function withSession<T>(
   sessionPromise: Promise<HubSession>,
   useSession: (session: HubSession) => Promise<T>,
@@ -116,24 +127,37 @@ export async function withSession<T>(
   }
 }
 
+function encodeRequest(requestNumber: number, body: RequestBody): string {
+  if (body.kind === 'publish') return encodePublish(requestNumber, body.entries);
+  return JSON.stringify({ ...body, request: requestNumber });
+}
+
 interface PendingRequest {
   readonly resolve: (response: HubResponse) => void;
   readonly reject: (error: HubError) => void;
+}
+
+interface SessionEnd {
+  readonly error: HubError;
+  readonly addresses: readonly string[];
 }
 
 export class HubSession {
   /** Resolves with the hub's `hello`. Rejects if the session ends before the `hello` arrives. */
   readonly helloReceived: Promise<Hello>;
   /** Resolves with the close reason and any other addresses that the hub suggested. Never rejects. */
-  readonly closed: Promise<{ readonly error: HubError; readonly addresses: readonly string[] }>;
+  readonly closed: Promise<SessionEnd>;
   /** How far the hub's clock was ahead of ours when the `hello` arrived, accurate to within half a round trip. */
   clockOffsetMs = 0;
   /** Whether the node can't reach a leader. Updated after the `hello` only while the session is listening. */
   isLeaderless = false;
   onLeaderChange: () => void = () => undefined;
-  /** Called while the session is listening, when `archived` or `held` of the `hello` changes. Pauses it like an entries handler. */
+  /**
+   * Called while the session is listening, when `archived` or `held` of the `hello` changes. The session pauses until
+   * the promise settles.
+   */
   onMirrorLabels: ((changes: MirrorLabels) => Promise<void>) | undefined;
-  /** Likewise, when the hub starts to offer guides. */
+  /** Called like `onMirrorLabels`, when the hub starts to offer guides. */
   onGuides: ((machine: string) => Promise<void>) | undefined;
   private receivedHello: Hello | undefined;
   private onHello: (hello: Hello) => void = () => undefined;
@@ -144,7 +168,9 @@ export class HubSession {
   private isDraining = false;
   private isPaused = false;
   private suggestedAddresses: readonly string[] = [];
+  /** The first error. It explains the end of the session better than `closeReason` does. */
   private failure: HubError | undefined;
+  /** Set if the hub or this client has announced the end of the session. */
   private closeReason: HubError | undefined;
 
   constructor(
@@ -152,19 +178,21 @@ export class HubSession {
     readonly address: string,
     private readonly timeoutMs: number,
   ) {
-    ws.on('error', (error) => (this.failure ??= createConnectError(address, 'protocol', error.message, error)));
+    ws.on('error', (error) => {
+      this.failure ??= createConnectError(address, 'protocol', error.message, error);
+    });
     ws.on('message', (data, isBinary) => this.receive(data as Buffer, isBinary));
     this.closed = new Promise((resolve) => {
       ws.once('close', (code: number, reason: Buffer) => {
-        const error = this.failure ?? this.closeReason ?? createCloseError(address, code, reason.toString('utf8'));
-        // The pending requests may or may not have taken effect.
-        const unknownOutcomeError = new HubError(error.code, error.message, { cause: error, outcome: 'unknown' });
-        for (const { reject } of this.pendingRequests.values()) reject(unknownOutcomeError);
-        resolve({ error, addresses: this.suggestedAddresses });
+        const end = this.handleClose(code, reason);
+        resolve(end);
       });
     });
-    const hello = new Promise<Hello>((resolve) => (this.onHello = resolve));
-    this.helloReceived = Promise.race([hello, this.closed.then(({ error }) => Promise.reject(error))]);
+    const hello = new Promise<Hello>((resolve) => {
+      this.onHello = resolve;
+    });
+    const rejectionOnClose = this.closed.then(({ error }) => Promise.reject(error));
+    this.helloReceived = Promise.race([hello, rejectionOnClose]);
     ws.resume();
   }
 
@@ -173,10 +201,21 @@ export class HubSession {
     return this.receivedHello;
   }
 
+  private handleClose(code: number, reason: Buffer): SessionEnd {
+    const knownError = this.failure ?? this.closeReason;
+    const error = knownError ?? createCloseError(this.address, code, reason.toString('utf8'));
+    // The pending requests may or may not have taken effect.
+    const unknownOutcomeError = new HubError(error.code, error.message, { cause: error, outcome: 'unknown' });
+    for (const { reject } of this.pendingRequests.values()) reject(unknownOutcomeError);
+    return { error, addresses: this.suggestedAddresses };
+  }
+
   private receive(data: Buffer, isBinary: boolean): void {
     try {
       if (isBinary) throw createConnectError(this.address, 'protocol', 'the hub sent a binary frame');
-      this.inbox.push(parseServerMessage(JSON.parse(data.toString('utf8'))));
+      const json: unknown = JSON.parse(data.toString('utf8'));
+      const message = parseServerMessage(json);
+      this.inbox.push(message);
       if (!this.isDraining) void this.drainInbox();
     } catch (error) {
       const parseError = createConnectError(this.address, 'protocol', 'the hub sent a message that is not JSON', error);
@@ -188,7 +227,9 @@ export class HubSession {
   private async drainInbox(): Promise<void> {
     this.isDraining = true;
     try {
-      for (let message = this.inbox.shift(); message !== undefined; message = this.inbox.shift()) {
+      for (;;) {
+        const message = this.inbox.shift();
+        if (message === undefined) break;
         const handlerPromise = this.handleMessage(message);
         if (handlerPromise === undefined) continue;
         this.isPaused = true;
@@ -225,9 +266,9 @@ export class HubSession {
         return;
       default: {
         const pendingRequest = this.pendingRequests.get(message.request);
-        pendingRequest?.resolve(message);
+        if (pendingRequest !== undefined) return pendingRequest.resolve(message);
         // If an error doesn't belong to any request, the hub is explaining why it's about to close the session.
-        if (pendingRequest === undefined && message.kind === 'error') this.failure ??= fromWireError(message.error);
+        if (message.kind === 'error') this.failure ??= fromWireError(message.error);
       }
     }
   }
@@ -244,7 +285,8 @@ export class HubSession {
     this.clockOffsetMs = Date.parse(hello.time) - Date.now();
     const onSilence = (silentMs: number): void =>
       this.fail(new HubError('unreachable', `The hub at ${this.address} did not respond for ${silentMs} ms.`));
-    void this.closed.then(watchHubHeartbeat(this.ws, hello.limits.heartbeat_ms, () => this.isPaused, onSilence));
+    const stopWatching = watchHubHeartbeat(this.ws, hello.limits.heartbeat_ms, () => this.isPaused, onSilence);
+    void this.closed.then(stopWatching);
     this.onHello(hello);
   }
 
@@ -261,7 +303,8 @@ export class HubSession {
     if (this.ws.readyState !== WebSocket.OPEN) {
       throw new HubError('unreachable', `The session with the hub at ${this.address} has ended.`);
     }
-    const requestNumber = ++this.requestCount;
+    this.requestCount++;
+    const requestNumber = this.requestCount;
     const createTimeoutError = (): HubError => {
       const message = `The hub at ${this.address} did not respond to "${body.kind}" within ${formatSeconds(this.timeoutMs)}.`;
       return new HubError('timeout', message, { outcome: 'unknown' });
@@ -269,14 +312,10 @@ export class HubSession {
     const responsePromise = new Promise<HubResponse>((resolve, reject) =>
       this.pendingRequests.set(requestNumber, { resolve, reject }),
     );
-    this.ws.send(
-      body.kind === 'publish'
-        ? encodePublish(requestNumber, body.entries)
-        : JSON.stringify({ ...body, request: requestNumber }),
-    );
-    const response = await withTimeout(this.timeoutMs, createTimeoutError, undefined, (signal) =>
-      raceAbort(signal, responsePromise),
-    ).finally(() => this.pendingRequests.delete(requestNumber));
+    this.ws.send(encodeRequest(requestNumber, body));
+    const waitForResponse = (signal: AbortSignal): Promise<HubResponse> => raceAbort(signal, responsePromise);
+    const waiting = withTimeout(this.timeoutMs, createTimeoutError, undefined, waitForResponse);
+    const response = await waiting.finally(() => this.pendingRequests.delete(requestNumber));
     if (response.kind === 'error') throw fromWireError(response.error);
     if (response.kind === kind) return response as ResponseOf<K>;
     const message = `The hub sent an unexpected "${response.kind}" response to "${body.kind}".`;
@@ -288,7 +327,8 @@ export class HubSession {
    * @throws HubError if the whole request fails
    */
   async publish(entries: readonly PublishedEntry[]): Promise<readonly PublishResult[]> {
-    return (await this.request({ kind: 'publish', entries }, 'published')).results;
+    const response = await this.request({ kind: 'publish', entries }, 'published');
+    return response.results;
   }
 
   syncPage(body: BodyOf<'sync'>): Promise<ResponseOf<'page'>> {
@@ -301,12 +341,14 @@ export class HubSession {
    */
   async listen(cursor: Cursor | undefined, filter: FeedFilter | undefined, onEntries: EntriesHandler): Promise<Cursor> {
     this.onEntries = onEntries;
-    const watches = {
-      watch_leader: true,
-      ...(this.onMirrorLabels && { watch_archived: true, watch_held: true }),
-      ...(this.onGuides && { watch_guides: true }),
-    };
-    return (await this.request({ kind: 'listen', ...filter, cursor, ...watches }, 'listening')).head;
+    const watches: Watches = { watch_leader: true };
+    if (this.onMirrorLabels !== undefined) {
+      watches.watch_archived = true;
+      watches.watch_held = true;
+    }
+    if (this.onGuides !== undefined) watches.watch_guides = true;
+    const response = await this.request({ kind: 'listen', ...filter, cursor, ...watches }, 'listening');
+    return response.head;
   }
 
   /** @throws HubError `forbidden`, or `invalid` if no entry matches */
@@ -315,11 +357,13 @@ export class HubSession {
   }
 
   async status(): Promise<StatusInfo> {
-    return (await this.request({ kind: 'status' }, 'status')).status;
+    const response = await this.request({ kind: 'status' }, 'status');
+    return response.status;
   }
 
   async requestSignInCode(): Promise<string> {
-    return (await this.request({ kind: 'page_code' }, 'page_code')).code;
+    const response = await this.request({ kind: 'page_code' }, 'page_code');
+    return response.code;
   }
 
   register(project: string, options: Omit<BodyOf<'register'>, 'project'> = {}): Promise<ResponseOf<'registered'>> {
@@ -327,7 +371,8 @@ export class HubSession {
   }
 
   async listClients(): Promise<readonly ClientInfo[]> {
-    return (await this.request({ kind: 'client_list' }, 'clients')).clients;
+    const response = await this.request({ kind: 'client_list' }, 'clients');
+    return response.clients;
   }
 
   /** Resolves when the hub responds to a ping or the session ends. */
