@@ -5,7 +5,7 @@ import { showInfo } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
 import { openEditorCheckout } from '../project/open-checkout';
 import { saveEntryFiles } from '../share/local-entry';
-import { confirmStep } from '../share/sharing';
+import { confirmStep } from '../share/share-questions';
 import { type App, requireTrust } from './app';
 import { reportChange } from './own-entries';
 

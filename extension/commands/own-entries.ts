@@ -17,7 +17,8 @@ import type { Project } from '../project/project';
 import { describePlanAudience } from '../share/audience';
 import { showFollowUpOffers, showRestoreOffer } from '../share/follow-up-offers';
 import { saveEntryFiles } from '../share/local-entry';
-import { confirmStep, type Sharing } from '../share/sharing';
+import { confirmStep } from '../share/share-questions';
+import type { Sharing } from '../share/sharing';
 import { startWriting } from '../share/start-writing';
 import { type App, requireTrust } from './app';
 

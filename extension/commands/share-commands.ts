@@ -36,15 +36,15 @@ import { type ConnectOptions, ensureConnected } from './connect';
 import { shareFromPrompts } from './share-prompts';
 import { type FieldValues, startDecision, startDocument } from './start-entry';
 
-/** Closes the list of types first if it would cover a question about trust, or a message. */
+/** Chooses the project. Closes the list of types first if the list would cover a question about trust, or a message. */
 async function chooseProjectAfterPick(app: App, takeEarlyText?: TakeEarlyText): Promise<Project | undefined> {
   if (!vscode.workspace.isTrusted || app.projects.all.length === 0) await takeEarlyText?.();
   return chooseTrustedProject(app);
 }
 
 /**
- * Creates an entry from prompts, or from the values that a keybinding or another extension gives. If those have a title
- * but not the rest, the user finishes the entry in the editor.
+ * Creates an entry from prompts, or from the values that a keybinding or another extension gives. If the values have a
+ * title but not the rest, the user finishes the entry in the editor.
  */
 export async function newEntry(
   app: App,
@@ -55,13 +55,15 @@ export async function newEntry(
   const project = await chooseProjectAfterPick(app, takeEarlyText);
   if (project === undefined) return undefined;
   const code = hasHeadingEntries(type) ? readSelectedCode(project) : undefined;
-  if ((values['title'] ?? '') === '') return shareFromPrompts(app, project, type, { values, code, takeEarlyText });
+  const hasValue = (name: string): boolean => (values[name] ?? '') !== '';
+  if (!hasValue('title')) return shareFromPrompts(app, project, type, { values, code, takeEarlyText });
   // The title says what was decided, so the Decision field is optional.
-  const isComplete = FIELD_STEPS[type].every(([name]) => name === 'decision' || (values[name] ?? '') !== '');
+  const isComplete = FIELD_STEPS[type].every(([name]) => name === 'decision' || hasValue(name));
   if (!isComplete && type === 'decision') return startDecision(app, project, { values, code });
   if (!isComplete) return startDocument(app, project, type, { values, code });
   const id = await saveNewEntry(project, type, values);
-  return id === undefined ? undefined : shareLocalEntry(app.sharing, project, id);
+  if (id === undefined) return undefined;
+  return shareLocalEntry(app.sharing, project, id);
 }
 
 export const newEntryOfAnyType = (app: App): Promise<unknown> =>
@@ -74,7 +76,10 @@ async function saveNewEntry(project: Project, type: EntryType, values: FieldValu
     const checkout = await openEditorCheckout(project.paths);
     const place = await choosePlace(checkout, { title });
     if (place === undefined) return undefined;
-    if (place.folder !== undefined) return (await addRecord(project, checkout, place.folder, { title, fields })).id;
+    if (place.folder !== undefined) {
+      const record = await addRecord(project, checkout, place.folder, { title, fields });
+      return record.id;
+    }
   }
   await ensureContextFolder(project);
   return addLocally(project, toNewEntry(type, values));

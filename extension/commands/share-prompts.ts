@@ -26,24 +26,70 @@ interface PromptOptions {
   /** The fields that a keybinding has given. */
   readonly values?: FieldValues;
   readonly code?: CodeSelection | undefined;
-  /** Work on the project that runs while the user enters the title. The entry is written even if it fails. */
+  /** Work on the project that runs while the user enters the title. The entry is written even if this work fails. */
   readonly setup?: Promise<unknown>;
-  /** Set if the list of types is still open. */
+  /** Closes the list of types. Set if that list is still open. */
   readonly takeEarlyText?: TakeEarlyText | undefined;
 }
 
 interface TypedEntry {
   readonly values: FieldValues;
   readonly code: CodeSelection | undefined;
-  /** Whether the user wants to write more before sharing it. */
+  /** Whether the user wants to write more before sharing the entry. */
   readonly continuesInEditor: boolean;
 }
 
 const EDITOR_BUTTON = { iconPath: new vscode.ThemeIcon('go-to-file'), tooltip: 'Continue in the Editor' };
 const OMIT_CODE_BUTTON = { iconPath: new vscode.ThemeIcon('code'), tooltip: 'Leave Out the Selected Code' };
 
-/** The prompts for one entry. A convention or a task is only a title, so it has one. */
+/**
+ * Asks for an entry, writes it to its file and shares it.
+ * @returns the outcome, or undefined if nothing was shared or queued
+ */
+export async function shareFromPrompts(
+  app: App,
+  project: Project,
+  type: EntryType,
+  options: PromptOptions,
+): Promise<ShareOutcome | undefined> {
+  const saved = new SavedEntry(app.context.workspaceState, type);
+  const prompts = new EntryPrompts(app.hub, project, type, options, saved);
+  const typed = await prompts.ask();
+  if (typed === undefined) {
+    if (saved.title.value !== '') showSuccess('Not shared. Your text is kept for next time');
+    return undefined;
+  }
+  if (typed === 'record') {
+    saved.clear();
+    return undefined;
+  }
+  if (typed.continuesInEditor) {
+    await startDocument(app, project, type, typed);
+    saved.clear();
+    return undefined;
+  }
+  const { connection } = project;
+  await ensureContextFolder(project);
+  const values = addCode(type, typed);
+  const id = await addLocally(project, toNewEntry(type, values));
+  saved.clear();
+  // The prompt has said who is on this hub, so the hub needs no confirmation.
+  if (connection !== undefined) await app.sharing.trustHub(project, connection);
+  const title = typed.values['title'] ?? '';
+  return shareWrittenEntry(app, project, { id, type, title });
+}
+
+function addCode(type: EntryType, { values, code }: TypedEntry): FieldValues {
+  if (code === undefined) return values;
+  const emptyDraft = { type, id: '', date: '', title: '', fields: {} };
+  const { fields, body } = addCodeSelection(emptyDraft, code);
+  if (body === undefined) return { ...values, ...fields };
+  return { ...values, ...fields, body };
+}
+
+/** The prompts for one entry. A convention or a task is only a title, so it has a single prompt. */
 class EntryPrompts {
+  /** The selected code, until the user leaves it out. */
   private code: CodeSelection | undefined;
 
   constructor(
@@ -58,7 +104,8 @@ class EntryPrompts {
 
   /** @returns `record` if an ADR was opened instead, or undefined if the user canceled */
   ask(): Promise<TypedEntry | 'record' | undefined> {
-    return hasHeadingEntries(this.type) ? this.askTitleAndReason(this.options.takeEarlyText) : this.askOneLine();
+    if (!hasHeadingEntries(this.type)) return this.askOneLine();
+    return this.askTitleAndReason(this.options.takeEarlyText);
   }
 
   private get heading(): string {
@@ -67,15 +114,17 @@ class EntryPrompts {
 
   private async askOneLine(): Promise<TypedEntry | undefined> {
     const question = getQuestion(this.type, 'title');
-    // Finding out who gets the entry takes a moment.
+    // Finding out who gets the entry takes a moment, in which the user may already type.
     const typing = new EarlyTyping(question, undefined, this.options.takeEarlyText);
+    const [, , example] = FIELD_STEPS[this.type][0] ?? [];
     const answer = await this.askLast(typing, {
       title: `${this.heading}: ${question}`,
-      placeholder: FIELD_STEPS[this.type][0]?.[2],
+      placeholder: example,
       saved: this.saved.title,
       validate: (text) => (isPlaceholder(text) ? 'Enter a descriptive title.' : undefined),
     }).finally(typing.stop);
-    return answer && this.toTypedEntry({ title: answer.text }, answer);
+    if (answer === undefined) return undefined;
+    return this.toTypedEntry({ title: answer.text }, answer);
   }
 
   private async askTitleAndReason(takeEarlyText?: TakeEarlyText): Promise<TypedEntry | 'record' | undefined> {
@@ -84,27 +133,38 @@ class EntryPrompts {
     const earlierReason = saved.reason.value;
     const typing = new EarlyTyping(getQuestion(type, 'title'), saved, takeEarlyText);
     try {
-      const title = await typing.askTitle(this.heading, type !== 'decision' || project.records.all.length === 0);
+      // An ADR opens right after its title, without a second prompt.
+      const expectsRecord = type === 'decision' && project.records.all.length > 0;
+      const title = await typing.askTitle(this.heading, !expectsRecord);
       if (title === undefined) return undefined;
       await options.setup?.catch(() => undefined);
-      const restored = title === earlierTitle.trim() ? { context: earlierReason } : {};
-      const record = { values: { ...restored, ...options.values, title }, code: this.code };
-      const place = type === 'decision' ? await placeDecision(project, record, typing) : 'context';
-      if (place !== 'context') return place;
-      if (saved.reason.value === '') saved.reason.value = options.values?.['context'] ?? '';
-      const answer = await this.askLast(typing, {
-        title: `${this.heading}: ${toPlainTitle(title, 60)}`,
-        step: 2,
-        placeholder: getQuestion(type, 'context'),
-        saved: saved.reason,
-        buttons: [vscode.QuickInputButtons.Back],
-        validate: (text) => (isPlaceholder(text) ? 'Add one sentence that explains it.' : undefined),
-      });
-      if (answer?.button === vscode.QuickInputButtons.Back) return await this.askTitleAndReason();
-      return answer && this.toTypedEntry({ title, context: answer.text }, answer);
+      if (type === 'decision') {
+        // The reason from an earlier attempt belongs to that attempt's title.
+        const restored = title === earlierTitle.trim() ? { context: earlierReason } : {};
+        const values = { ...restored, ...options.values, title };
+        const place = await placeDecision(project, { values, code: this.code }, typing);
+        if (place !== 'context') return place;
+      }
+      const answer = await this.askReason(typing, title);
+      if (answer === undefined) return undefined;
+      if (answer.button === vscode.QuickInputButtons.Back) return await this.askTitleAndReason();
+      return this.toTypedEntry({ title, context: answer.text }, answer);
     } finally {
       await typing.stop();
     }
+  }
+
+  private askReason(typing: EarlyTyping, title: string): Promise<PromptAnswer | undefined> {
+    const { reason } = this.saved;
+    if (reason.value === '') reason.value = this.options.values?.['context'] ?? '';
+    return this.askLast(typing, {
+      title: `${this.heading}: ${toPlainTitle(title, 60)}`,
+      step: 2,
+      placeholder: getQuestion(this.type, 'context'),
+      saved: reason,
+      buttons: [vscode.QuickInputButtons.Back],
+      validate: (text) => (isPlaceholder(text) ? 'Add one sentence that explains it.' : undefined),
+    });
   }
 
   /** Shows the prompt in which Enter shares the entry, and which therefore says who gets what. */
@@ -113,14 +173,17 @@ class EntryPrompts {
     options: Omit<Parameters<typeof askText>[0], 'prompt'>,
   ): Promise<PromptAnswer | undefined> {
     const audience = await describeNewAudience(this.hub, this.project, this.type);
-    const moreNote = (await canBindShiftEnter()) ? ' To write more, press Shift+Enter.' : '';
+    const hasShiftEnter = await canBindShiftEnter();
+    const moreNote = hasShiftEnter ? ' To write more, press Shift+Enter.' : '';
     if (typing.isCanceled) {
-      options.saved.value = (await typing.stop()) || options.saved.value;
+      const earlyText = await typing.stop();
+      options.saved.value = earlyText === '' ? options.saved.value : earlyText;
       return undefined;
     }
     const ask = (takeEarlyText?: TakeEarlyText): Promise<PromptAnswer | undefined> => {
-      const codeButtons = this.code === undefined ? [] : [OMIT_CODE_BUTTON];
-      const buttons = [...(options.buttons ?? []), ...codeButtons, EDITOR_BUTTON];
+      const buttons = [...(options.buttons ?? [])];
+      if (this.code !== undefined) buttons.push(OMIT_CODE_BUTTON);
+      buttons.push(EDITOR_BUTTON);
       const prompt = `${audience}${this.describeCode()}${moreNote}`;
       return askText({ ...options, prompt, buttons, shiftEnterButton: EDITOR_BUTTON, takeEarlyText });
     };
@@ -132,44 +195,14 @@ class EntryPrompts {
 
   private describeCode(): string {
     if (this.code !== undefined) return ` The selected code goes with it: ${describeCodeSelection(this.code)}.`;
-    return this.options.code === undefined ? '' : ' No code goes with it.';
+    const wasLeftOut = this.options.code !== undefined;
+    return wasLeftOut ? ' No code goes with it.' : '';
   }
 
-  private toTypedEntry(typed: FieldValues, { button }: PromptAnswer): TypedEntry {
-    const values = Object.entries({ ...this.options.values, ...typed }).filter(([, value]) => value !== '');
-    return { values: Object.fromEntries(values), code: this.code, continuesInEditor: button === EDITOR_BUTTON };
+  private toTypedEntry(typedValues: FieldValues, answer: PromptAnswer): TypedEntry {
+    const allValues = { ...this.options.values, ...typedValues };
+    const filledValues = Object.entries(allValues).filter(([, value]) => value !== '');
+    const continuesInEditor = answer.button === EDITOR_BUTTON;
+    return { values: Object.fromEntries(filledValues), code: this.code, continuesInEditor };
   }
-}
-
-function addCode(type: EntryType, { values, code }: TypedEntry): FieldValues {
-  if (code === undefined) return values;
-  const { fields, body } = addCodeSelection({ type, id: '', date: '', title: '', fields: {} }, code);
-  return { ...values, ...fields, ...(body !== undefined && { body }) };
-}
-
-/** @returns the outcome, or undefined if nothing was shared or queued */
-export async function shareFromPrompts(
-  app: App,
-  project: Project,
-  type: EntryType,
-  options: PromptOptions,
-): Promise<ShareOutcome | undefined> {
-  const saved = new SavedEntry(app.context.workspaceState, type);
-  const typed = await new EntryPrompts(app.hub, project, type, options, saved).ask();
-  if (typed === undefined) {
-    if (saved.title.value !== '') showSuccess('Not shared. Your text is kept for next time');
-    return undefined;
-  }
-  if (typed === 'record' || typed.continuesInEditor) {
-    if (typed !== 'record') await startDocument(app, project, type, typed);
-    saved.clear();
-    return undefined;
-  }
-  const { connection } = project;
-  await ensureContextFolder(project);
-  const id = await addLocally(project, toNewEntry(type, addCode(type, typed)));
-  saved.clear();
-  // The prompt has said who is on this hub, so that needs no confirmation.
-  if (connection !== undefined) await app.sharing.trustHub(project, connection);
-  return shareWrittenEntry(app, project, { id, type, title: typed.values['title'] ?? '' });
 }

@@ -8,7 +8,8 @@ import { showInfo, showSuccess } from '../common/vscode-helpers';
 import { formatEntryName, getCurrentState } from '../language/share-states';
 import type { Project } from '../project/project';
 import { confirmChanges, confirmRule } from '../rules/confirm-rule-page';
-import { confirmStep, createConnectActions } from '../share/sharing';
+import { confirmStep } from '../share/share-questions';
+import { createConnectActions } from '../share/sharing';
 import { type App, requireTrust } from './app';
 import { getRuleTarget } from './rule-files';
 

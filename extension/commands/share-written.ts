@@ -19,18 +19,22 @@ export interface WrittenEntry {
   readonly originalText?: string | undefined;
 }
 
-/** Nothing on the screen shows the entry, so every result needs a message. A rejection and an outage have their own. */
+/** Nothing on the screen shows the entry, so every result needs a message. `Sharing` reports rejections and outages. */
 function reportOutcome(selected: SelectedEntry, outcome: ShareOutcome | undefined): void {
   const open = createAction('Open', 'ctxHub.feed.openEntry', selected);
   const title = toPlainTitle(selected.entry.title, 60);
-  if (outcome === undefined) void showInfo(`Saved in .context, not shared: ${title}`, open);
-  else if (outcome.kind === 'pending') showSuccess(`Saved in .context, and queued: ${title}`);
-  else if (outcome.kind === 'shared')
-    void showInfo(describeShared(outcome, title), open, createAction('Copy Link', 'ctxHub.feed.copyLink', selected));
+  if (outcome === undefined) {
+    void showInfo(`Saved in .context, not shared: ${title}`, open);
+  } else if (outcome.kind === 'pending') {
+    showSuccess(`Saved in .context, and queued: ${title}`);
+  } else if (outcome.kind === 'shared') {
+    const copyLink = createAction('Copy Link', 'ctxHub.feed.copyLink', selected);
+    void showInfo(describeShared(outcome, title), open, copyLink);
+  }
 }
 
 /**
- * Connects the project first if needed.
+ * Shares an entry that is in its file, and connects the project first if needed.
  * @returns the outcome, or undefined if nothing was shared or queued
  */
 export async function shareWrittenEntry(
@@ -41,8 +45,10 @@ export async function shareWrittenEntry(
   const options = { originalText, isSuccessReported: true };
   const isConnected = await ensureConnected(app, project);
   const outcome = isConnected ? await shareLocalEntry(app.sharing, project, id, options) : undefined;
-  reportOutcome({ source: project.id, entry: { origin: project.origin, type, id, title } }, outcome);
+  const selected = { source: project.id, entry: { origin: project.origin, type, id, title } };
+  reportOutcome(selected, outcome);
+  const isNew = originalText === undefined;
   const isSent = outcome?.kind === 'shared' || outcome?.kind === 'pending';
-  if (isSent && originalText === undefined) await offerPredecessors(app.sharing, project, id);
+  if (isNew && isSent) await offerPredecessors(app.sharing, project, id);
   return outcome;
 }

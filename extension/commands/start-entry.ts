@@ -21,25 +21,80 @@ export type FieldValues = Readonly<Record<string, string>>;
 export interface StartOptions {
   readonly values?: FieldValues;
   readonly code?: CodeSelection | undefined;
-  /** The record that it replaces. */
+  /** The ADR that the new entry replaces. */
   readonly predecessor?: EntryView;
-  /** The entry in `.context` that it replaces. */
+  /** The entry in `.context` that the new entry replaces. */
   readonly replaces?: DocumentPurpose['replaces'];
 }
 
-/** Lays out a new document, with the cursor where the user continues: in the title, or else at the end of the reason. */
-function layOutDocument(type: EntryType, { values = {}, code }: StartOptions): { text: string; cursor: number } {
-  const { title = '', context = '', section: _section, priority: _priority, ...fields } = values;
-  const draft: Draft = { type, id: '', date: '', title, fields };
-  const heading = renderNewDocument({ ...draft, fields: {} });
-  const rest = renderNewDocument(code === undefined ? draft : addCodeSelection(draft, code)).slice(heading.length);
-  const opening = heading + context;
-  const text = rest === '' ? `${opening}\n` : `${opening}\n\n${rest}`;
-  return { text, cursor: title === '' ? '# '.length : opening.length };
+/** Opens a new entry's own document. Nothing reaches the project until the user shares or keeps the entry. */
+export async function startDocument(app: App, project: Project, type: EntryType, options: StartOptions): Promise<void> {
+  const title = options.values?.['title'] ?? '';
+  const firstField = title === '' ? 'title' : 'context';
+  const typing = new EarlyTyping(getQuestion(type, firstField));
+  try {
+    await createDocument(app, project, type, options, typing);
+  } finally {
+    await typing.stop();
+  }
+}
+
+/** Like {@link startDocument}, for a decision that may become an ADR. The title comes first, because it names the file. */
+export async function startDecision(
+  app: App,
+  project: Project,
+  options: StartOptions,
+  saved?: SavedEntry,
+): Promise<void> {
+  const { values = {}, predecessor } = options;
+  const predecessorTitle = predecessor?.title ?? '';
+  const predecessorName = predecessor?.label ?? toPlainTitle(predecessorTitle, 60);
+  const typing = new EarlyTyping(getQuestion('decision', 'title'), saved);
+  try {
+    let title = values['title'];
+    title ??= await typing.askTitle(`Replace ${predecessorName}`);
+    if (title === undefined) return;
+    const optionsWithTitle = { ...options, values: { ...values, title } };
+    const place = await placeDecision(project, optionsWithTitle, typing);
+    if (place === undefined) return;
+    if (place === 'context') await createDocument(app, project, 'decision', optionsWithTitle, typing);
+    saved?.clear();
+  } finally {
+    await typing.stop();
+  }
+}
+
+/**
+ * Writes a decision as an ADR and opens it, if that is where the project keeps its decisions.
+ * @returns `record` if an ADR was opened, `context` if the caller has yet to write the decision to `.context`, or
+ * undefined if the user canceled
+ */
+export async function placeDecision(
+  project: Project,
+  options: StartOptions,
+  typing: EarlyTyping,
+): Promise<'record' | 'context' | undefined> {
+  const { values = {}, code, predecessor } = options;
+  const { title = '', ...fields } = values;
+  const about = code?.file === undefined ? [] : [code.file];
+  const replaces = predecessor === undefined ? undefined : [{ id: predecessor.id }];
+  const entry = { title, fields, about, replaces };
+  const checkout = await openEditorCheckout(project.paths);
+  const place = await choosePlace(checkout, entry, typing);
+  if (place === undefined) return undefined;
+  const { folder, isNewChoice } = place;
+  if (folder !== undefined) {
+    const record = await addRecord(project, checkout, folder, entry);
+    await openNewRecord(record.file, typing);
+  }
+  if (isNewChoice === true) await checkout.saveDecisionPlace(folder);
+  if (folder === undefined) return 'context';
+  await project.refreshRecords();
+  return 'record';
 }
 
 async function createDocument(
-  { documents }: App,
+  app: App,
   project: Project,
   type: EntryType,
   options: StartOptions,
@@ -48,57 +103,24 @@ async function createDocument(
   const { text, cursor } = layOutDocument(type, options);
   const { values = {}, replaces } = options;
   const { title = '', section, priority } = values;
+  // A title is the user's own text, so a document that starts with one never counts as untouched.
   const untouchedText = title === '' ? text : '';
-  const { file } = await documents.create({ root: project.id, type, untouchedText, replaces, section, priority }, text);
+  const purpose = { root: project.id, type, untouchedText, replaces, section, priority };
+  const { file } = await app.documents.create(purpose, text);
   await startWriting(file, cursor, typing);
 }
 
-/**
- * Writes a decision as an ADR and opens it, if that is where the project keeps its decisions.
- * @returns `context` if the decision is yet to be written, or undefined if the user canceled
- */
-export async function placeDecision(
-  project: Project,
-  { values = {}, code, predecessor }: StartOptions,
-  typing: EarlyTyping,
-): Promise<'record' | 'context' | undefined> {
-  const { title = '', ...fields } = values;
-  const entry = { title, fields, about: [code?.file ?? []].flat(), replaces: predecessor && [{ id: predecessor.id }] };
-  const checkout = await openEditorCheckout(project.paths);
-  const place = await choosePlace(checkout, entry, typing);
-  if (place === undefined) return undefined;
-  if (place.folder !== undefined)
-    await openNewRecord((await addRecord(project, checkout, place.folder, entry)).file, typing);
-  if (place.isNewChoice === true) await checkout.saveDecisionPlace(place.folder);
-  if (place.folder === undefined) return 'context';
-  await project.refreshRecords();
-  return 'record';
-}
-
-/** Opens a new entry's own document. Nothing reaches the project until the user shares or keeps it. */
-export async function startDocument(app: App, project: Project, type: EntryType, options: StartOptions): Promise<void> {
-  const typing = new EarlyTyping(getQuestion(type, options.values?.['title'] ? 'context' : 'title'));
-  await createDocument(app, project, type, options, typing).finally(typing.stop);
-}
-
-/** Like {@link startDocument}, for a decision that may become an ADR, which needs its title first for its file name. */
-export async function startDecision(
-  app: App,
-  project: Project,
-  options: StartOptions,
-  saved?: SavedEntry,
-): Promise<void> {
-  const { values = {}, predecessor } = options;
-  const heading = `Replace ${predecessor?.label ?? toPlainTitle(predecessor?.title ?? '', 60)}`;
-  const typing = new EarlyTyping(getQuestion('decision', 'title'), saved);
-  try {
-    const title = values['title'] ?? (await typing.askTitle(heading));
-    if (title === undefined) return;
-    const titled = { ...options, values: { ...values, title } };
-    const place = await placeDecision(project, titled, typing);
-    if (place === 'context') await createDocument(app, project, 'decision', titled, typing);
-    if (place !== undefined) saved?.clear();
-  } finally {
-    await typing.stop();
-  }
+/** Lays out a new document, with the cursor where the user continues: in the title, or else at the end of the reason. */
+function layOutDocument(type: EntryType, options: StartOptions): { text: string; cursor: number } {
+  const { values = {}, code } = options;
+  // The section and the priority are stored with the document, and not in its text.
+  const { title = '', context = '', section: _section, priority: _priority, ...fields } = values;
+  const draft: Draft = { type, id: '', date: '', title, fields };
+  const heading = renderNewDocument({ ...draft, fields: {} });
+  const draftWithCode = code === undefined ? draft : addCodeSelection(draft, code);
+  const rest = renderNewDocument(draftWithCode).slice(heading.length);
+  const opening = heading + context;
+  const text = rest === '' ? `${opening}\n` : `${opening}\n\n${rest}`;
+  const cursor = title === '' ? '# '.length : opening.length;
+  return { text, cursor };
 }

@@ -23,10 +23,8 @@ export async function saveEntryFiles({ paths, records }: Project): Promise<void>
 }
 
 /** Sorts the values of prompts or of a keybinding into the parts of an entry. */
-export function toNewEntry(
-  type: EntryType,
-  { title = '', body, section, priority, ...fields }: Readonly<Record<string, string>>,
-): NewEntry {
+export function toNewEntry(type: EntryType, values: Readonly<Record<string, string>>): NewEntry {
+  const { title = '', body, section, priority, ...fields } = values;
   return { type, title, body, fields, section, priority: priority === '' ? undefined : priority };
 }
 
@@ -35,10 +33,12 @@ export function toNewEntry(
  * @returns the entry's ID
  */
 export async function addLocally(project: Project, entry: NewEntry): Promise<string> {
+  if (entry.replaces === undefined) await saveTypeFile(project, entry.type);
   // A replacement changes its predecessor, which may be in another file.
-  await (entry.replaces === undefined ? saveTypeFile(project, entry.type) : saveEntryFiles(project));
+  else await saveEntryFiles(project);
   const checkout = await openEditorCheckout(project.paths);
-  const { id, file } = requireAddedEntry(await checkout.change({ kind: 'add', entry, formatLabel: (field) => field }));
+  const result = await checkout.change({ kind: 'add', entry, formatLabel: (field) => field });
+  const { id, file } = requireAddedEntry(result);
   void showIgnoredWarning(project.paths, [file]);
   return id;
 }

@@ -20,21 +20,25 @@ interface ShareOptions {
   readonly isSuccessReported?: boolean;
 }
 
+/** Plans the share of one entry, and has `Sharing` apply the plan. */
 export async function shareLocalEntry(
   sharing: Sharing,
   project: Project,
   id: string,
-  { originalText, isSuccessReported = false }: ShareOptions = {},
+  options: ShareOptions = {},
 ): Promise<ShareOutcome | undefined> {
+  const { originalText, isSuccessReported = false } = options;
   const checkout = await openEditorCheckout(project.paths);
   const plan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true, originalText });
   return sharing.share(project, plan, { isSuccessReported });
 }
 
-const findItem = async ({ paths }: Project, id: string): Promise<ProjectItem | undefined> =>
-  (await openEditorCheckout(paths)).findItem(id);
+async function findItem(project: Project, id: string): Promise<ProjectItem | undefined> {
+  const checkout = await openEditorCheckout(project.paths);
+  return checkout.findItem(id);
+}
 
-/** Lists the local entries that resemble an entry, unless that says itself what it replaces. */
+/** Lists the local entries that resemble an entry, unless the entry already says what it replaces. */
 async function listCandidates(project: Project, { id, title, content = '' }: ProjectItem): Promise<EntryView[]> {
   if (findReplacedReferences(content).length > 0) return [];
   const similarEntries = await project.openCatalog().findSimilar({ id, title, content });
@@ -43,7 +47,7 @@ async function listCandidates(project: Project, { id, title, content = '' }: Pro
 
 /**
  * Writes the entries that the user picks into the entry's `Replaces` field.
- * @returns their number, or undefined if the user canceled
+ * @returns the number of picked entries, or undefined if the user canceled
  */
 async function askForPredecessors(
   project: Project,
@@ -59,10 +63,12 @@ async function askForPredecessors(
     title: 'Does the new entry replace one of these?',
     placeholder: 'Select any entries this replaces, then press Enter to share',
   });
-  if (picked === undefined || picked.length === 0) return picked?.length;
+  if (picked === undefined) return undefined;
+  if (picked.length === 0) return 0;
   await saveEntryFiles(project);
   const fields = { replaces: picked.map(({ reference }) => reference).join('; ') };
-  await (await openEditorCheckout(project.paths)).change({ kind: 'update', updates: [{ id, fields }], isLocal: true });
+  const checkout = await openEditorCheckout(project.paths);
+  await checkout.change({ kind: 'update', updates: [{ id, fields }], isLocal: true });
   return picked.length;
 }
 
@@ -75,19 +81,26 @@ export async function shareWithPredecessors(
   const item = await findItem(project, id);
   const isNew = item?.versions.length === 0 && item.blocker === undefined;
   const candidates = isNew ? await listCandidates(project, item) : [];
-  if (candidates.length === 0 || (await askForPredecessors(project, id, candidates)) !== undefined)
-    return shareLocalEntry(sharing, project, id);
-  showSuccess('Saved in .context, not shared');
-  return undefined;
+  if (candidates.length > 0) {
+    const pickedCount = await askForPredecessors(project, id, candidates);
+    if (pickedCount === undefined) {
+      showSuccess('Saved in .context, not shared');
+      return undefined;
+    }
+  }
+  return shareLocalEntry(sharing, project, id);
 }
 
-/** Offers that question in a message, for an entry that was shared without it. */
+/** Asks in a message what an entry replaces, if the entry was shared without that question. */
 export async function offerPredecessors(sharing: Sharing, project: Project, id: string): Promise<void> {
   const item = await findItem(project, id);
-  const candidates = item === undefined ? [] : await listCandidates(project, item);
-  if (candidates[0] === undefined) return;
+  if (item === undefined) return;
+  const candidates = await listCandidates(project, item);
+  const [firstCandidate] = candidates;
+  if (firstCandidate === undefined) return;
   const run = async (): Promise<void> => {
-    if (((await askForPredecessors(project, id, candidates)) ?? 0) > 0) await shareLocalEntry(sharing, project, id);
+    const pickedCount = await askForPredecessors(project, id, candidates);
+    if (pickedCount !== undefined && pickedCount > 0) await shareLocalEntry(sharing, project, id);
   };
-  void showInfo(`Does the new entry replace "${toPlainTitle(candidates[0].title, 60)}"?`, { title: 'Replace…', run });
+  void showInfo(`Does the new entry replace "${toPlainTitle(firstCandidate.title, 60)}"?`, { title: 'Replace…', run });
 }

@@ -1,0 +1,102 @@
+/** The dialogs for the questions that a plan raises before an entry is sent. */
+
+import * as vscode from 'vscode';
+import { onHubError } from '../../core/base/errors';
+import type { Plan, Question, Step } from '../../core/client/operations/change';
+import type { Checkout } from '../../core/client/operations/checkout';
+import { getPersonName } from '../../core/entry/entry';
+import { isRuleEntryId } from '../../core/entry/rule-id';
+import { toPlainTitle, toSafeName } from '../../core/entry/untrusted-text';
+import { describeLeftOutSections, type LeftOutSections } from '../../core/markdown/section-notes';
+import { describeSecrets, findSecrets } from '../../core/protocol/secret-scanner';
+import { toMessageText } from '../common/safe-text';
+import { showConfirmation } from '../common/vscode-helpers';
+import type { Project } from '../project/project';
+import { saveEntryFiles } from './local-entry';
+
+/** Puts one of a plan's questions to the user. */
+export function confirmStep(project: Project, question: Question, step: Step, isOneOfMany = false): Promise<boolean> {
+  const name = `"${toPlainTitle(step.title)}"`;
+  switch (question) {
+    case 'secret':
+      return confirmSecret(step, isOneOfMany);
+    case 'reshare':
+      return showConfirmation(
+        `${name} was retracted. Share it again?`,
+        'It may have contained a secret. Make sure that your text is safe for everyone on the hub to read.',
+        'Share Again',
+      );
+    case 'overwrite':
+      return confirmOverwrite(project, step);
+    case 'unshared edits':
+      return showConfirmation(
+        `${name} has edits that you haven't shared.`,
+        'Sharing this change shares them too.',
+        'Share',
+      );
+  }
+}
+
+/** @param isOneOfMany whether the prompt has to name the entry */
+function confirmSecret({ title, version }: Step, isOneOfMany: boolean): Promise<boolean> {
+  const secrets = findSecrets(version?.content ?? '');
+  const finding = secrets.length === 0 ? 'a secret' : describeSecrets(secrets);
+  const subject = isOneOfMany ? `"${toPlainTitle(title, 60)}"` : 'This entry';
+  return showConfirmation(
+    `${subject} appears to contain a secret. Share it anyway?`,
+    `It has what looks like ${finding}. The entry is saved in its file. If you share it, everyone on the hub can read it, and the hub will record that you allowed it.`,
+    'Share Anyway',
+  );
+}
+
+/** Offers Compare first, because overwriting a text that the user hasn't seen would lose a teammate's work. */
+async function confirmOverwrite(project: Project, { id, type, title, base }: Step): Promise<boolean> {
+  const catalog = project.openCatalog();
+  const sharedName = { origin: project.origin, id: base?.id ?? id };
+  const history = await catalog.history(sharedName).catch(onHubError(() => undefined));
+  const client = history?.newest.client;
+  const author = client === undefined ? 'Someone' : toSafeName(getPersonName(client));
+  const isRule = isRuleEntryId(id);
+  const audience = isRule ? 'followers' : 'readers';
+  const message = toMessageText(`${author} has shared another version of "${toPlainTitle(title)}".`);
+  const detail = `Your text is saved locally, but it isn't based on that version. Overwriting replaces it for all ${audience}.`;
+  const compare = 'Compare';
+  const overwrite = 'Overwrite with My Version';
+  // A rule's preview has its own diff.
+  const canCompare = !isRule && client !== undefined;
+  const buttons = canCompare ? [compare, overwrite] : [overwrite];
+  const choice = await vscode.window.showWarningMessage(message, { modal: true, detail }, ...buttons);
+  if (choice === compare) {
+    const selected = { source: project.id, entry: { origin: project.origin, id, type, title } };
+    void vscode.commands.executeCommand('ctxHub.feed.compare', selected);
+  }
+  return choice === overwrite;
+}
+
+/**
+ * Offers to join each entry with the sections that follow it in its file.
+ * @returns the plan without the entries that the user chose not to join, which need no second message
+ */
+export async function offerToJoin(project: Project, checkout: Checkout, plan: Plan): Promise<Plan> {
+  const isWhole = (step: Step): boolean => step.leftOutSections === undefined;
+  if (plan.steps.every(isWhole)) return plan;
+  await saveEntryFiles(project);
+  const joinedPlan = await checkout.joinSections(plan, confirmJoin);
+  return { ...joinedPlan, steps: joinedPlan.steps.filter(isWhole) };
+}
+
+/** Any other answer than joining leaves the entry unshared. */
+async function confirmJoin({ title }: Step, sections: LeftOutSections): Promise<boolean> {
+  const { titles, file, line } = sections;
+  const isOneSection = titles.length === 1;
+  const pronoun = isOneSection ? 'it' : 'them';
+  const headings = isOneSection ? 'Its heading ends' : 'Their headings end';
+  const detail = `${headings} the entry, so readers wouldn't get ${pronoun}. Joining moves the headings down, and shares the whole entry. To leave ${pronoun} out, add a "---" line above ${pronoun}.`;
+  const join = 'Join and Share';
+  const show = 'Show in File';
+  const message = toMessageText(describeLeftOutSections(title, sections), 400);
+  const choice = await vscode.window.showWarningMessage(message, { modal: true, detail }, join, show);
+  const selection = new vscode.Range(line - 1, 0, line - 1, 0);
+  if (choice === show) await vscode.window.showTextDocument(vscode.Uri.file(file), { selection });
+  return choice === join;
+}
