@@ -23,6 +23,7 @@ import type { SourceId } from './entry-actions';
 import { type FeedFilter, SHOW_ALL } from './feed-filter';
 import {
   type Arrival,
+  type ArrivalGroup,
   compareArrivals,
   countFillingGroups,
   getGroupLimit,
@@ -34,7 +35,7 @@ import { EMPTY_PAGE, type FeedImport, type FeedPage, type FeedPageQuery } from '
 import type { Period } from './relative-time';
 
 interface RowIdentity {
-  /** It is the same in all projects that use one hub, and doesn't change when the entry is edited. */
+  /** The key is the same in all projects that use one hub, and doesn't change when the entry is edited. */
   readonly key: string;
   readonly source: SourceId;
 }
@@ -76,13 +77,24 @@ export interface FeedGroup {
   readonly isCounted: boolean;
 }
 
-/** What decides which of a project's entries are unread. It is plain data, so it can cross processes. */
+interface ShownGroup extends FeedGroup {
+  readonly place: Arrival;
+}
+
+interface ShownGroups {
+  /** From top to bottom. */
+  readonly groups: readonly ShownGroup[];
+  readonly hasMore: boolean;
+}
+
+/** What decides which of a project's entries are unread. The state is plain data, so it can cross processes. */
 export interface FeedReadState {
   readonly mark: ReadMark;
   readonly reader: Pick<FeedReader, 'project' | 'client'> &
     Record<'followedProjects' | 'changedRules', readonly string[]>;
 }
 
+/** What the model knows about one of the window's projects. */
 interface FeedSource {
   readonly page: FeedPage;
   readonly mark: ReadMark;
@@ -108,7 +120,10 @@ function toRowArrival(row: FeedRow): Arrival {
   return { origin, client, sequence, isNews: false, time };
 }
 
+/** Only a loaded entry has a row, and only a row has a `kind`. */
 const isLoaded = (item: EntryRow | CountedEntry): item is EntryRow => 'kind' in item;
+
+const isImport = (item: ReceivedView | FeedImport): item is FeedImport => 'count' in item;
 
 /** Whether everything that one mark has as read is read in a later one. */
 function hasOnlyAdvanced(previous: ReadMark, mark: ReadMark): boolean {
@@ -116,18 +131,31 @@ function hasOnlyAdvanced(previous: ReadMark, mark: ReadMark): boolean {
   return previous.upTo <= mark.upTo && previous.beyond.every((key) => keys.has(key));
 }
 
-const getNewestSequence = (row: FeedRow): number => (row.kind === 'import' ? row : row.entry).sequence;
+const getNewestSequence = (row: FeedRow): number => (row.kind === 'import' ? row.sequence : row.entry.sequence);
 
-const countReasons = (row: FeedRow): number =>
-  row.kind === 'import' ? 0 : Number(row.unread) + Number(row.needsUpdate === true);
+/** Counts the reasons why a row needs attention. */
+function countReasons(row: FeedRow): number {
+  if (row.kind === 'import') return 0;
+  let count = 0;
+  if (row.unread) count++;
+  if (row.needsUpdate === true) count++;
+  return count;
+}
 
-/** Keeps one row for an entry that several projects have received: the newest version, or the one that needs attention. */
+/** Prefers the newest version, and then the row that needs more attention. */
+function isBetterRow(row: FeedRow, other: FeedRow): boolean {
+  const sequence = getNewestSequence(row);
+  const otherSequence = getNewestSequence(other);
+  if (sequence !== otherSequence) return sequence > otherSequence;
+  return countReasons(row) > countReasons(other);
+}
+
+/** Keeps one row for an entry that several projects have received. */
 function dropDuplicates<Row extends FeedRow>(rows: readonly Row[]): Row[] {
   const rowsByKey = new Map<string, Row>();
   for (const row of rows) {
-    const kept = rowsByKey.get(row.key);
-    const rank = kept && (getNewestSequence(row) - getNewestSequence(kept) || countReasons(row) - countReasons(kept));
-    if (rank === undefined || rank > 0) rowsByKey.set(row.key, row);
+    const keptRow = rowsByKey.get(row.key);
+    if (keptRow === undefined || isBetterRow(row, keptRow)) rowsByKey.set(row.key, row);
   }
   return [...rowsByKey.values()];
 }
@@ -143,6 +171,7 @@ export class FeedModel {
   private scanLimit = SCAN_PAGE_SIZE;
   private currentFilter = SHOW_ALL;
   private pageCount = 1;
+  /** Set while the user browses the feed, so that new entries are deferred. */
   private hold: Hold | undefined;
 
   constructor(private readonly pageSize: number) {}
@@ -152,7 +181,8 @@ export class FeedModel {
   }
 
   get projectNames(): string[] {
-    return [...new Set([...this.sources.values()].flatMap(({ page }) => [...page.counts.keys()]))].sort();
+    const names = [...this.sources.values()].flatMap(({ page }) => [...page.counts.keys()]);
+    return [...new Set(names)].sort();
   }
 
   /** Whether there is nothing to show with any filter. */
@@ -160,12 +190,12 @@ export class FeedModel {
     return [...this.sources.values()].every(({ page }) => page.counts.size === 0);
   }
 
-  /** From top to bottom, without the deferred entries and those that need the user. */
+  /** The rows from top to bottom, without the deferred entries and those that need the user. */
   get rows(): readonly EntryRow[] {
     return this.layOut(new Date()).groups.flatMap(({ rows }) => rows);
   }
 
-  /** Newest first. They share one row, so they don't count toward the limit. */
+  /** The imports, newest first. They share one row, so they don't count toward the limit. */
   get importRows(): readonly ImportRow[] {
     return this.listShownRows().filter((row) => row.kind === 'import');
   }
@@ -176,13 +206,15 @@ export class FeedModel {
 
   get flaggedRows(): readonly EntryRow[] {
     const rows = [...this.sources].flatMap(([id, { page }]) => this.toRows(id, page.flagged));
-    return dropDuplicates(rows).flatMap((row) => (row.kind === 'entry' ? { ...row, needsAnswer: true } : []));
+    const entryRows = dropDuplicates(rows).filter((row) => row.kind === 'entry');
+    return entryRows.map((row) => ({ ...row, needsAnswer: true }));
   }
 
   get proposalRows(): readonly EntryRow[] {
     const flaggedKeys = new Set(this.flaggedRows.map(({ key }) => key));
-    const rows = dropDuplicates([...this.sources].flatMap(([id, { page }]) => this.toRows(id, page.proposals)));
-    return rows.filter((row): row is EntryRow => row.kind === 'entry' && !flaggedKeys.has(row.key));
+    const rows = [...this.sources].flatMap(([id, { page }]) => this.toRows(id, page.proposals));
+    const entryRows = dropDuplicates(rows).filter((row) => row.kind === 'entry');
+    return entryRows.filter(({ key }) => !flaggedKeys.has(key));
   }
 
   /** The last position that each source has loaded. */
@@ -197,13 +229,13 @@ export class FeedModel {
 
   /** Lists the groups from top to bottom, and keeps them in that order until {@link sortGroups}. */
   showGroups(now: Date): { readonly groups: readonly FeedGroup[]; readonly hasMore: boolean } {
-    const layout = this.layOut(now);
+    const shown = this.layOut(now);
     this.groupPlaces.clear();
-    for (const { name, place } of layout.groups) this.groupPlaces.set(name, place);
-    return layout;
+    for (const { name, place } of shown.groups) this.groupPlaces.set(name, place);
+    return shown;
   }
 
-  /** Lets the groups with the newest entries move to the top. Call this while they are out of view. */
+  /** Lets the groups with the newest entries move to the top. Call this while the groups are out of view. */
   sortGroups(): void {
     this.groupPlaces.clear();
   }
@@ -219,14 +251,14 @@ export class FeedModel {
 
   /** Says what to load for a source. */
   getQuery(id: SourceId): FeedPageQuery {
-    const { mark, reader } = this.sources.get(id) ?? NEW_SOURCE;
+    const { mark, reader } = this.getSource(id);
     const { filter, openedKeys, importLimits, scanLimit, layout } = this;
     const heldAfter = this.hold?.lastSequences.get(id);
     return { ...layout, mark, reader, filter, openedKeys, importLimits, scanLimit, heldAfter };
   }
 
   getPage(id: SourceId): FeedPage {
-    return (this.sources.get(id) ?? NEW_SOURCE).page;
+    return this.getSource(id).page;
   }
 
   /** A row keeps its place while the user browses, even if its entry is edited. */
@@ -235,8 +267,11 @@ export class FeedModel {
   }
 
   setPage(id: SourceId, page: FeedPage): void {
-    // These rows may include the user's own shares since the hold began.
-    if (this.hold !== undefined) for (const row of this.rows) this.hold.arrivals.set(row.key, this.getArrival(row));
+    const { hold } = this;
+    if (hold !== undefined) {
+      // These rows may include the user's own shares since the hold began.
+      for (const row of this.rows) hold.arrivals.set(row.key, this.getArrival(row));
+    }
     this.update(id, { page });
   }
 
@@ -244,11 +279,13 @@ export class FeedModel {
   setReadState(id: SourceId, { mark, reader }: FeedReadState): boolean {
     const followedProjects = new Set(reader.followedProjects);
     const changedRules = new Set(reader.changedRules);
-    const previous = this.sources.get(id) ?? NEW_SOURCE;
+    const previous = this.getSource(id);
     const current = { mark, reader: { ...reader, followedProjects, changedRules } };
     this.update(id, current);
-    if (!isDeepStrictEqual(previous.reader, current.reader) || !hasOnlyAdvanced(previous.mark, mark)) return true;
-    return (this.filter.unreadOnly || this.isUnreadCapped) && !isDeepStrictEqual(previous.mark, mark);
+    if (!isDeepStrictEqual(previous.reader, current.reader)) return true;
+    if (!hasOnlyAdvanced(previous.mark, mark)) return true;
+    const pageDependsOnMark = this.filter.unreadOnly || this.isUnreadCapped;
+    return pageDependsOnMark && !isDeepStrictEqual(previous.mark, mark);
   }
 
   remove(id: SourceId): void {
@@ -281,20 +318,22 @@ export class FeedModel {
 
   /** While entries are deferred, only the counts change. What the user shares in this window appears at once. */
   setDeferring(isDeferring: boolean): void {
-    if (!isDeferring) this.hold = undefined;
-    else
-      this.hold ??= {
-        arrivals: new Map(this.rows.map((row) => [row.key, toRowArrival(row)])),
-        lastSequences: this.lastSequences,
-      };
+    if (!isDeferring) {
+      this.hold = undefined;
+      return;
+    }
+    if (this.hold !== undefined) return;
+    const arrivals = new Map(this.rows.map((row) => [row.key, toRowArrival(row)]));
+    this.hold = { arrivals, lastSequences: this.lastSequences };
   }
 
   /** Lists the unread entries, newest first, including those that are deferred, filtered out or on later pages. */
   listUnread(): readonly CountedEntry[] {
-    this.unreadEntries ??= this.listCounted((id, { unread }) => unread.filter(this.getUnreadTest(id))).sort((a, b) =>
-      compareArrivals(toArrival(a.entry), toArrival(b.entry)),
-    );
-    return this.unreadEntries;
+    if (this.unreadEntries !== undefined) return this.unreadEntries;
+    const entries = this.listCounted((id, page) => page.unread.filter(this.getUnreadTest(id)));
+    entries.sort((a, b) => compareArrivals(toArrival(a.entry), toArrival(b.entry)));
+    this.unreadEntries = entries;
+    return entries;
   }
 
   countUnread(): number {
@@ -312,18 +351,20 @@ export class FeedModel {
     const marked = new Map<SourceId, readonly ArrivedEntry[]>();
     for (const [id, { page, mark, reader }] of this.sources) {
       const isUnread = createUnreadTest(mark, reader);
-      const known = [...page.items.filter((item) => 'id' in item), ...page.unloaded, ...page.unread];
+      const loaded = page.items.filter((item): item is ReceivedView => !isImport(item));
+      const known = [...loaded, ...page.unloaded, ...page.unread];
       const matches = known.filter((entry) => keys.has(entryKey(entry)) && isUnread(entry));
       const entries = new Map(matches.map((entry) => [entryKey(entry), entry]));
       if (entries.size === 0) continue;
-      this.update(id, { mark: mergeReadMarks(mark, { beyond: [...entries.keys()] }) });
+      const newMark = mergeReadMarks(mark, { beyond: [...entries.keys()] });
+      this.update(id, { mark: newMark });
       marked.set(id, [...entries.values()]);
     }
     return marked;
   }
 
   markReadUpTo(id: SourceId, upTo: number): void {
-    const { mark } = this.sources.get(id) ?? NEW_SOURCE;
+    const { mark } = this.getSource(id);
     this.update(id, { mark: mergeReadMarks(mark, { upTo }) });
   }
 
@@ -332,8 +373,12 @@ export class FeedModel {
     return { limit: pageCount * pageSize, pageSize, groupLimits, groupPlaces };
   }
 
+  private getSource(id: SourceId): FeedSource {
+    return this.sources.get(id) ?? NEW_SOURCE;
+  }
+
   private update(id: SourceId, change: Partial<FeedSource>): void {
-    this.sources.set(id, { ...(this.sources.get(id) ?? NEW_SOURCE), ...change });
+    this.sources.set(id, { ...this.getSource(id), ...change });
     this.forgetUnread();
   }
 
@@ -344,43 +389,58 @@ export class FeedModel {
 
   /** Lists an entry that several projects have received once. */
   private listCounted(select: (id: SourceId, page: FeedPage) => readonly ArrivedEntry[]): CountedEntry[] {
-    const entries = [...this.sources].flatMap(([source, { page }]) =>
-      select(source, page).map((entry) => ({ key: `${page.hubId} ${entryKey(entry)}`, source, entry })),
-    );
-    return [...new Map(entries.map((counted) => [counted.key, counted])).values()];
+    const entriesByKey = new Map<string, CountedEntry>();
+    for (const [source, { page }] of this.sources) {
+      for (const entry of select(source, page)) {
+        const key = `${page.hubId} ${entryKey(entry)}`;
+        entriesByKey.set(key, { key, source, entry });
+      }
+    }
+    return [...entriesByKey.values()];
   }
 
   private listUncountedPeriods(): Period[] {
     return [...this.sources.values()].flatMap(({ page }) => page.uncountedPeriod ?? []);
   }
 
-  private layOut(now: Date) {
+  private layOut(now: Date): ShownGroups {
     const { layout } = this;
     const rows = this.listEntryRows();
-    const listedRows = [...rows, ...this.flaggedRows, ...this.proposalRows];
-    const listedKeys = new Set(listedRows.map(({ entry }) => entryKey(entry)));
-    const unloaded = this.listCounted((_, page) => page.unloaded.filter((entry) => !listedKeys.has(entryKey(entry))));
+    const unloaded = this.listUnloaded(rows);
     const getArrival = (item: EntryRow | CountedEntry): Arrival =>
       isLoaded(item) ? this.getArrival(item) : toArrival(item.entry);
     const allGroups = groupArrivals([...rows, ...unloaded], getArrival, layout, now);
     const uncountedPeriods = this.listUncountedPeriods();
     const groups = allGroups
       .slice(0, countFillingGroups(allGroups, layout))
-      .map(({ name, period, place, items }) => {
-        const shownRows = items.filter(isLoaded).slice(0, getGroupLimit(layout, name));
-        return {
-          name,
-          place,
-          origin: place.origin,
-          rows: shownRows,
-          restCount: items.length - shownRows.length,
-          unread: items.filter(({ source, entry }) => this.isUnreadRow(source, entry)).map(({ entry }) => entry),
-          isCounted: !uncountedPeriods.includes(period),
-        };
-      })
+      .map((group) => this.toShownGroup(group, uncountedPeriods))
       // The next page's groups appear once they are loaded.
       .filter((group) => group.rows.length > 0);
-    return { groups, hasMore: groups.length < allGroups.length || uncountedPeriods.length > 0 };
+    const hasMore = groups.length < allGroups.length || uncountedPeriods.length > 0;
+    return { groups, hasMore };
+  }
+
+  /** Lists the entries that were only counted, and that have no row from another source or among those that need the user. */
+  private listUnloaded(rows: readonly EntryRow[]): CountedEntry[] {
+    const listedRows = [...rows, ...this.flaggedRows, ...this.proposalRows];
+    const listedKeys = new Set(listedRows.map(({ entry }) => entryKey(entry)));
+    const isUnlisted = (entry: ArrivedEntry): boolean => !listedKeys.has(entryKey(entry));
+    return this.listCounted((_, page) => page.unloaded.filter(isUnlisted));
+  }
+
+  private toShownGroup(group: ArrivalGroup<EntryRow | CountedEntry>, uncountedPeriods: readonly Period[]): ShownGroup {
+    const { name, period, place, items } = group;
+    const rows = items.filter(isLoaded).slice(0, this.getGroupLimit(name));
+    const unreadItems = items.filter(({ source, entry }) => this.isUnreadRow(source, entry));
+    return {
+      name,
+      place,
+      origin: place.origin,
+      rows,
+      restCount: items.length - rows.length,
+      unread: unreadItems.map(({ entry }) => entry),
+      isCounted: !uncountedPeriods.includes(period),
+    };
   }
 
   private isSharedFromThisWindow(entry: Parameters<typeof isOwnShare>[0]): boolean {
@@ -391,7 +451,7 @@ export class FeedModel {
   private getUnreadTest(id: SourceId): (entry: ArrivedEntry) => boolean {
     const knownTest = this.unreadTests.get(id);
     if (knownTest !== undefined) return knownTest;
-    const { mark, reader } = this.sources.get(id) ?? NEW_SOURCE;
+    const { mark, reader } = this.getSource(id);
     const isUnread = createUnreadTest(mark, reader);
     const test = (entry: ArrivedEntry): boolean => isUnread(entry) && !this.isSharedFromThisWindow(entry);
     this.unreadTests.set(id, test);
@@ -400,16 +460,18 @@ export class FeedModel {
 
   /** A replacement is one piece of news, so only the successor is unread. */
   private isUnreadRow(id: SourceId, entry: ArrivedEntry): boolean {
-    return this.getUnreadTest(id)(entry) && entry.news?.successor === undefined;
+    const isUnread = this.getUnreadTest(id);
+    return isUnread(entry) && entry.news?.successor === undefined;
   }
 
   private toRows(id: SourceId, items: FeedPage['items']): FeedRow[] {
-    const source = this.sources.get(id) ?? NEW_SOURCE;
+    const source = this.getSource(id);
     const { hubId } = source.page;
     return items.map((item) => {
-      if ('count' in item) return { kind: 'import', key: `${hubId} ${getImportKey(item)}`, source: id, ...item };
+      if (isImport(item)) return { kind: 'import', key: `${hubId} ${getImportKey(item)}`, source: id, ...item };
       const needsUpdate = item.kind === 'rule' && isChangedRule(item, source.reader);
-      const key = `${hubId} ${entryKey({ origin: item.origin, id: item.first_id })}`;
+      const firstVersion = { origin: item.origin, id: item.first_id };
+      const key = `${hubId} ${entryKey(firstVersion)}`;
       const unread = this.isUnreadRow(id, item);
       return { kind: 'entry', key, source: id, entry: item, unread, needsUpdate };
     });
@@ -423,17 +485,24 @@ export class FeedModel {
     return this.listShownRows().filter((row) => row.kind === 'entry');
   }
 
+  /** Whether a row has arrived since the user started to browse, and has to wait so that the list doesn't shift. */
   private isDeferred(row: FeedRow): boolean {
+    const { hold } = this;
+    if (hold === undefined) return false;
     const arrival = toRowArrival(row);
-    if (arrival.sequence <= (this.hold?.lastSequences.get(row.source) ?? Infinity)) return false;
-    const isEditOfShownRow = row.kind === 'entry' && this.hold?.arrivals.has(row.key) === true;
+    const heldAfter = hold.lastSequences.get(row.source);
+    if (heldAfter === undefined || arrival.sequence <= heldAfter) return false;
+    const isEditOfShownRow = row.kind === 'entry' && hold.arrivals.has(row.key);
     return !isEditOfShownRow && !this.isSharedFromThisWindow(arrival);
   }
 
+  /** Lists the loaded rows, newest first, without the deferred rows and those that need the user. */
   private listShownRows(): FeedRow[] {
-    const listedKeys = new Set([...this.flaggedRows, ...this.proposalRows].map(({ key }) => key));
-    return dropDuplicates(this.listLoadedRows().filter((row) => !this.isDeferred(row)))
-      .filter((row) => !listedKeys.has(row.key))
+    const needsYouRows = [...this.flaggedRows, ...this.proposalRows];
+    const needsYouKeys = new Set(needsYouRows.map(({ key }) => key));
+    const dueRows = this.listLoadedRows().filter((row) => !this.isDeferred(row));
+    return dropDuplicates(dueRows)
+      .filter((row) => !needsYouKeys.has(row.key))
       .map((row) => ({ row, ...this.getArrival(row) }))
       .sort(compareArrivals)
       .map(({ row }) => row);

@@ -26,7 +26,7 @@ import type { Period } from './relative-time';
 /** The imported entries that one project shared on one day. The sequence number and the time are those of the last one. */
 export interface FeedImport extends Pick<ArrivedEntry, 'origin' | 'client' | 'sequence' | 'received_at'> {
   readonly count: number;
-  /** As many as the query asks for. */
+  /** As many of the entries as the query asks for. */
   readonly entries: readonly ReceivedView[];
 }
 
@@ -34,7 +34,7 @@ export interface FeedPageQuery extends GroupLayout {
   readonly mark: ReadMark;
   readonly reader: FeedReader;
   readonly filter: FeedFilter;
-  /** The entries that the user has opened since setting the filter. They stay in a list of unread entries. */
+  /** The entries that the user has opened since setting the filter. These entries stay in a list of unread entries. */
   readonly openedKeys: ReadonlySet<string>;
   /** How many entries to look through in order to count the groups. */
   readonly scanLimit: number;
@@ -53,7 +53,7 @@ export interface FeedPage {
   readonly unloaded: readonly ArrivedEntry[];
   /** Set if counting stopped within this period, so that its groups may have more entries. */
   readonly uncountedPeriod?: Period | undefined;
-  /** Not limited to the page, and filtered only by the hidden projects. */
+  /** The unread entries, which aren't limited to the page, and are filtered only by the hidden projects. */
   readonly unread: readonly ArrivedEntry[];
   /** The project's own entries that have a flag to answer. */
   readonly flagged: readonly ReceivedView[];
@@ -64,6 +64,9 @@ export interface FeedPage {
   readonly archivedProjects: readonly string[];
   readonly lastSequence: number;
 }
+
+/** The part of a catalog query that says which entries to list, whatever their position. */
+type Selection = Omit<Parameters<Catalog['feed']>[0], 'afterSequence' | 'upToSequence' | 'limit'>;
 
 export const EMPTY_PAGE: FeedPage = {
   hubId: '',
@@ -82,39 +85,58 @@ const STEP_SIZE = 500;
 /** How many of the imported entries get a row of their own. */
 const MAX_BACKFILL_ROWS = 10;
 
-async function loadRows(
-  catalog: Catalog,
-  { entries, imports }: Feed,
-  query: FeedPageQuery,
-): Promise<FeedPage['items']> {
-  const loadImport = async (backlog: Backlog): Promise<FeedImport> => {
-    const { origin, client, sequence, received_at, count } = backlog;
-    const shown = await catalog.getImported([backlog], 'arrival', query.importLimits.get(getImportKey(backlog)) ?? 0);
-    return { origin, client, sequence, received_at, count, entries: shown };
+/** @throws HubError if the connection or the cache is unusable */
+export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Promise<FeedPage> {
+  const summary = await catalog.readSummary();
+  if (summary === undefined) return EMPTY_PAGE;
+  const { connection, lastSequence } = summary;
+  const counts = await catalog.countEntries();
+  const selection = buildSelection(query, counts);
+  const firstSequence = query.filter.unreadOnly ? query.mark.upTo : 0;
+  const heldAfter = Math.min(query.heldAfter ?? lastSequence, lastSequence);
+  const now = new Date();
+
+  // The entries that have arrived since the user started to browse.
+  const laterFeed = await catalog.feed({
+    ...selection,
+    afterSequence: Math.max(heldAfter, firstSequence),
+    upToSequence: lastSequence,
+    limit: query.limit,
+  });
+  // The earlier entries are counted first, so that only those that get a row have to be loaded.
+  const scan = await catalog.scanFeed({
+    ...selection,
+    afterSequence: Math.max(0, firstSequence),
+    upToSequence: heldAfter,
+    limit: query.scanLimit,
+    isEnough: (entries) => fillsPage(entries, query, now),
+  });
+  const picked = pickRows(scan.entries, query, now);
+  const pickedSequences = [...picked].map(({ sequence }) => sequence);
+  const pickedEntries = await catalog.getShared(pickedSequences);
+
+  const laterRows = await loadRows(catalog, laterFeed, query);
+  const earlierRows = await loadRows(catalog, { ...scan, entries: pickedEntries }, query);
+  const backfill = await catalog.getBackfill(scan.imports, MAX_BACKFILL_ROWS);
+  const unread = await loadUnread(catalog, query, { upToSequence: lastSequence, limit: MAX_UNREAD_COUNT });
+  const flagged = await catalog.listOpenFlags();
+  const proposals = await catalog.listOpenProposals();
+  return {
+    hubId: connection.hub_id,
+    items: [...laterRows, ...earlierRows],
+    backfill,
+    unloaded: scan.entries.filter((entry) => !picked.has(entry)),
+    uncountedPeriod: scan.hasMore ? findLastPeriod(scan.entries, now) : undefined,
+    unread,
+    flagged,
+    proposals,
+    counts,
+    archivedProjects: summary.progress?.archived ?? [],
+    lastSequence,
   };
-  const rows = [...entries, ...(await Promise.all(imports.map(loadImport)))];
-  return rows.sort((a, b) => getFeedSequence(b) - getFeedSequence(a));
 }
 
-/** Whether the entries fill the page without those of the last period, which may have more. */
-function fillsPage(entries: readonly ArrivedEntry[], layout: GroupLayout, now: Date): boolean {
-  const findPeriod = createArrivalPeriodFinder(now);
-  const lastNews = entries.findLast(({ news }) => news !== undefined);
-  if (lastNews === undefined) return false;
-  const lastPeriod = findPeriod(toArrival(lastNews));
-  const end = entries.findIndex((entry) => entry.news !== undefined && findPeriod(toArrival(entry)) === lastPeriod);
-  const wholeEntries = entries.slice(0, end).filter(({ news }) => news !== undefined);
-  return countFillingGroups(groupArrivals(wholeEntries, toArrival, layout, now), layout) !== undefined;
-}
-
-/** Picks the first rows of each group that is on the page. */
-function pickRows(entries: readonly ArrivedEntry[], layout: GroupLayout, now: Date): ReadonlySet<ArrivedEntry> {
-  const groups = groupArrivals(entries, toArrival, layout, now);
-  const shownGroups = groups.slice(0, countFillingGroups(groups, layout));
-  return new Set(shownGroups.flatMap(({ name, items }) => items.slice(0, getGroupLimit(layout, name))));
-}
-
-/** Lists unread entries, newest first, whatever the feed's filter. It leaves out only the hidden projects. */
+/** Lists unread entries, newest first, whatever the feed's filter. Only the hidden projects are left out. */
 export async function loadUnread(
   catalog: Catalog,
   { mark, reader, filter }: FeedPageQuery,
@@ -122,52 +144,68 @@ export async function loadUnread(
 ): Promise<readonly ArrivedEntry[]> {
   const isSelected = createUnreadTest(mark, reader);
   const query = { afterSequence: mark.upTo, stepSize: STEP_SIZE, excludedProjects: filter.hidden, isSelected };
-  return (await catalog.scanFeed({ ...query, ...range })).entries;
+  const scan = await catalog.scanFeed({ ...query, ...range });
+  return scan.entries;
 }
 
-/** @throws HubError if the connection or the cache is unusable */
-export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Promise<FeedPage> {
-  const summary = await catalog.readSummary();
-  if (summary === undefined) return EMPTY_PAGE;
-  const { connection, lastSequence } = summary;
-  const counts = await catalog.countEntries();
-  const { filter, limit, mark, reader, openedKeys } = query;
+/** Translates the feed's filter into the catalog's terms. */
+function buildSelection({ filter, mark, reader, openedKeys }: FeedPageQuery, counts: FeedPage['counts']): Selection {
   const { kinds, projects, hidden, unreadOnly } = filter;
   const otherProjects = projects.length === 0 ? [] : [...counts.keys()].filter((name) => !projects.includes(name));
-  const excludedProjects = [...hidden, ...otherProjects];
   const isUnread = createUnreadTest(mark, reader);
-  const selectBetween = (after: number, upToSequence: number) => ({
-    afterSequence: Math.max(after, unreadOnly ? mark.upTo : 0),
-    upToSequence,
+  const isSelected = (entry: ArrivedEntry): boolean => {
+    if (!unreadOnly) return true;
+    return isUnread(entry) || openedKeys.has(entryKey(entry));
+  };
+  return {
     stepSize: STEP_SIZE,
     kinds: kinds.length === 0 ? undefined : kinds,
-    excludedProjects,
-    isSelected: (entry: ArrivedEntry) => !unreadOnly || isUnread(entry) || openedKeys.has(entryKey(entry)),
+    excludedProjects: [...hidden, ...otherProjects],
+    isSelected,
     listsImports: !unreadOnly,
     listsReplaced: !unreadOnly,
-  });
-  const now = new Date();
-  const heldAfter = Math.min(query.heldAfter ?? lastSequence, lastSequence);
-  const later = await catalog.feed({ ...selectBetween(heldAfter, lastSequence), limit });
-  const scan = await catalog.scanFeed({
-    ...selectBetween(0, heldAfter),
-    limit: query.scanLimit,
-    isEnough: (entries) => fillsPage(entries, query, now),
-  });
-  const picked = pickRows(scan.entries, query, now);
-  const shown = { ...scan, entries: await catalog.getShared([...picked].map(({ sequence }) => sequence)) };
-  const lastCounted = scan.hasMore ? scan.entries.findLast(({ news }) => news !== undefined) : undefined;
-  return {
-    hubId: connection.hub_id,
-    items: [...(await loadRows(catalog, later, query)), ...(await loadRows(catalog, shown, query))],
-    backfill: await catalog.getBackfill(shown.imports, MAX_BACKFILL_ROWS),
-    unloaded: scan.entries.filter((entry) => !picked.has(entry)),
-    uncountedPeriod: lastCounted && createArrivalPeriodFinder(now)(toArrival(lastCounted)),
-    unread: await loadUnread(catalog, query, { upToSequence: lastSequence, limit: MAX_UNREAD_COUNT }),
-    flagged: await catalog.listOpenFlags(),
-    proposals: await catalog.listOpenProposals(),
-    counts,
-    archivedProjects: summary.progress?.archived ?? [],
-    lastSequence,
   };
 }
+
+/** Whether the entries fill the page without those of the last period, which may have more. */
+function fillsPage(entries: readonly ArrivedEntry[], layout: GroupLayout, now: Date): boolean {
+  const findPeriod = createArrivalPeriodFinder(now);
+  const lastNews = entries.findLast(isNews);
+  if (lastNews === undefined) return false;
+  const lastPeriod = findPeriod(toArrival(lastNews));
+  const lastPeriodStart = entries.findIndex((entry) => isNews(entry) && findPeriod(toArrival(entry)) === lastPeriod);
+  const wholeEntries = entries.slice(0, lastPeriodStart).filter(isNews);
+  const groups = groupArrivals(wholeEntries, toArrival, layout, now);
+  return countFillingGroups(groups, layout) !== undefined;
+}
+
+/** Picks the first rows of each group that is on the page. */
+function pickRows(entries: readonly ArrivedEntry[], layout: GroupLayout, now: Date): ReadonlySet<ArrivedEntry> {
+  const groups = groupArrivals(entries, toArrival, layout, now);
+  const shownGroups = groups.slice(0, countFillingGroups(groups, layout));
+  const rows = shownGroups.flatMap(({ name, items }) => items.slice(0, getGroupLimit(layout, name)));
+  return new Set(rows);
+}
+
+/** Lists a feed's entries and imports together, newest first. */
+async function loadRows(catalog: Catalog, feed: Feed, query: FeedPageQuery): Promise<FeedPage['items']> {
+  const loadImport = async (backlog: Backlog): Promise<FeedImport> => {
+    const { origin, client, sequence, received_at, count } = backlog;
+    const limit = query.importLimits.get(getImportKey(backlog)) ?? 0;
+    const entries = await catalog.getImported([backlog], 'arrival', limit);
+    return { origin, client, sequence, received_at, count, entries };
+  };
+  const imports = await Promise.all(feed.imports.map(loadImport));
+  const rows = [...feed.entries, ...imports];
+  return rows.sort((a, b) => getFeedSequence(b) - getFeedSequence(a));
+}
+
+/** Finds the period of the last entry that is news. */
+function findLastPeriod(entries: readonly ArrivedEntry[], now: Date): Period | undefined {
+  const lastNews = entries.findLast(isNews);
+  if (lastNews === undefined) return undefined;
+  const findPeriod = createArrivalPeriodFinder(now);
+  return findPeriod(toArrival(lastNews));
+}
+
+const isNews = (entry: ArrivedEntry): boolean => entry.news !== undefined;

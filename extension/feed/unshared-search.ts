@@ -1,0 +1,98 @@
+/** Finds the feed's rows for the entries that the user has yet to share, and for the user's own drafts. */
+
+import type * as vscode from 'vscode';
+import { getErrorMessage } from '../../core/base/errors';
+import { isLeftToMirror } from '../../core/client/share-states/project-item';
+import { formatDraftState } from '../../core/entry/stage-notes';
+import { coalesce } from '../common/coalesce';
+import { throttle } from '../common/throttle';
+import { openEditorCheckout } from '../project/open-checkout';
+import type { Project } from '../project/project';
+import type { WorkspaceProjects } from '../project/projects';
+import type { findUnsharedEntries } from '../share/unshared-entries';
+import { toDraftRow, toUnsharedRow, type UnsharedRow } from './needs-you-items';
+
+const SEARCH_THROTTLE_MS = 1_000;
+
+export interface UnsharedServices {
+  readonly log: vscode.LogOutputChannel;
+  readonly findUnshared: (project: Project) => ReturnType<typeof findUnsharedEntries>;
+}
+
+const getKey = ({ source, entry }: UnsharedRow): string => `${source} ${entry.id}`;
+
+export class UnsharedSearch {
+  rows: readonly UnsharedRow[] = [];
+  /** For each project, its share state, its name and its hub at the last search. */
+  private readonly searchedInputs = new WeakMap<Project, readonly unknown[]>();
+  private readonly searcher = coalesce(() => this.search());
+  private readonly searchThrottle = throttle(SEARCH_THROTTLE_MS, this.searcher.request);
+  /** The keys of all rows that the last search found, including those that it held back. */
+  private foundKeys: ReadonlySet<string> = new Set();
+
+  constructor(
+    private readonly projects: WorkspaceProjects,
+    private readonly services: UnsharedServices,
+    private readonly onSearched: () => void,
+  ) {}
+
+  /** @returns whether the project has changed in a way that needs another search */
+  updateInputs(project: Project): boolean {
+    const inputs = [project.shares, project.origin, project.connection?.hubId];
+    const previousInputs = this.searchedInputs.get(project);
+    const isUnchanged = inputs.every((value, index) => value === previousInputs?.[index]);
+    if (isUnchanged) return false;
+    this.searchedInputs.set(project, inputs);
+    return true;
+  }
+
+  request(): void {
+    this.searchThrottle.changed();
+  }
+
+  close(): void {
+    this.searchThrottle.close();
+    this.searcher.close();
+  }
+
+  /** Searches only connected projects. No project is connected in Restricted Mode, where Git must not run. */
+  private async search(): Promise<void> {
+    const connectedProjects = this.projects.all.filter(({ connection }) => connection !== undefined);
+    const isOneOfMany = connectedProjects.length > 1;
+    const logError = (error: unknown): [] => {
+      this.services.log.warn(`can't list unshared entries: ${getErrorMessage(error)}`);
+      return [];
+    };
+    const searches = connectedProjects.map((project) => this.listRows(project, isOneOfMany).catch(logError));
+    const rowsByProject = await Promise.all(searches);
+    this.rows = this.holdBackNewRows(rowsByProject.flat());
+    this.onSearched();
+  }
+
+  private async listRows(project: Project, isOneOfMany: boolean): Promise<UnsharedRow[]> {
+    const { entries, undecided, pending } = await this.services.findUnshared(project);
+    // The Rules view marks unshared rules, but it has no row for a deleted one.
+    const listedEntries = entries.filter(({ kind, state }) => kind !== 'rule' || state === 'deleted');
+    const checkout = await openEditorCheckout(project.paths);
+    const drafts = await checkout.listOwnDrafts();
+    const draftRows = drafts
+      .filter((draft) => formatDraftState(draft) !== '')
+      .map((draft) => toDraftRow(project, draft, isOneOfMany));
+    const entryRows = [...undecided, ...listedEntries, ...pending]
+      .filter((entry) => !isLeftToMirror(entry))
+      .map((entry) => toUnsharedRow(project, entry, isOneOfMany));
+    return [...entryRows, ...draftRows];
+  }
+
+  /** A share writes its file before it queues the entry, so an entry counts as unshared only if two searches find it. */
+  private holdBackNewRows(rows: readonly UnsharedRow[]): readonly UnsharedRow[] {
+    const previousKeys = this.foundKeys;
+    this.foundKeys = new Set(rows.map(getKey));
+    const settledRows = rows.filter((row) => {
+      const mayBeQueuedSoon = row.state === 'local' || row.state === 'edited';
+      return !mayBeQueuedSoon || previousKeys.has(getKey(row));
+    });
+    if (settledRows.length < rows.length) this.request();
+    return settledRows;
+  }
+}
