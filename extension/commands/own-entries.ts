@@ -1,4 +1,4 @@
-/** Edit, Accept, Withdraw, Retire and Delete for a project's own entries. */
+/** Edit, Accept, Withdraw, Done, Retire and Delete for a project's own entries. */
 
 import fs from 'node:fs';
 import * as vscode from 'vscode';
@@ -91,6 +91,22 @@ export async function withdrawDraft({ projects }: App, { source, entry }: Select
   showSuccess('Draft withdrawn');
 }
 
+/** Checks the task's box in its file. If the task is shared, its readers get the new state, but no unshared edit. */
+export async function finishTask({ projects, sharing }: App, { source, entry }: SelectedEntry): Promise<void> {
+  const project = projects.findOwner(source, entry.origin);
+  if (project === undefined || entry.type !== 'task')
+    return void showInfo("Select one of your project's tasks in the feed, and try again.");
+  if (!(await requireTrust())) return;
+  await saveEntryFiles(project);
+  const checkout = await openEditorCheckout(project.paths);
+  const { id } = (await checkout.findItem(entry.id)) ?? entry;
+  const result = await checkout.change(
+    { kind: 'update', updates: [{ id, state: 'done' }] },
+    { ask: (question, step) => confirmStep(project, question, step) },
+  );
+  await reportChange(sharing, project, result, `Done: "${toPlainTitle(entry.title, 60)}"`);
+}
+
 /** Marks an entry or a record as obsolete. Its readers get the new status, and any unshared edit if the user agrees. */
 export async function retireEntry(
   { projects, context, hub, sharing }: App,
@@ -124,7 +140,7 @@ export async function retireEntry(
   else await showRestoreOffer(project, [id], false);
 }
 
-export async function reportChange(
+async function reportChange(
   sharing: Sharing,
   project: Project,
   result: ChangeResult,

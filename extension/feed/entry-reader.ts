@@ -1,12 +1,16 @@
-/** Finds the project through which an entry is read. */
+/** Finds the project through which an entry is read, and loads the entry or the guides through that project. */
 
 import * as vscode from 'vscode';
 import { onHubError } from '../../core/base/errors';
 import { Catalog } from '../../core/client/catalog/catalog';
+import { loadCheckoutPages, loadHubPages } from '../../core/client/catalog/guide-pages';
+import { READ_WAIT_MS } from '../../core/client/catalog/hub-guides';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { readConnection } from '../../core/client/state/connection-file';
+import type { ProjectPages } from '../../core/guides/guide';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
+import { readAccess } from '../project/query-access';
 import type { SourceId } from './entry-actions';
 import { loadEntryPage } from './entry-page';
 import type { EntryAddress } from './entry-uri';
@@ -38,3 +42,17 @@ export async function readEntry(projects: WorkspaceProjects, { source, ...name }
 }
 
 export type ReadEntry = NonNullable<Awaited<ReturnType<typeof readEntry>>>;
+
+/**
+ * Loads the guides of the project named `origin`.
+ * @param owner that project's checkout. Without a checkout, the guides come from the reader's hub.
+ */
+export async function loadPages(
+  reader: ReadingProject,
+  origin: string,
+  owner: ReadingProject | undefined,
+): Promise<ProjectPages> {
+  if (owner !== undefined) return loadCheckoutPages(owner.openCatalog());
+  const access = await readAccess(reader, 'guide-search');
+  return loadHubPages(access, origin, READ_WAIT_MS);
+}

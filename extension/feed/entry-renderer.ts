@@ -3,8 +3,6 @@
 import type * as vscode from 'vscode';
 import { blankFencedCode } from '../../core/base/code-fence';
 import { getErrorMessage, onHubError } from '../../core/base/errors';
-import { loadCheckoutPages, loadHubPages } from '../../core/client/catalog/guide-pages';
-import { READ_WAIT_MS } from '../../core/client/catalog/hub-guides';
 import { loadPathTargets } from '../../core/client/catalog/local-paths';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
@@ -34,7 +32,7 @@ import {
   type PageLoader,
   renderListedEntryHtml,
 } from './entry-page-html';
-import { type ReadEntry, readEntry, type ReadingProject } from './entry-reader';
+import { loadPages, type ReadEntry, readEntry, type ReadingProject } from './entry-reader';
 import { MISSING_ENTRY_MESSAGE, parseEntryUri } from './entry-uri';
 import { HubImages } from './hub-images';
 import { buildActionHref, ACTION_TITLES, toFileHref } from './page-links';
@@ -189,11 +187,6 @@ async function loadRelations(
   return related && { ...related, citing, forgotten, source: project.id, path: view.path };
 }
 
-async function loadPages({ reader, owner }: ReadEntry, origin: string): Promise<ProjectPages> {
-  if (owner !== undefined) return loadCheckoutPages(owner.openCatalog());
-  return loadHubPages(await readAccess(reader, 'guide-search'), origin, READ_WAIT_MS);
-}
-
 /** A checkout has its own images. */
 async function loadImages({ reader, owner }: ReadEntry, project: string, content: string, images: HubImages) {
   const record = owner === undefined && mayHaveImage(content) ? hashRecordPage(content) : undefined;
@@ -211,7 +204,7 @@ async function describePage(entry: ReadEntry, slow: SlowParts): Promise<PageCont
     { paths: reader.paths, project: reader.origin, env: process.env },
     shown,
     owner?.id === reader.id ? local?.file : undefined,
-    async () => (await slow.pages.get(() => loadPages(entry, origin).catch(() => NO_PAGES))) ?? NO_PAGES,
+    async () => (await slow.pages.get(() => loadPages(reader, origin, owner).catch(() => NO_PAGES))) ?? NO_PAGES,
   );
   const getHref: PageLinks['getHref'] = (linked) => buildActionHref('open', { source: reader.id, entry: linked });
   const links: PageLinks = {

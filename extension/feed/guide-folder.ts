@@ -2,27 +2,17 @@
 
 import * as vscode from 'vscode';
 import { compareNaturally } from '../../core/base/compare-naturally';
-import { loadCheckoutPages, loadHubPages } from '../../core/client/catalog/guide-pages';
-import { READ_WAIT_MS } from '../../core/client/catalog/hub-guides';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
-import { type GuideName, NO_PAGES, type ProjectPages } from '../../core/guides/guide';
+import { type GuideName, NO_PAGES } from '../../core/guides/guide';
 import { DEPRECATED_LABEL } from '../../core/guides/guide-facts';
 import { toMessageText, withoutIcons } from '../common/safe-text';
 import { showInfo } from '../common/vscode-helpers';
 import type { WorkspaceProjects } from '../project/projects';
-import { readAccess } from '../project/query-access';
-import { findReader } from './entry-reader';
+import { findReader, loadPages } from './entry-reader';
 import type { GuideAddress, SelectedGuide } from './guide-uri';
 
 interface GuideItem extends vscode.QuickPickItem {
   readonly guide: GuideName;
-}
-
-async function loadPages(projects: WorkspaceProjects, folder: GuideAddress): Promise<ProjectPages> {
-  const reader = await findReader(projects, folder.source);
-  if (reader === undefined) return NO_PAGES;
-  if (folder.isLocal) return loadCheckoutPages(reader.openCatalog());
-  return loadHubPages(await readAccess(reader, 'guide-search'), folder.project, READ_WAIT_MS);
 }
 
 function toItem(guide: GuideName, folder: string): GuideItem {
@@ -35,7 +25,9 @@ export async function pickGuideInFolder(
   projects: WorkspaceProjects,
   folder: GuideAddress,
 ): Promise<SelectedGuide | undefined> {
-  const { guides } = await loadPages(projects, folder);
+  const reader = await findReader(projects, folder.source);
+  const owner = folder.isLocal ? reader : undefined;
+  const { guides } = reader === undefined ? NO_PAGES : await loadPages(reader, folder.project, owner);
   const items = guides
     .filter(({ path }) => path.startsWith(folder.path))
     .toSorted((a, b) => compareNaturally(a.path, b.path))

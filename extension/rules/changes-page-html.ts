@@ -1,12 +1,33 @@
 /** Renders changes to rules for review. All of the text is untrusted. Does not import `vscode`. */
 
-import type { DiffLine } from '../../core/base/compare-lines';
+import { compareLines, type DiffLine } from '../../core/base/compare-lines';
 import { textToHtml, titleToHtml } from '../feed/page-html';
-import { diffLines, splitAtChange } from './line-diff';
 import type { ChangeList, RuleTextChange } from './rule-info';
 import { renderNotes } from './rule-page-html';
 
 const LINE_TAGS = { unchanged: 'span', removed: 'del', added: 'ins' } as const;
+
+const toLines = (text: string): string[] => (text === '' ? [] : text.split('\n'));
+
+export const diffLines = (oldText: string, newText: string): DiffLine[] =>
+  compareLines(toLines(oldText), toLines(newText));
+
+/** Splits a line into the words that it starts with in common with another line, the rest, and the common end. */
+function splitAtChange(line: string, otherLine: string): readonly [start: string, change: string, end: string] {
+  const words = line.split(/\b/);
+  const otherWords = otherLine.split(/\b/);
+  const maxCommon = Math.min(words.length, otherWords.length);
+  let startCount = 0;
+  let endCount = 0;
+  while (startCount < maxCommon && words[startCount] === otherWords[startCount]) startCount++;
+  while (startCount + endCount < maxCommon && words.at(-1 - endCount) === otherWords.at(-1 - endCount)) endCount++;
+  const endIndex = words.length - endCount;
+  return [
+    words.slice(0, startCount).join(''),
+    words.slice(startCount, endIndex).join(''),
+    words.slice(endIndex).join(''),
+  ];
+}
 
 /** Finds the other version of a line that was edited, if the lines around the two didn't change. */
 function findCounterpart(lines: readonly DiffLine[], index: number): DiffLine | undefined {
