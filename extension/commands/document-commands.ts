@@ -19,6 +19,11 @@ import { describeGap } from '../share/unfinished-entry';
 import { type App, ensureContextFolder, requireTrust } from './app';
 import { shareWrittenEntry, type WrittenEntry } from './share-written';
 
+interface WrittenDocument {
+  readonly project: Project;
+  readonly entry: WrittenEntry;
+}
+
 /**
  * @param args a row or a lens names the file, and a tab's button passes its URI. Only a command without arguments
  * means the active editor, because a menu passes `undefined` if its row is being redrawn.
@@ -34,9 +39,11 @@ async function findDocument({ documents }: App, args: readonly unknown[]): Promi
 
 async function writeNewEntry(project: Project, document: EntryDocument, text: string): Promise<WrittenEntry> {
   const { type, replaces, section, priority } = document;
-  const entry = { ...parseNewDocument(type, text), type, section, priority, replaces: replaces && [replaces] };
+  const predecessors = replaces === undefined ? undefined : [replaces];
+  const entry = { ...parseNewDocument(type, text), type, section, priority, replaces: predecessors };
   await ensureContextFolder(project);
-  return { id: await addLocally(project, entry), type, title: entry.title };
+  const id = await addLocally(project, entry);
+  return { id, type, title: entry.title };
 }
 
 /** @returns undefined if the user has left the file as it is */
@@ -48,20 +55,31 @@ async function writeEdit(
 ): Promise<WrittenEntry | undefined> {
   await saveEntryFiles(project);
   const checkout = await openEditorCheckout(project.paths);
-  if ((await checkout.findItem(original.id))?.location === undefined)
+  const foundItem = await checkout.findItem(original.id);
+  if (foundItem?.location === undefined)
     throw new HubError('bad_data', "The entry is no longer in the project's files. It may be on another branch.");
   const item = await checkout.findItemToEdit(original.id);
   const textInFile = item.location?.text ?? '';
   const documentInFile = toEntryDocument(type, textInFile);
   const hasChanged = documentInFile !== toEntryDocument(type, original.text) && documentInFile !== text;
-  if (hasChanged && !(await confirmOverwritingFile(file, item.title, documentInFile))) return undefined;
+  if (hasChanged) {
+    const mayOverwrite = await confirmOverwritingFile(file, item.title, documentInFile);
+    if (!mayOverwrite) return undefined;
+  }
   await checkout.change({ kind: 'edit', item, text: fromEntryDocument(type, textInFile, text) });
   return { id: item.id, type, title: parseNewDocument(type, text).title, originalText: item.content };
 }
 
 /** Keeps a document that the user has typed into while it was being written, as an edit of the new entry. */
-async function keepLaterText(app: App, project: Project, document: EntryDocument, id: string, text: string) {
-  const item = await (await openEditorCheckout(project.paths)).findItem(id);
+async function keepLaterText(
+  app: App,
+  project: Project,
+  document: EntryDocument,
+  id: string,
+  text: string,
+): Promise<void> {
+  const checkout = await openEditorCheckout(project.paths);
+  const item = await checkout.findItem(id);
   const { file, root, type } = document;
   const original = { id, text: item?.location?.text ?? '' };
   await app.documents.store.update({ file, root, type, untouchedText: text, original });
@@ -72,11 +90,15 @@ async function keepLaterText(app: App, project: Project, document: EntryDocument
 const filesInProgress = new Set<string>();
 
 /**
- * Writes a document to its project, and closes it. After a failure, it stays as it is.
+ * Writes a document to its project, and closes the document. After a failure, the document stays as it is.
  * @param failure starts the message for a failure
  * @returns undefined if nothing was written. The user has been told why, or has canceled.
  */
-async function writeDocument(app: App, args: readonly unknown[], failure: string) {
+async function writeDocument(
+  app: App,
+  args: readonly unknown[],
+  failure: string,
+): Promise<WrittenDocument | undefined> {
   const document = await findDocument(app, args);
   if (document === undefined || filesInProgress.has(document.file)) return undefined;
   const { file, root, type, original } = document;
@@ -88,7 +110,8 @@ async function writeDocument(app: App, args: readonly unknown[], failure: string
     const textDocument = await vscode.workspace.openTextDocument(file);
     if (textDocument.isDirty) await saveDocument(textDocument);
     const text = toLf(textDocument.getText());
-    const gap = describeGap(readDraftParts({ ...parseNewDocument(type, text), type }));
+    const draft = { ...parseNewDocument(type, text), type };
+    const gap = describeGap(readDraftParts(draft));
     // An existing entry may always have been only a title.
     if (gap !== undefined && original === undefined) {
       await app.documents.show(document);
@@ -100,7 +123,8 @@ async function writeDocument(app: App, args: readonly unknown[], failure: string
       onHubError(({ message }) => void showWarning(`${failure} ${message} Your text is kept.`, DISMISS_ACTION)),
     );
     if (entry === undefined) return undefined;
-    if (toLf(textDocument.getText()) === text) await app.documents.remove(document);
+    const isUnchanged = toLf(textDocument.getText()) === text;
+    if (isUnchanged) await app.documents.remove(document);
     else await keepLaterText(app, project, document, entry.id, text);
     return { project, entry };
   } finally {
@@ -115,7 +139,8 @@ export async function openDocument(app: App, args: readonly unknown[]): Promise<
 
 export async function shareDocument(app: App, args: readonly unknown[]): Promise<ShareOutcome | undefined> {
   const written = await writeDocument(app, args, 'Not shared yet.');
-  return written && shareWrittenEntry(app, written.project, written.entry);
+  if (written === undefined) return undefined;
+  return shareWrittenEntry(app, written.project, written.entry);
 }
 
 export async function keepDocument(app: App, args: readonly unknown[]): Promise<void> {

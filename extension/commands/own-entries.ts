@@ -140,12 +140,7 @@ export async function retireEntry(
   else await showRestoreOffer(project, [id], false);
 }
 
-async function reportChange(
-  sharing: Sharing,
-  project: Project,
-  result: ChangeResult,
-  summary: string,
-): Promise<void> {
+async function reportChange(sharing: Sharing, project: Project, result: ChangeResult, summary: string): Promise<void> {
   project.syncNow();
   await project.refreshShares();
   sharing.reportEarlierRejections(result);

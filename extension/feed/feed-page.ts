@@ -66,7 +66,7 @@ export interface FeedPage {
 }
 
 /** The part of a catalog query that says which entries to list, whatever their position. */
-type Selection = Omit<Parameters<Catalog['feed']>[0], 'afterSequence' | 'upToSequence' | 'limit'>;
+type FeedSelection = Omit<Parameters<Catalog['feed']>[0], 'afterSequence' | 'upToSequence' | 'limit'>;
 
 export const EMPTY_PAGE: FeedPage = {
   hubId: '',
@@ -149,7 +149,10 @@ export async function loadUnread(
 }
 
 /** Translates the feed's filter into the catalog's terms. */
-function buildSelection({ filter, mark, reader, openedKeys }: FeedPageQuery, counts: FeedPage['counts']): Selection {
+function buildSelection(
+  { filter, mark, reader, openedKeys }: FeedPageQuery,
+  counts: FeedPage['counts'],
+): FeedSelection {
   const { kinds, projects, hidden, unreadOnly } = filter;
   const otherProjects = projects.length === 0 ? [] : [...counts.keys()].filter((name) => !projects.includes(name));
   const isUnread = createUnreadTest(mark, reader);

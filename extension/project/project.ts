@@ -27,6 +27,7 @@ import { ENTRY_TYPES, type StoredEntry } from '../../core/entry/entry';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { listRefFiles } from '../../core/git/refs-stamp';
 import { getFileStamp, watchFiles } from '../../core/machine/files/file-watch';
+import type { SyncSnapshot } from '../../core/sync/sync-state';
 import type { SequencedMark } from '../../core/sync/validate-incoming';
 import type { ReceivedView } from '../../core/view/entry-view';
 import { queueNotification } from '../common/notification-queue';
@@ -62,6 +63,13 @@ interface ProjectServices {
   /** Called when the status or share state changes. */
   readonly changedProject: (project: Project) => void;
   readonly emit: (project: Project, event: FeedEvent) => void;
+}
+
+/** What one sync client has reported so far. */
+interface SyncProgress {
+  /** The cursor's position when the reports were last reloaded. */
+  reportedSequence: number | undefined;
+  outboxSize: number;
 }
 
 export type CatalogListeners = Pick<Catalog['options'], 'onProgress' | 'onWarning'>;
@@ -300,8 +308,10 @@ export class OpenProject {
 
   private async connect(storedConnection: Connection): Promise<void> {
     const { hub } = this.services;
-    const isLocal = (await hub.localId()) === storedConnection.hub_id;
-    const address = (isLocal ? (await hub.find())?.address : undefined) ?? storedConnection.hub_addr;
+    const localHubId = await hub.localId();
+    const isLocal = localHubId === storedConnection.hub_id;
+    const localHub = isLocal ? await hub.find() : undefined;
+    const address = localHub?.address ?? storedConnection.hub_addr;
     const connection = { ...storedConnection, hub_addr: address };
     if (address !== storedConnection.hub_addr) {
       // The local hub has moved to another port.
@@ -311,31 +321,30 @@ export class OpenProject {
     const key = getConnectionKey(connection);
     if (this.activeSync?.key === key) return;
     await this.disconnect();
-    const { project, client: name, hub_id: hubId, trust, types = ENTRY_TYPES } = connection;
-    const info = { address, project, client: name, hubId, trust, isLocal, types };
+    const info: ConnectionInfo = {
+      address,
+      project: connection.project,
+      client: connection.client,
+      hubId: connection.hub_id,
+      trust: connection.trust,
+      isLocal,
+      types: connection.types ?? ENTRY_TYPES,
+    };
     const idleSnapshot = { phase: 'idle', address: undefined, cursor: undefined, head: undefined, outbox: 0 } as const;
     this.setStatus({ kind: 'connected', connection: info, sync: idleSnapshot });
     this.showReceived();
-    let reportedSequence: number | undefined;
-    let previousOutboxSize = 0;
-    const client = new SyncClient({
+    const client = this.createSyncClient(info);
+    this.activeSync = { client, key };
+    client.start();
+  }
+
+  /** The client stores what it receives in the cache. Its callbacks then notify the views. */
+  private createSyncClient(connection: ConnectionInfo): SyncClient {
+    const progress: SyncProgress = { reportedSequence: undefined, outboxSize: 0 };
+    return new SyncClient({
       projectDir: this.paths.root,
       env,
-      onChange: (sync) => {
-        this.setStatus({ kind: 'connected', connection: info, sync, isHubShutDown: isLocal && hub.isShutDown });
-        // Watch the cursor, because the project's own new versions can clear a flag but raise no other event.
-        if (sync.phase === 'live' && sync.cursor?.sequence !== reportedSequence) {
-          reportedSequence = sync.cursor?.sequence;
-          this.reloadReports();
-          if (getFileStamp(this.folder.ledger.file) !== this.ledgerStamp) void this.refreshShares();
-          else this.promoteMergedDrafts();
-        }
-        // Don't rely on the file watcher to notice that entries were sent, because it drops events under load.
-        if (sync.outbox < previousOutboxSize) void this.refreshShares();
-        previousOutboxSize = sync.outbox;
-        // Another window may have restarted the local hub on a different port.
-        if (sync.phase === 'waiting') void this.enqueue(() => this.updateConnection());
-      },
+      onChange: (sync) => this.noteSyncChange(connection, sync, progress),
       onEntries: (entries) => this.emit({ kind: 'received', entries }),
       onMarks: (marks) => {
         this.emit({ kind: 'marked', marks });
@@ -350,8 +359,24 @@ export class OpenProject {
       },
       onSharing: (message) => void showInfo(`${this.name}: ${message}`, DISMISS_ACTION),
     });
-    this.activeSync = { client, key };
-    client.start();
+  }
+
+  private noteSyncChange(connection: ConnectionInfo, sync: SyncSnapshot, progress: SyncProgress): void {
+    const isHubShutDown = connection.isLocal && this.services.hub.isShutDown;
+    this.setStatus({ kind: 'connected', connection, sync, isHubShutDown });
+    // Watch the cursor, because the project's own new versions can clear a flag but raise no other event.
+    if (sync.phase === 'live' && sync.cursor?.sequence !== progress.reportedSequence) {
+      progress.reportedSequence = sync.cursor?.sequence;
+      this.reloadReports();
+      const hasLedgerChanged = getFileStamp(this.folder.ledger.file) !== this.ledgerStamp;
+      if (hasLedgerChanged) void this.refreshShares();
+      else this.promoteMergedDrafts();
+    }
+    // Don't rely on the file watcher to notice that entries were sent, because it drops events under load.
+    if (sync.outbox < progress.outboxSize) void this.refreshShares();
+    progress.outboxSize = sync.outbox;
+    // Another window may have restarted the local hub on a different port.
+    if (sync.phase === 'waiting') void this.enqueue(() => this.updateConnection());
   }
 
   private async disconnect(): Promise<void> {
