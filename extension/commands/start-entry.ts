@@ -39,7 +39,7 @@ export async function startDocument(app: App, project: Project, type: EntryType,
   }
 }
 
-/** Like {@link startDocument}, for a decision that may become an ADR. The title comes first, because it names the file. */
+/** Like {@link startDocument}, for a decision that may become an ADR. The title comes first, as it names the file. */
 export async function startDecision(
   app: App,
   project: Project,

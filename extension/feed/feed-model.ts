@@ -420,7 +420,7 @@ export class FeedModel {
     return { groups, hasMore };
   }
 
-  /** Lists the entries that were only counted, and that have no row from another source or among those that need the user. */
+  /** Lists the entries that were only counted, unless they have a row elsewhere in the feed. */
   private listUnloaded(rows: readonly EntryRow[]): CountedEntry[] {
     const listedRows = [...rows, ...this.flaggedRows, ...this.proposalRows];
     const listedKeys = new Set(listedRows.map(({ entry }) => entryKey(entry)));
