@@ -4,6 +4,7 @@
  */
 
 import path from 'node:path';
+import { CORRECTION_HINT, extractQuery, formatRelevantEntries, isCorrection } from '../../core/agent/prompt-matching';
 import { isStopMessage } from '../../core/agent/stop-message';
 import { getErrorMessage } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
@@ -19,9 +20,24 @@ import type { HookContext } from './hook-context';
 import { type HookInput, parseHookInput, readHookInput } from './hook-input';
 import type { HookFormat, HookKind, HookOptions } from './hook-options';
 import { conversationSchema, hasConversation, updateConversation } from './hook-state';
-import { runPromptHook } from './prompt-hook';
+import { findPromptMatches } from './prompt-candidates';
 import { forgetMentions, runSessionHook, runSubagentHook } from './session-hook';
 import { runStopHook, startTurn } from './stop-hook';
+
+/** Runs on every prompt. It is silent unless the prompt closely matches an entry or corrects the agent. */
+async function runPromptHook(context: HookContext): Promise<string> {
+  const { input, state } = context;
+  // Some agents submit the stop hook's message as if the user had typed it.
+  if (isStopMessage(input.prompt)) return '';
+  // A turn that the user interrupted continues, because the stop hook hasn't checked it yet.
+  if (state.turn?.status !== 'working') await startTurn(context);
+  const matches = await findPromptMatches(extractQuery(input.prompt), context);
+  const newMatches = matches.filter(({ key }) => !state.mentioned.includes(key));
+  const needsHint = !state.hasCorrectionHint && isCorrection(input.prompt);
+  state.mentioned.push(...newMatches.map(({ key }) => key));
+  state.hasCorrectionHint ||= needsHint;
+  return (newMatches.length === 0 ? '' : formatRelevantEntries(newMatches)) + (needsHint ? CORRECTION_HINT : '');
+}
 
 const HOOKS: Readonly<Record<HookKind, (context: HookContext) => Promise<string>>> = {
   session: runSessionHook,

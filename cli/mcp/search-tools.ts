@@ -1,5 +1,7 @@
 /** The MCP tools that search and read entries and guides. */
 
+import fs from 'node:fs';
+import path from 'node:path';
 import type { RequestedGuide } from '../../core/agent/guide-results';
 import type { READ_INPUT, SEARCH_INPUT } from '../../core/agent/tool-definitions';
 import {
@@ -10,20 +12,25 @@ import {
 } from '../../core/agent/tool-results';
 import { HubError, onHubError } from '../../core/base/errors';
 import { type Catalog, checkProjectName } from '../../core/client/catalog/catalog';
+import { findFileEntries } from '../../core/client/catalog/code-links';
 import { HubGuideSearch } from '../../core/client/catalog/hub-guides';
 import { type QueryAccess, readQueryAccess } from '../../core/client/catalog/query-access';
 import { AGENT_POLICY } from '../../core/client/operations/change';
+import { readCodeText } from '../../core/client/project/code-file';
+import { describeLinks } from '../../core/code-links/link-text';
 import { isRuleReference } from '../../core/entry/rule-id';
 import { parseAgentSearch } from '../../core/machine/lookup/agent-search';
 import { getRequestedVersion } from '../../core/machine/lookup/find-entry';
 import { parseGuideId, parseSectionReference } from '../../core/page/section-reference';
 import { SHORT_ANSWER_RESULTS } from '../../core/search/answer';
+import { extractSentences } from '../../core/search/excerpts';
 import { describeExpiredDrafts } from '../../core/search/expired-drafts';
 import { listEntryHits, type MixedHit } from '../../core/search/guide-hits';
 import { parseQuery } from '../../core/search/search';
+import { type EntryQuery, createEntryTest } from '../../core/view/entry-query';
 import type { EntryView } from '../../core/view/entry-view';
+import { resolveCodeLocation } from '../common/code-location';
 import type { KnowledgeBase } from './knowledge-base';
-import { searchByPath } from './path-search';
 import type { ToolArgs } from './register-tool';
 
 /** The entries about a file all apply to it, so an agent gets more of them than of a search's matches. */
@@ -31,6 +38,33 @@ const MAX_FILE_HITS = 8;
 
 const readAccess = ({ reader, options }: Catalog): Promise<QueryAccess | undefined> =>
   readQueryAccess(reader, options.env, 'agent-guide-search');
+
+const NO_RESULT = { hits: [], note: '' };
+
+/**
+ * Gives an agent the answer of `ctx why` when its query is a file's path.
+ * @returns no hits unless the query names a file or folder of this project, and a note if it couldn't be read
+ */
+async function searchByPath(catalog: Catalog, text: string, query: EntryQuery) {
+  const { paths, env } = catalog.options;
+  // A single word such as "docs" is a topic, even if a folder has that name.
+  if (!/[./\\]/.test(text) || text.includes('\0')) return NO_RESULT;
+  try {
+    const location = await resolveCodeLocation(text.replace(/^(["`])(.*)\1$/, '$2'), [paths.root], env);
+    if (location.paths.root !== fs.realpathSync.native(paths.root)) return NO_RESULT;
+    const { file, lines: range } = location;
+    const { lines, problem } = readCodeText(path.join(paths.root, file));
+    const { linked } = await findFileEntries(catalog, { file, lines }, range);
+    const isMatch = createEntryTest(query, catalog.project);
+    const hits = linked
+      .filter(({ entry }) => isMatch(entry))
+      .map(({ entry, links }) => ({ entry, line: `(${describeLinks(links)}) ${extractSentences(entry.content)}` }));
+    return { hits, note: problem === undefined ? '' : `The file ${problem}, so it wasn't searched for citations. ` };
+  } catch (error) {
+    if (error instanceof HubError && error.code === 'usage') return NO_RESULT;
+    throw error;
+  }
+}
 
 export async function runSearchTool(
   { folder, ...args }: ToolArgs<typeof SEARCH_INPUT>,

@@ -5,14 +5,16 @@ import { type ErrorCode, HubError } from '../../core/base/errors';
 import { shellCommand } from '../../core/base/shell-quote';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { GuideMarkReport } from '../../core/protocol/responses';
+import type { StoredMirror } from '../data-dir/mirror-list';
 import { GUIDE_MARK } from '../monitoring/audit-log';
 import type { GuideMarker, MarkedGuide } from '../server/entry-marker';
-import type { Match } from '../server/find-repeats';
+import { type Match, findSharedLines, type SharedLines } from '../server/find-repeats';
 import { ALL_GUIDES, type GuideMark, type HoldDetails } from '../state/guide-holds';
+import { toCheckedText } from '../withholding/guide-text';
+import { addKeptLines } from '../withholding/kept-lines';
 import { rememberGuide } from './guide-lines';
-import { keepGuideLines } from './keep-guide-lines';
 import type { MirrorService } from './mirror-service';
-import { findMirror, isPublisher, toHubError } from './pass-context';
+import { findMirror, isPublisher, toHubError, changeMirror, type PassContext } from './pass-context';
 import { nameRunner } from './sharing/silent-nodes';
 
 /** The command's own time limit is longer. */
@@ -23,6 +25,27 @@ const describeOtherNode = (service: MirrorService, project: string): string =>
 
 /** The errors of a hub that can't store a mark. */
 const WRITE_FAILURES: readonly ErrorCode[] = ['no_leader', 'timeout', 'disk_full', 'io_failed', 'store_failed'];
+
+/** Finds the published guides that have any of these lines. Each keeps those, even if the index is lost before a pass. */
+async function keepGuideLines(
+  context: PassContext,
+  project: string,
+  lines: ReadonlySet<string>,
+): Promise<readonly Match[]> {
+  const found: (SharedLines & { readonly path: string })[] = [];
+  for (const path of (await context.guides.listPaths(project)) ?? []) {
+    const guide = await context.guides.read(project, path);
+    const shared = findSharedLines(guide === undefined ? '' : toCheckedText(guide), lines);
+    if (shared.lineCount > 0) found.push({ path, ...shared });
+  }
+  const keep = (mirror: StoredMirror): StoredMirror => ({
+    ...mirror,
+    keptLines: mirror.keptLines && addKeptLines(mirror.keptLines, found),
+  });
+  // After a failure, the next pass adds them.
+  if (found.length > 0) await changeMirror(context, project, keep).catch(() => undefined);
+  return found.map(({ path, ...shared }) => ({ kind: 'guide', name: `${project}/${path}`, ...shared }));
+}
 
 export class MirrorGuideMarker implements GuideMarker {
   constructor(private readonly getService: () => MirrorService) {}

@@ -1,9 +1,11 @@
 /** Serves the parts of the web UI that need no session: static files, redirects and pages with one message. */
 
+import fs from 'node:fs/promises';
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
-import { gzipSync } from 'node:zlib';
+import path from 'node:path';
+import { promisify } from 'node:util';
+import { gzipSync, gzip } from 'node:zlib';
 import { escapeHtml } from '../../core/page/print-html';
-import { loadDiagramScript } from './diagram-script';
 import { isFromBrowser } from './guard-page';
 import { allowOnly, rejectRequest, type Reply, sendText } from './http-responses';
 
@@ -63,6 +65,27 @@ export function serveFile(path: string, request: IncomingMessage, response: Serv
     'content-type': file.type,
     ...(path === '/' && { 'cache-control': 'no-cache' }),
   });
+}
+
+interface DiagramScript {
+  readonly plain: Buffer;
+  readonly gzipped: Buffer;
+}
+
+let script: Promise<DiagramScript> | undefined;
+
+async function readScript(): Promise<DiagramScript> {
+  const plain = await fs.readFile(path.join(__dirname, 'diagrams.js'));
+  return { plain, gzipped: await promisify(gzip)(plain) };
+}
+
+/** The diagram worker's script is larger than the rest of the hub, so it is read only when a page first needs it. */
+function loadDiagramScript(): Promise<DiagramScript> {
+  script ??= readScript().catch((error: unknown) => {
+    script = undefined;
+    throw error;
+  });
+  return script;
 }
 
 export async function serveDiagramScript(request: IncomingMessage, response: ServerResponse): Promise<Reply> {

@@ -6,17 +6,30 @@ import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { getProjectSuffix } from '../../../core/ci/project-slug';
-import { type ProjectPaths } from '../../../core/client/project/project-directory';
+import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { joinWithToken } from '../../../core/client/setup/join';
 import { findHubFolder } from '../../../core/client/state/hub-folder';
+import { sendSignInRequest, SIGN_IN_RETRY_MS } from '../../../core/client/transport/sign-in-request';
 import { printError } from '../../../core/command-line/program';
 import { PROJECT_FILE, readSavedBranchSetting } from '../../../core/git/project-settings';
 import { findRepositoryRoot } from '../../../core/git/repository';
 import { toRelativePath } from '../../../core/machine/files/relative-path';
 import { sha256Hex } from '../../../core/machine/files/sha256';
+import { mintToken } from '../../../core/machine/mint-token';
 import { type AccessString, parseAccessString } from '../../../core/protocol/invitation';
-import { AUDIENCE_PREFIX, formatPublicAddress, requirePublicAddress } from '../../../core/protocol/public-address';
-import type { JobPurpose } from '../../../core/protocol/sign-in';
+import {
+  AUDIENCE_PREFIX,
+  formatPublicAddress,
+  requirePublicAddress,
+  type PublicAddress,
+} from '../../../core/protocol/public-address';
+import {
+  type JobPurpose,
+  JOB_SIGN_IN_PATH,
+  JOB_TOKEN_KINDS,
+  jobSignedInSchema,
+  type JobSignInRequest,
+} from '../../../core/protocol/sign-in';
 import { Checkout } from '../../ci/checkout';
 import { readCiVariable } from '../../ci/ci-variables';
 import type { CodeHost } from '../../ci/code-host';
@@ -24,7 +37,6 @@ import { detectCodeHost } from '../../ci/detect-host';
 import { defuseLogCommands } from '../../common/log-commands';
 import { sanitizeLine } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
-import { exchangeJobToken } from './job-sign-in';
 
 const SECRET_VARIABLE_PATTERN =
   /^(?:(?:GITHUB|GITEA|FORGEJO|GITLAB|CI_JOB|CTX_COMMENT|CTX_UPDATE|CTX_SOURCE|CTX_ID|ACTIONS_ID_TOKEN_REQUEST)_TOKEN|CTX_JOIN|CTX_SHARE(?:_\w+)?)$/;
@@ -93,6 +105,29 @@ export async function runCiJob(
     const hubDir = hadHubDir ? findHubFolder(paths, io.env)?.dir : paths.hubDir;
     for (const dir of [home, hubDir]) if (dir !== undefined) fs.rmSync(dir, { recursive: true, force: true });
   }
+}
+
+/**
+ * Exchanges a CI job's ID token for a hub token that lasts 15 minutes.
+ * @returns the token, in the same form as one that an operator created
+ * @throws HubError
+ */
+async function exchangeJobToken(
+  hub: PublicAddress,
+  request: Omit<JobSignInRequest, 'token'>,
+  signal?: AbortSignal,
+): Promise<AccessString> {
+  const token = mintToken(JOB_TOKEN_KINDS[request.purpose]);
+  const { address } = await sendSignInRequest(hub, {
+    path: JOB_SIGN_IN_PATH,
+    body: { ...request, token: { id: token.id, token_digest: token.digest } },
+    responseSchema: jobSignedInSchema,
+    retryMs: SIGN_IN_RETRY_MS,
+    signal,
+  });
+  // The node that responded already knows the token. The others may take a moment.
+  const addresses = [...new Set([address, ...hub.addresses])];
+  return { addresses, trust: hub.trust, token: token.text() };
 }
 
 async function signInWithIdToken({ host, folder, io }: CiJob, addressText: string, purpose: JobPurpose) {

@@ -1,11 +1,14 @@
 /** Checks a folder against the rules of all projects in it and around it. Git lists the changes only once. */
 
+import { HubError } from '../../base/errors';
+import { toSingleLine } from '../../entry/untrusted-text';
+import { refersToRule } from '../../rules/formats/model';
+import { getRuleNameFromPath } from '../../rules/formats/rule-file';
 import { createBranchHistory } from './branch-evidence';
 import type { ProjectCheck } from './check-project';
 import { type ChangeCheckOptions, checkProjectChange, type WeakenedRule } from './check-rule-changes';
-import { loadProjectRules } from './load-rules';
+import { loadProjectRules, type ProjectRules } from './load-rules';
 import { mergeChecks, rebaseCheck, rebaseWeakenedRule } from './merge-checks';
-import { assertRulesExist } from './named-rules';
 import {
   countSelectedFiles,
   listRuleProblems,
@@ -22,6 +25,34 @@ export type RepositoryCheckOptions = ScopeOptions & Omit<ChangeCheckOptions, 'se
 export interface RepositoryCheck extends ProjectCheck {
   readonly hasRules: boolean;
   readonly weakenedRules: readonly WeakenedRule[];
+}
+
+const MAX_REASON_LENGTH = 500;
+
+/**
+ * A misspelled name would select no rule, and the check would pass.
+ * @throws HubError `usage`
+ */
+function assertRulesExist(names: readonly string[], projects: readonly ProjectRules[]): void {
+  const rules = projects.flatMap(({ set }) => set.rules);
+  const unknownName = names.find((name) => !rules.some((rule) => refersToRule(name, rule)));
+  if (unknownName === undefined) return;
+  const errors = projects.flatMap(({ problems }) => problems.filter(({ severity }) => severity === 'error'));
+  const ownErrors = errors.filter(({ file }) => `-${getRuleNameFromPath(file)}`.endsWith(`-${unknownName}`));
+  if (ownErrors.length > 0) {
+    const reasons = ownErrors.map(({ file, line, message }) =>
+      toSingleLine(`${file}:${line}: ${message}`, MAX_REASON_LENGTH),
+    );
+    throw new HubError('usage', `The rule "${toSingleLine(unknownName)}" is invalid.`, { advice: reasons.join(' ') });
+  }
+  const hasInvalidRules = errors.length > 0;
+  throw new HubError(
+    'usage',
+    `There is no ${hasInvalidRules ? 'valid ' : ''}rule named "${toSingleLine(unknownName)}".`,
+    {
+      advice: `Run "ctx rules" to list the rules${hasInvalidRules ? ' and their errors' : ''}.`,
+    },
+  );
 }
 
 /**

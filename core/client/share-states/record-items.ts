@@ -11,7 +11,7 @@ import { sha256, sha256Hex } from '../../machine/files/sha256';
 import { removeFormatting } from '../../markdown/formatting';
 import { removeFrontMatterComments } from '../../markdown/front-matter-comments';
 import { formatRecordContent, listRecordContents } from '../../records/content';
-import { deriveRecordId, type KnownEntry } from '../../records/identity';
+import { deriveRecordId, type KnownEntry, matchRecords } from '../../records/identity';
 import type { DecisionRecord, RecordCollection, RecordLocation } from '../../records/record';
 import { decodeTextFile } from '../../rules/base/decode';
 import { parseRecordContent } from '../../text/record-content';
@@ -19,7 +19,7 @@ import type { EntryVersion, VersionIndex } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
 import type { ProjectPaths } from '../project/project-directory';
 import { loadRecords } from '../records/load-records';
-import { matchRenamedRecords } from '../records/match-renamed';
+import { findFormerPaths } from '../records/record-history';
 import { findHubFolder, type HubFolder } from '../state/hub-folder';
 import type { ItemFacts, ProjectItem } from './project-item';
 import { SharedTexts } from './shared-texts';
@@ -65,6 +65,25 @@ async function listChains(folder: HubFolder, index: VersionIndex): Promise<Share
     const ids = versions.map(({ id }) => id);
     return { versions, contents, ids, draft, path: file, title: content && getTitle(content) };
   });
+}
+
+/** Matches records with shared entries as a mirror does, following the renames that Git shows. */
+async function matchRenamedRecords<Entry extends KnownEntry>(
+  paths: ProjectPaths,
+  env: Env,
+  records: readonly DecisionRecord[],
+  entries: readonly Entry[],
+): Promise<ReadonlyMap<DecisionRecord, Entry>> {
+  const files = new Set(records.map(({ path }) => path));
+  const knownFiles = new Set(entries.flatMap(({ path }) => path ?? []));
+  const isFileGone = [...knownFiles].some((file) => !files.has(file));
+  const newFiles = isFileGone ? [...files].filter((file) => !knownFiles.has(file)) : [];
+  const formerPaths = newFiles.length > 0 ? await findFormerPaths(paths, env, newFiles) : undefined;
+  const names = records.map((record) => {
+    const { path, key, title, summary } = record;
+    return { path, key, title, summary, formerPaths: formerPaths?.get(path), record };
+  });
+  return new Map([...matchRecords(names, entries, sha256)].map(([{ record }, entry]) => [record, entry]));
 }
 
 export class RecordItems {

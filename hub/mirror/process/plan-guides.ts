@@ -4,6 +4,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { onHubError } from '../../../core/base/errors';
 import { shellCommand } from '../../../core/base/shell-quote';
 import { readLastChanges } from '../../../core/git/change-days';
+import { buildFilesUrl, HOST_FILES } from '../../../core/git/code-host';
+import { listTreeEntries } from '../../../core/git/committed-tree';
 import { requireHead } from '../../../core/git/revisions';
 import { listPages, type Pages } from '../../../core/guides/find-guides';
 import type { Guide } from '../../../core/guides/guide';
@@ -12,7 +14,9 @@ import { countByFolder, countOmissions } from '../../../core/guides/page-summary
 import { parseGuide } from '../../../core/guides/parse-guide';
 import { explainReason } from '../../../core/guides/reasons';
 import { sha256Hex } from '../../../core/machine/files/sha256';
+import { hasFormerGuides } from '../../data-dir/mirror-list';
 import type { GuideHold } from '../../state/guide-holds';
+import { MAX_LISTING_BYTES } from '../limits';
 import {
   type FileProblem,
   type GuideCheck,
@@ -21,13 +25,13 @@ import {
   type GuideUpdate,
   type HeldGuide,
   WITHHELD,
+  type PlanRequest,
 } from '../messages';
 import { chooseGuides, type ChosenGuides, createRecordGuard } from './choose-guides';
 import { listChapters, type PassFacts, traceGuides } from './guide-sources';
 import { findGuideHold } from './hold-guide';
 import { KeptLineTracker } from './kept-line-tracker';
 import { planImages } from './plan-images';
-import { findGuideFilesUrl } from './source-links';
 import { tryRead } from './tip-files';
 
 /** Increase this when the parser or the secret scanner changes, so that mirrors read their guides again. */
@@ -104,6 +108,22 @@ function listRefusals({ paths, leftOut }: ChosenGuides, { settings }: Pages): re
     ...records.map(([file]) => ({ file, message: explainReason('possible_record') })),
     ...paths.filter((file) => BAD_PATH.test(file)).map((file) => ({ file, message })),
   ];
+}
+
+/**
+ * Decides where the guides' links to their source lead: to the repository's web page, and never to a login or a local
+ * path. The address depends only on the settings and the commit, so every node has the same one.
+ */
+async function findGuideFilesUrl({ clone, settings }: PlanRequest): Promise<string | undefined> {
+  // Version 0.9.0 kept the address from readers, so its yes doesn't cover this.
+  if (hasFormerGuides(settings)) return undefined;
+  const entries = await listTreeEntries(clone, 'HEAD', HOST_FILES, MAX_LISTING_BYTES);
+  return buildFilesUrl({
+    remoteUrl: settings.url,
+    folder: settings.folder,
+    hasPath: (name) => entries.some(({ path }) => `${path}/`.startsWith(`${name}/`)),
+    findBranch: () => Promise.resolve(settings.branch),
+  });
 }
 
 async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {

@@ -21,7 +21,6 @@ import { setStatusField } from '../../../core/text/edit';
 import { MAX_READER_NOTES } from '../limits';
 import type { FileProblem, HeldEntry, PassPlan } from '../messages';
 import { createHoldFinder, type HoldInput } from './find-hold';
-import { listReaderNotes } from './reader-notes';
 import type { Chain, LoggedVersion, ProjectChains, TipItem } from './tip';
 import type { Upgrade } from './upgrade';
 
@@ -147,6 +146,23 @@ function keepText(file: string, chain: Chain | undefined, input: PassInput, step
   if (content === undefined || chain?.shown === undefined || content === chain.shown.content) return;
   steps.versions.push(buildStatusVersion(chain, chain.shown, content, input));
   steps.publishedIds.push(chain.id);
+}
+
+/**
+ * Decides what readers are told about an item that a pass can't publish.
+ * @returns nothing if readers have the file's text, or must not learn of the entry
+ */
+function listReaderNotes(item: TipItem, chain: Chain | undefined): readonly ReaderNote[] {
+  const { shown, versions = [] } = chain ?? {};
+  if (item.kind === 'adoption') return [];
+  if (shown !== undefined) {
+    const isSame = [item.content, ...(item.formerContents ?? [])].includes(shown.content);
+    return isSame ? [] : [{ id: shown.id, type: shown.type, state: 'changed' }];
+  }
+  const draft = versions.findLast(({ isWithheld }) => !isWithheld);
+  // A record's ID is a hash, whereas any other may be words that its author chose.
+  const id = draft?.id ?? (item.kind === 'record' ? item.ownId : undefined);
+  return id === undefined ? [] : [{ id, type: (draft ?? item).type, state: 'unpublished' }];
 }
 
 function planItems(input: PassInput, steps: Steps): void {

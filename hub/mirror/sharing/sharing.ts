@@ -3,11 +3,14 @@
  * while all can, and no rollback is prepared. See ADR-11.
  */
 
+import fs from 'node:fs/promises';
+import * as z from 'zod';
 import { HubError } from '../../../core/base/errors';
 import { SerialQueue } from '../../../core/base/serial-queue';
+import { tryParseJson } from '../../../core/base/try-parse-json';
 import { canShare, listOlderNodes, retryOnConflict } from '../../engine/shared-store';
+import { listAuditFiles } from '../../monitoring/audit-log';
 import { MODE_KEY, type SharingMode } from '../../state/shared-items';
-import { hasRunOlderVersion } from './older-version';
 import type { RestoreWatch } from './restore-watch';
 import type { SharedState } from './shared-state';
 import { loadOnce, type StoredList } from './stored-list';
@@ -16,6 +19,20 @@ import { loadOnce, type StoredList } from './stored-list';
 const CHECK_MS = 2_000;
 
 type List = Pick<StoredList<unknown>, 'isCopy' | 'load' | 'adopt' | 'refresh'>;
+
+const startSchema = z.object({ at: z.string(), event: z.literal('hub_start'), version: z.string().regex(/^0\.\d\./) });
+
+/** Whether the audit log shows that this node was rolled back to a version before 0.10.0 since that time. */
+async function hasRunOlderVersion(dataDir: string, sinceMs: number): Promise<boolean> {
+  for (const file of listAuditFiles(dataDir)) {
+    const lines = (await fs.readFile(file, 'utf8').catch(() => '')).split('\n');
+    for (const line of lines.filter((text) => text.includes('"hub_start"'))) {
+      const start = startSchema.safeParse(tryParseJson(line)).data;
+      if (start !== undefined && Date.parse(start.at) > sinceMs) return true;
+    }
+  }
+  return false;
+}
 
 export class ListReplication {
   private readonly steps = new SerialQueue();
