@@ -1,6 +1,5 @@
 /** `ctx add`: writes an entry to its file and optionally shares it. The local write is never rolled back. */
 
-import path from 'node:path';
 import { Option, type Command } from 'commander';
 import { ERROR_CODE_INFO, getErrorMessage, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
@@ -16,265 +15,216 @@ import { chooseProjectRoot, type ProjectPaths, projectPaths } from '../../core/c
 import { findReadableProject } from '../../core/client/records/find-project';
 import { readConnection } from '../../core/client/state/connection-file';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
-import { getDeclaredStage } from '../../core/entry/status';
-import { toTitleLine } from '../../core/entry/untrusted-text';
 import type { EntryReference } from '../../core/lifecycle/references';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { createPrompter } from '../../core/machine/terminal/prompts';
 import { hasExplanation } from '../../core/markdown/completeness';
 import { readDraftParts } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
-import { hasHeadingEntries } from '../../core/markdown/parse';
-import { capitalize, renderField } from '../../core/text/labels';
+import { capitalize } from '../../core/text/labels';
 import type { EntryView } from '../../core/view/entry-view';
 import { openCommandCheckout } from '../common/open-checkout';
-import {
-  addCommand,
-  collectValues,
-  createNoticePrinter,
-  formatJsonOutput,
-  sanitizeLine,
-  sanitizeTitle,
-} from '../common/output';
+import { addCommand, collectValues, createNoticePrinter, sanitizeLine } from '../common/output';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 import { resolveAboutPaths } from './about-paths';
+import { formatAddHelp, TYPE_HELP } from './add-help';
 import { type AddFlags, readEntryInput } from './add-input';
 import { addInEditor, addWithPrompts, type EditableEntry } from './add-interactive';
 import { asksForAdr, choosePlace } from './add-place';
+import { formatAddition, formatAdditionJson, formatSimilarEntries, reportRecordChanges } from './add-report';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { requireReference } from './own-item';
-import { reportHeld, reportShares, reportSuperseded, shareOutcomeToJson } from './share-report';
+import { reportHeld, reportRejections, reportShares, shareOutcomeToJson } from './share-report';
 import { SUMMARIES } from './summaries';
 
-/** Returns the command that shares a new entry later. A record's ID is only a hash, and its number may be in several logs. */
-const formatShareCommand = ({ id, record }: AddedItem): string =>
-  sanitizeLine(shellCommand`ctx share --id ${record?.path ?? id}`);
+type EntryInput = NewEntry & EditableEntry & { readonly replaces: readonly EntryReference[] };
 
-/**
- * Shares the new entry, and the retirement of those that it replaces. A failure is only a warning, because the entry is
- * already saved.
- * @returns the exit code and JSON result
- */
-async function shareNewEntry(entry: AddedItem, checkout: Checkout, options: AddFlags, io: ProgramIo) {
-  const { id } = entry;
-  try {
-    const result = await checkout.change(
-      { kind: 'share', ids: [id], isAddition: true },
-      { allowsSecret: options.allowSecret },
-    );
-    const [outcome, ...retirements] = result.outcomes;
-    const exitCodes = [
-      reportShares(outcome === undefined ? [] : [outcome], io, options.json),
-      reportShares(
-        retirements.filter(({ kind }) => kind === 'refused'),
-        io,
-      ),
-    ];
+interface WrittenEntry {
+  readonly result: ChangeResult;
+  /** Set if the user has been asked for anything. Only then are they also asked whether to share the entry. */
+  readonly prompter: Prompter | undefined;
+}
+
+interface ShareReport {
+  readonly exitCode: number;
+  readonly json: object | undefined;
+}
+
+async function runAdd(
+  type: EntryType,
+  title: string | undefined,
+  options: AddFlags,
+  context: CommandContext,
+): Promise<void> {
+  const { io } = context;
+  const isJson = options.json === true;
+  const paths = await findTargetProject(options, context);
+  const checkout = await openCommandCheckout(paths, io);
+  const input = await readInput(type, title, checkout, options, io);
+
+  const { result, prompter } = await writeEntry(input, checkout, options, io);
+  const item = requireAddedEntry(result);
+  if (!isJson) io.stdout(formatAddition(type, item, io.cwd));
+  reportRecordChanges(item, result, io);
+  await warnIfIgnored(paths, [item.file], io);
+
+  const similarEntries = await findSimilarEntries(item, input.replaces, checkout);
+  if (!isJson) io.stdout(formatSimilarEntries(similarEntries));
+
+  const shouldShare = options.share ?? (await askToShare(item, paths, io, prompter));
+  let share: ShareReport | undefined;
+  if (shouldShare) {
+    share = await shareNewEntry(item, checkout, options, io);
+    context.exit.code = share.exitCode;
+  } else {
     reportHeld(result, io);
-    return { exitCode: Math.max(...exitCodes), json: outcome && shareOutcomeToJson(outcome) };
-  } catch (error) {
-    const reason = getErrorMessage(error);
-    const advice = `Run "${formatShareCommand(entry)}" later.`;
-    io.stderr(`ctx: warning: saved locally, not shared: ${reason}\n${advice}\n`);
-    return { exitCode: ERROR_CODE_INFO.not_shared.exit, json: { id, state: 'not_shared', reason } };
   }
+  if (isJson) io.stdout(formatAdditionJson(type, item, similarEntries, share?.json));
 }
 
-/** Finds entries that the new one may replace, apart from those that it does. */
-async function findSimilar(
-  { id, entry: { title, content } }: AddedItem,
-  replacedEntries: readonly EntryReference[],
-  { catalog }: Checkout,
-): Promise<readonly EntryView[]> {
-  const similarEntries = await catalog.findSimilar({ id, title, content });
-  return similarEntries.filter((similarEntry) => !replacedEntries.some((replaced) => replaced.id === similarEntry.id));
+async function findTargetProject(options: AddFlags, context: CommandContext): Promise<ProjectPaths> {
+  const { cwd, env } = context.io;
+  const project = await findReadableProject(cwd, env);
+  if (project !== undefined) return project;
+  // A repository's first ADR needs no `.context`.
+  if (asksForAdr(options)) return projectPaths(chooseProjectRoot(cwd));
+  return requireCurrentProject(context, options.share);
 }
 
-function formatSimilarEntries(similarEntries: readonly EntryView[]): string {
-  if (similarEntries.length === 0) return '';
-  const lines = similarEntries.map(
-    ({ id, name = id, label = name, title, origin = 'this project' }) =>
-      `  ${label}  ${origin}  ${toTitleLine(title)}\n`,
-  );
-  const hasCurrentLocalEntry = similarEntries.some(
-    (entry) => entry.source !== 'hub' && getDeclaredStage(entry) !== 'obsolete',
-  );
-  const hint = hasCurrentLocalEntry
-    ? 'If the new entry replaces one of these: ctx review retire <id> --by <new id>\n'
-    : '';
-  return `Similar entries (${similarEntries.length}):\n${lines.join('')}${hint}`;
+/** Reads the entry from the options or a file, and looks up the entries and paths that it names. */
+async function readInput(
+  type: EntryType,
+  title: string | undefined,
+  checkout: Checkout,
+  options: AddFlags,
+  io: ProgramIo,
+): Promise<EntryInput> {
+  const input = await readEntryInput(type, title, options, io);
+  const replaces: EntryReference[] = [];
+  for (const name of input.replaces) {
+    const reference = await requireReference(checkout, name);
+    replaces.push(reference);
+  }
+  const about = resolveAboutPaths(input.about, checkout.paths.root, io);
+  return { ...input, about, replaces };
 }
 
 const formatOption = (field: string): string => (field === 'body' ? '-m' : `--${field}`);
 const formatTemplateField = (field: string): string => (field === 'body' ? 'a paragraph' : `**${capitalize(field)}**`);
 
-/**
- * Creates the entry from the options. Opens the editor with `--edit`, and prompts if there is only a title.
- * @returns the entry, and the prompter if the user has been asked for anything
- */
-async function createFromInput(input: NewEntry & EditableEntry, checkout: Checkout, options: AddFlags, io: ProgramIo) {
+const hasOnlyTitle = (input: EntryInput): boolean =>
+  !isPlaceholder(input.title) && !hasExplanation(readDraftParts(input));
+
+/** Writes the entry to its file. Opens the editor with `--edit`, and prompts if there is only a title. */
+async function writeEntry(
+  input: EntryInput,
+  checkout: Checkout,
+  options: AddFlags,
+  io: ProgramIo,
+): Promise<WrittenEntry> {
+  const prompter = createPrompter(options, io);
+  const place = await choosePlace(input, checkout, options, io, prompter);
+  const adrFolder = place.folder;
+  if (adrFolder === undefined) requireCurrentProject({ io }, options.share);
+  // An error names a missing field the way that the user would enter it.
   const formatLabel = options.edit === true ? formatTemplateField : formatOption;
-  const terminal = createPrompter(options, io);
-  const { folder, finish } = await choosePlace(input, checkout, options, io, terminal);
-  if (folder === undefined) requireCurrentProject({ io }, options.share);
+
   const save = async (text: EditableEntry): Promise<ChangeResult> => {
-    // The user may have taken a while.
+    // The files may have changed while the user was typing.
     checkout.reload();
-    const addition = { entry: { ...input, ...text }, formatLabel };
-    const result = await (folder === undefined
-      ? checkout.change({ kind: 'add', ...addition })
-      : checkout.change({ kind: 'add record', folder, ...addition }));
-    await finish?.()?.catch(onHubError(({ message }) => createNoticePrinter(io)(message)));
+    const entry = { ...input, ...text };
+    const result =
+      adrFolder === undefined
+        ? await checkout.change({ kind: 'add', entry, formatLabel })
+        : await checkout.change({ kind: 'add record', folder: adrFolder, entry, formatLabel });
+    const warn = createNoticePrinter(io);
+    await place.finish?.()?.catch(onHubError((error) => warn(error.message)));
     return result;
   };
-  const isTitleOnly = !isPlaceholder(input.title) && !hasExplanation(readDraftParts(input));
-  const prompter = options.edit === true || isTitleOnly ? terminal : undefined;
-  if (options.edit === true)
-    return {
-      result: await addInEditor(
-        folder === undefined ? { ...input, source: undefined } : input,
-        save,
-        options,
-        io,
-        prompter,
-      ),
-      prompter,
-    };
-  if (prompter === undefined) return { result: await save(input), prompter };
-  return { result: await addWithPrompts(input, save, io, prompter), prompter };
+
+  if (options.edit === true) {
+    // Only an ADR keeps the Markdown that it was read from.
+    const draft = adrFolder === undefined ? { ...input, source: undefined } : input;
+    const result = await addInEditor(draft, save, options, io, prompter);
+    return { result, prompter };
+  }
+  if (prompter !== undefined && hasOnlyTitle(input)) {
+    const result = await addWithPrompts(input, save, io, prompter);
+    return { result, prompter };
+  }
+  const result = await save(input);
+  return { result, prompter: undefined };
 }
 
-async function askToShare(entry: AddedItem, paths: ProjectPaths, io: ProgramIo, prompter: Prompter): Promise<boolean> {
-  if ((await readConnection(paths, io.env).catch(() => undefined)) === undefined) return false;
-  if (await prompter.confirm('Share it with other projects?')) return true;
-  io.stderr(`Not shared. To share it later: ${formatShareCommand(entry)}\n`);
-  return false;
+/** Finds entries that a new entry may replace, apart from those that it does. */
+async function findSimilarEntries(
+  item: AddedItem,
+  replacedEntries: readonly EntryReference[],
+  checkout: Checkout,
+): Promise<readonly EntryView[]> {
+  if (!item.added) return [];
+  const { title, content } = item.entry;
+  const entries = await checkout.catalog.findSimilar({ id: item.id, title, content });
+  const replacedIds = new Set(replacedEntries.map((replaced) => replaced.id));
+  return entries.filter((entry) => !replacedIds.has(entry.id));
 }
 
-async function runAdd(type: EntryType, titleArgument: string | undefined, options: AddFlags, context: CommandContext) {
-  const { io } = context;
-  const paths =
-    (await findReadableProject(io.cwd, io.env)) ??
-    (asksForAdr(options) ? projectPaths(chooseProjectRoot(io.cwd)) : requireCurrentProject(context, options.share));
-  const checkout = await openCommandCheckout(paths, io);
-  const input = await readEntryInput(type, titleArgument, options, io);
-  const replaces: EntryReference[] = [];
-  for (const reference of input.replaces) replaces.push(await requireReference(checkout, reference));
-  const about = resolveAboutPaths(input.about, paths.root, io);
-  const { result, prompter } = await createFromInput({ ...input, about, replaces }, checkout, options, io);
-  const addedEntry = requireAddedEntry(result);
-  const { id, file, line, added: isAdded, record } = addedEntry;
-  const title = sanitizeTitle(addedEntry.entry.title);
-  const printText = (text: string): void => (options.json === true ? undefined : io.stdout(text));
-  const location = sanitizeLine(`${path.relative(io.cwd, file)}:${line}`);
-  if (record !== undefined)
-    printText(`Added ${sanitizeLine(`${record.label ?? type} in ${path.relative(io.cwd, file)}`)}: ${title}\n`);
-  else printText(`${isAdded ? `Added ${type} to ${location}` : `Already in ${location}`}: ${title} (${id})\n`);
-  reportSuperseded({ steps: result.steps.filter(({ edit }) => record !== undefined || edit?.kind === 'record') }, io);
-  for (const note of record?.notes ?? []) io.stderr(`${sanitizeLine(note)}\n`);
-  await warnIfIgnored(paths, [file], io);
-  const similarEntries = isAdded ? await findSimilar(addedEntry, replaces, checkout) : [];
-  printText(formatSimilarEntries(similarEntries));
-  const shouldShare = options.share ?? (prompter !== undefined && (await askToShare(addedEntry, paths, io, prompter)));
-  const shareResult = shouldShare ? await shareNewEntry(addedEntry, checkout, options, io) : undefined;
-  if (shareResult === undefined) reportHeld(result, io);
-  else context.exit.code = shareResult.exitCode;
-  if (options.json !== true) return;
-  const similarJson = similarEntries.map((similarEntry) => ({
-    id: similarEntry.id,
-    type: similarEntry.type,
-    title: similarEntry.title,
-    origin: similarEntry.origin ?? null,
-  }));
-  const fields = {
-    id,
-    type,
-    title,
-    file,
-    line,
-    added: isAdded,
-    ...(record && { label: record.label, path: record.path }),
-    like: similarJson,
-    ...(shareResult && { share: shareResult.json }),
-  };
-  io.stdout(formatJsonOutput('added', fields));
+/** Returns the command that shares a new entry later. */
+function formatShareCommand(item: AddedItem): string {
+  // A record's ID is only a hash, and its number may be in several logs.
+  const name = item.record?.path ?? item.id;
+  return sanitizeLine(shellCommand`ctx share --id ${name}`);
 }
 
-interface TypeHelp {
-  readonly description: string;
-  readonly flags: readonly (readonly [flag: string, help: string])[];
-  readonly example: string;
+async function askToShare(
+  item: AddedItem,
+  paths: ProjectPaths,
+  io: ProgramIo,
+  prompter: Prompter | undefined,
+): Promise<boolean> {
+  if (prompter === undefined) return false;
+  const connection = await readConnection(paths, io.env).catch(() => undefined);
+  if (connection === undefined) return false;
+  const hasAgreed = await prompter.confirm('Share it with other projects?');
+  if (!hasAgreed) io.stderr(`Not shared. To share it later: ${formatShareCommand(item)}\n`);
+  return hasAgreed;
 }
 
-const buildSectionOption = (headingMarker: string): readonly [string, string] => [
-  '--section <name>',
-  `The "${headingMarker}" section to add the entry to, created if missing (default: General)`,
-];
-
-const TYPE_HELP: Readonly<Record<EntryType, TypeHelp>> = {
-  decision: {
-    description: 'Record a decision and its rationale',
-    flags: [
-      ['--context <text>', 'Why the decision was needed'],
-      ['--rationale <text>', 'Why you chose this option'],
-      ['--consequence <text>', 'What changes as a result'],
-      ['--decision <text>', 'What was decided, if the title leaves something out'],
-      ['--status <text>', 'Status, such as Accepted (default) or Proposed'],
-      [
-        '--adr',
-        'Write it as the next ADR (default if there are ADRs and no .context). A whole document is only numbered and linked',
-      ],
-      ['--no-adr', 'Write it in .context'],
-      ['--adr-folder <folder>', 'Write it as the next ADR in this folder'],
-    ],
-    example: '"Store timestamps in UTC" -m "UTC has no clock changes"',
-  },
-  learning: {
-    description: 'Record a lesson learned',
-    flags: [
-      ['--context <text>', 'What happened'],
-      ['--lesson <text>', 'What you learned'],
-      ['--application <text>', 'What to do differently from now on'],
-    ],
-    example: `"A closed laptop keeps its sockets open" \\
-      -m "Only a missed heartbeat reveals a dead peer" --share`,
-  },
-  convention: {
-    description: 'Record a convention that the project follows',
-    flags: [buildSectionOption('##')],
-    example: '"End duration names with the unit" --section Naming',
-  },
-  task: {
-    description: 'Add a task',
-    flags: [buildSectionOption('###'), ['--priority <word>', 'Priority, such as high, medium or low']],
-    example: '"Rotate the signing key" --section Security --priority high',
-  },
-};
-
-const SENTENCE_HELP = `
-A title and one sentence are enough: use -m, or any one field. With only a
-title, asks for the fields in a terminal. In .context, headings move down to fit
-below the entry's own, so "## Rollout" becomes "### Rollout".
-`;
-
-const COMMON_HELP = `
-Input formats (options override fields from the file):
-  --file       Markdown: "# Title", then any text. Sections, and labeled
-               paragraphs such as "${renderField('context', '…')}", are optional
-  --json-file  {"title": "…", "context": "…"} (keys match the option names)
-
-Exit codes:
-  0   Saved
-  64  Invalid options
-  65  The text is missing or a placeholder, the editor was canceled, or the
-      entry wasn't shared because it may contain a secret
-  73  The file can't be written
-  75  Saved and queued, but not shared yet`;
+/**
+ * Shares the new entry, and the retirement of the entries that it replaces. A failure is only a warning, because the
+ * entry is already saved.
+ */
+async function shareNewEntry(
+  item: AddedItem,
+  checkout: Checkout,
+  options: AddFlags,
+  io: ProgramIo,
+): Promise<ShareReport> {
+  const { id } = item;
+  try {
+    const change = { kind: 'share', ids: [id], isAddition: true } as const;
+    const result = await checkout.change(change, { allowsSecret: options.allowSecret });
+    // The new entry comes first. A retirement that goes with it is reported only if it was rejected.
+    const entryOutcomes = result.outcomes.slice(0, 1);
+    const retirements = result.outcomes.slice(1);
+    const entryExitCode = reportShares(entryOutcomes, io, options.json);
+    const retirementExitCode = reportRejections(retirements, io);
+    reportHeld(result, io);
+    const exitCode = Math.max(entryExitCode, retirementExitCode);
+    const [json] = entryOutcomes.map(shareOutcomeToJson);
+    return { exitCode, json };
+  } catch (error) {
+    const reason = getErrorMessage(error);
+    const advice = `Run "${formatShareCommand(item)}" later.`;
+    io.stderr(`ctx: warning: saved locally, not shared: ${reason}\n${advice}\n`);
+    const json = { id, state: 'not_shared', reason };
+    return { exitCode: ERROR_CODE_INFO.not_shared.exit, json };
+  }
+}
 
 function addTypeCommand(parent: Command, name: string, type: EntryType, context: CommandContext): void {
-  const { description, flags, example } = TYPE_HELP[type];
-  const intro = hasHeadingEntries(type) ? SENTENCE_HELP : '';
-  const helpText = `${intro}${COMMON_HELP}\n\nExample:\n  $ ctx ${parent.name()} ${name} ${example}`;
+  const { description, flags } = TYPE_HELP[type];
+  const helpText = formatAddHelp(type, `ctx ${parent.name()} ${name}`);
   const command = addCommand(parent, name, description, helpText);
   command.argument('[title]', 'One-line title, or - to read the entry from standard input');
   command.option('-m, --message <text>', 'The text below the title. Repeat it for more paragraphs', collectValues);

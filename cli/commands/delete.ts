@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { ERROR_CODE_INFO, HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import type { ShareOutcome } from '../../core/client/operations/change';
+import { getSharedName, type ShareOutcome } from '../../core/client/operations/change';
 import type { ProjectItem } from '../../core/client/share-states/project-item';
 import { getEntryKind } from '../../core/entry/entry-kind';
 import { getShareNote } from '../../core/entry/share-notes';
@@ -74,10 +74,10 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
         onHubError((error): ShareOutcome => ({ kind: 'refused', id, error })),
       )
     : undefined;
-  if (outcome?.kind === 'shared' && isDraft) print(`Withdrew the draft #${outcome.number ?? outcome.sequence}.`);
+  if (outcome?.kind === 'shared' && isDraft) print(`Withdrew the draft ${getSharedName(outcome)}.`);
   else if (outcome?.kind === 'shared')
     print(
-      `Retired as #${outcome.number ?? outcome.sequence}${outcome.draft === undefined ? ': other projects see that it no longer applies' : `, ${formatDraftNote(outcome.draft)}`}.`,
+      `Retired as ${getSharedName(outcome)}${outcome.draft === undefined ? ': other projects see that it no longer applies' : `, ${formatDraftNote(outcome.draft)}`}.`,
     );
   else if (outcome !== undefined) context.exit.code = reportShares([outcome], io);
   else if (shouldRetire) print('Its retirement is already shared, as a draft.');

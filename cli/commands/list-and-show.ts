@@ -136,6 +136,7 @@ function formatEntry(entry: EntryView, requestedEntry: EntryView, cwd: string): 
     const fields = {
       type: kind,
       id,
+      name: entry.label,
       number: entry.number === undefined ? undefined : `#${entry.number}`,
       author: listCredits(entry).join(', '),
       date,
@@ -157,7 +158,10 @@ function formatEntry(entry: EntryView, requestedEntry: EntryView, cwd: string): 
     note,
     file: entry.line === 0 ? undefined : location,
   };
-  return renderSharedEntry({ ...entry, timestamp: date ?? '', origin, client, sequence }) + formatFieldLines(fields);
+  // An earlier version is known by its own number.
+  const headingName = newerId === undefined ? entry.label : undefined;
+  const text = renderSharedEntry({ ...entry, timestamp: date ?? '', origin, client, sequence, headingName });
+  return text + formatFieldLines(fields);
 }
 
 /**

@@ -53,7 +53,7 @@ import { formatUnmergedAnswers } from '../common/unmerged-answers';
 import { readFileOrStdin } from './add-input';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { openCurrentCheckout, requireOwnId } from './own-item';
-import { reportHeld, reportShares } from './share-report';
+import { reportHeld, reportRejections } from './share-report';
 
 export interface ReviewOptions extends JsonFlag {
   readonly questions?: boolean;
@@ -302,10 +302,7 @@ async function addQuestionsFromFile(source: string, flags: JsonFlag, context: Co
     fields: { questions: [...questions].join(' ') },
   }));
   const result = await checkout.change({ kind: 'update', updates });
-  context.exit.code = reportShares(
-    result.outcomes.filter(({ kind }) => kind === 'refused'),
-    io,
-  );
+  context.exit.code = reportRejections(result.outcomes, io);
   reportHeld(result, io);
   const ids = result.steps.map(({ id }) => id);
   printResult(flags, io, 'answered', { ids }, `Added questions to ${pluralize(ids.length, 'entry', 'entries')}.\n`);

@@ -8,7 +8,7 @@ import { createNoticePrinter, type JsonFlag, printResult, sanitizeLine, sanitize
 import { offerToRestore } from '../common/restore-offer';
 import type { CommandContext } from './command-context';
 import { openCurrentCheckout, requireOwnId, requireReference } from './own-item';
-import { describeOutcome, reportHeld, reportShares } from './share-report';
+import { describeOutcome, reportHeld, reportRejections } from './share-report';
 
 const hasSentEdits = ({ question, outcome }: StepResult): boolean =>
   question === 'unshared edits' && outcome !== undefined && outcome.kind !== 'refused';
@@ -55,10 +55,7 @@ export async function recordVerdicts(
       ? prompter?.confirm(`"${sanitizeTitle(title)}" has edits that you haven't shared. Share them too?`)
       : undefined;
   const result = await checkout.change({ kind: 'update', updates }, { ask });
-  context.exit.code = reportShares(
-    result.outcomes.filter(({ kind }) => kind === 'refused'),
-    io,
-  );
+  context.exit.code = reportRejections(result.outcomes, io);
   reportHeld(result, io);
   const text = result.steps.map((step) => formatStep(retirement ? 'Retired' : 'Confirmed', step, io)).join('');
   printResult(flags, io, 'reviewed', { entries: result.steps.map(toJson) }, text);

@@ -5,6 +5,7 @@ import { HubError } from '../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
 import { formatDraftName, WITHDRAWAL_NOTE } from '../../core/entry/stage-notes';
 import { IDENTIFIER_HELP } from '../common/entry-options';
+import { describeRecord } from '../../core/view/entry-view';
 import { addCommand, type JsonFlag, pluralize, printResult, sanitizeLine, sanitizeTitle } from '../common/output';
 import type { CommandContext } from './command-context';
 import { openCurrentCheckout, requireOwnId } from './own-item';
@@ -22,8 +23,11 @@ async function withdrawDraft(reference: string, flags: WithdrawFlags, { io }: Co
   await checkout.withdrawDraft(plan);
   const { draft } = plan;
   const retirements = plan.steps.slice(1).map((step) => ({ id: step.id, title: step.title }));
+  const version = plan.steps[0]?.version;
+  const label = version && describeRecord(version)?.label;
+  const name = label ?? `#${draft.number}`;
   const lines = [
-    `Withdrew ${sanitizeLine(formatDraftName(draft))}: #${draft.number} ${sanitizeTitle(draft.title)}`,
+    `Withdrew ${sanitizeLine(formatDraftName(draft))}: ${name} ${sanitizeTitle(draft.title)}`,
     ...retirements.map(({ title }) => `Also withdrew the draft retirement of: ${sanitizeTitle(title)}`),
     WITHDRAWAL_NOTE,
   ];

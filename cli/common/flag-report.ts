@@ -21,8 +21,8 @@ const MAX_LISTED_FLAGS = 10;
 export function formatOpenFlags(flags: readonly FlaggedView[], project: string): string[] {
   const lines = flags
     .slice(0, MAX_LISTED_FLAGS)
-    .flatMap(({ number, origin, kind, title, flag, record }) => [
-      `  #${number}  ${kind}  ${origin === project ? '' : `${origin}  `}${toTitleLine(title)}`,
+    .flatMap(({ number, origin, kind, label, title, flag, record }) => [
+      `  #${number}  ${label ?? kind}  ${origin === project ? '' : `${origin}  `}${toTitleLine(title)}`,
       `    ${formatFlag(flag)}`,
       `    ${formatFlagAnswers(kind, number, record)}${origin === project ? '' : ` (in ${origin})`}`,
     ]);

@@ -81,6 +81,8 @@ export const escapeLine = (text: string): string => escapeInvisible(text).replac
 export type UntrustedEntry = Pick<StoredEntry, 'type' | 'sequence' | 'origin' | 'client' | 'timestamp' | 'content'> & {
   readonly kind?: EntryKind | undefined;
   readonly flag?: Flag | undefined;
+  /** Starts the heading instead of the type and number, as `ADR-41` does. It must not be untrusted text. */
+  readonly headingName?: string | undefined;
   /** Words for the heading, which must not contain untrusted text. */
   readonly labels?: readonly string[];
   /** Lines to put above the text, inside the fence. */
@@ -137,7 +139,8 @@ function formatAttribution(entry: UntrustedEntry): string {
     ...(getStaleNote(entry.content) === undefined ? [] : ['not confirmed']),
     ...(entry.flag === undefined ? [] : [entry.flag.kind]),
   ];
-  return [`${getKindInfo(entry.kind ?? entry.type).name} ${entry.sequence}`, ...names, day, ...warnings].join(' · ');
+  const name = entry.headingName ?? `${getKindInfo(entry.kind ?? entry.type).name} ${entry.sequence}`;
+  return [name, ...names, day, ...warnings].join(' · ');
 }
 
 /** Returns a code fence longer than any backtick run in the text, so that the text can't close the fence. */

@@ -17,6 +17,11 @@ import type { ShareOutcome, ShareResult } from './queue-and-send';
 
 export type { ShareOutcome };
 
+export type SharedOutcome = Extract<ShareOutcome, { kind: 'shared' }>;
+
+/** Returns what people call an entry that was just shared: `ADR-41` or `#12`. */
+export const getSharedName = ({ label, number, sequence }: SharedOutcome): string => label ?? `#${number ?? sequence}`;
+
 export interface NewEntry extends Pick<Draft, 'title' | 'body' | 'isWholeText' | 'section' | 'priority'> {
   readonly type: EntryType;
   readonly fields?: Draft['fields'] | undefined;

@@ -39,6 +39,8 @@ export type ShareOutcome =
       readonly duplicate: boolean;
       /** The number of the entry's first version, which is the one that people read. */
       readonly number?: number | undefined;
+      /** What a record's team calls it, such as `ADR-41`. People read that instead of the number. */
+      readonly label?: string;
       /** The branch, if the version is a draft. */
       readonly draft?: string | undefined;
       /** Set if no other machine can reach the hub. */

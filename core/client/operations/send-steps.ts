@@ -13,6 +13,7 @@ import { mayHaveRelativeLink } from '../../markdown/linked-paths';
 import { isDerivedId } from '../../markdown/model';
 import { findSecret } from '../../protocol/secret-scanner';
 import { decodeTextFile } from '../../rules/base/decode';
+import { describeRecord } from '../../view/entry-view';
 import { startBackfill } from '../outbox/backfill-marker';
 import { readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { findLocalLinkFolder } from '../project/link-folder';
@@ -236,12 +237,14 @@ function describeEarlierRejections(outcomes: ShareResult['outcomes'], rejections
   });
 }
 
-/** Adds the outcome to a step. A shared version also gets its entry's number, which is that of the first version. */
+/** Adds the outcome to a step. A shared version also gets its entry's label, and the number of its first version. */
 function addOutcome(step: StepResult, outcome: ShareOutcome | undefined, earlierVersions: VersionIndex): StepResult {
   if (outcome?.kind !== 'shared') return { ...step, outcome };
   const entryVersions = earlierVersions.get(step.base?.id ?? '');
   const number = getFirstNumber(entryVersions) ?? outcome.sequence;
-  const sharedStep = { ...step, outcome: { ...outcome, number } };
+  const label = step.version && describeRecord(step.version)?.label;
+  const namedOutcome = label === undefined ? { ...outcome, number } : { ...outcome, number, label };
+  const sharedStep = { ...step, outcome: namedOutcome };
   // A hub that doesn't support drafts gets a draft as a version that counts.
   const wasUnmarked = step.version?.meta?.draft !== undefined && outcome.draft === undefined;
   return wasUnmarked ? { ...sharedStep, warning: NO_DRAFTS_NOTICE } : sharedStep;

@@ -87,7 +87,8 @@ describe('the clones of a mirrored project', () => {
     await ada.print('sync');
     await ada.print('add', 'decision', 'Queue', '-m', 'Jobs overlap.', '--adr', '--replaces', 'ADR-1');
     const output = await ada.print('share', '--id', 'ADR-2');
-    assert.match(output, /^Shared as #\d+, as a draft.*\nShared that #\d+ is replaced, as a draft/m);
+    assert.match(output, /^Shared as ADR-2, as a draft.*\nShared that ADR-1 is replaced, as a draft/m);
+    assert.match(await ada.print('withdraw', 'ADR-2'), /^Withdrew .*: ADR-2 Queue$/m);
   });
 
   it('says that it is mirrored before it is connected, with or without .context', async () => {

@@ -69,6 +69,7 @@ story("a hub's host", () => {
   });
 
   it('sees a record by its name, as its agents do, while JSON keeps the ID', async () => {
+    assert.match(await home.print('show', 'shop/ADR-1'), /^## ADR-1 · `shop` /);
     assert.match(await home.print('show', 'shop/ADR-1'), /Superseded by Use a queue \(shop\/ADR-2\)/);
     assert.match(await shop.print('show', 'ADR-2'), /Replaces\*\*: Use cron \(ADR-1\)/);
     assert.match(await home.print('show', 'shop/ADR-1', '--json'), /Superseded by \(h1-/);
@@ -115,7 +116,7 @@ story("a hub's host", () => {
       assert.equal(findAdvice((await home.run(...command.split(' '))).stderr, 'ctx init'), 'ctx init --share');
     const { stderr } = await shop.run('add', 'decision', 'Use UTC', '-m', 'Clocks differ.', '--share');
     await followAdvice(stderr, 'ctx init', shop);
-    assert.match((await followAdvice(stderr, 'ctx share', shop)).stdout, /as a draft/);
+    assert.match((await followAdvice(stderr, 'ctx share', shop)).stdout, /^Shared as ADR-4, as a draft/m);
     assert.match(await shop.print('status'), /ADR-4 +Use UTC/);
   });
 

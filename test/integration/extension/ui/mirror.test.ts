@@ -98,7 +98,7 @@ story('a repository with ADRs', function () {
     await window.viewRow('Decision Records', 'Use Postgres').filter({ hasText: 'not shared' }).waitFor();
     await window.lens('Not shared · Share').click();
     await window.lens('Draft on postgres · Copy Link').waitFor();
-    await window.status(/Shared as #3.*draft/);
+    await window.status(/Shared as ADR-\d+: Use Postgres.*draft/);
     assert.match(
       read('docs/adr/0003-use-postgres.md'),
       /## Context\n\nWe need transactions for orders and refunds\.\n\n/,

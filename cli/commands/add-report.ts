@@ -1,0 +1,78 @@
+/** What `ctx add` prints about a new entry, as text and as JSON. */
+
+import path from 'node:path';
+import type { ProgramIo } from '../../core/base/program-io';
+import type { AddedItem, ChangeResult } from '../../core/client/operations/change';
+import type { EntryType } from '../../core/entry/entry';
+import { getDeclaredStage } from '../../core/entry/status';
+import { toTitleLine } from '../../core/entry/untrusted-text';
+import type { EntryView } from '../../core/view/entry-view';
+import { formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
+import { reportSuperseded } from './share-report';
+
+/** Says where the entry was written. */
+export function formatAddition(type: EntryType, item: AddedItem, cwd: string): string {
+  const title = sanitizeTitle(item.entry.title);
+  const file = path.relative(cwd, item.file);
+  if (item.record !== undefined) {
+    const name = item.record.label ?? type;
+    const place = sanitizeLine(`${name} in ${file}`);
+    return `Added ${place}: ${title}\n`;
+  }
+  const location = sanitizeLine(`${file}:${item.line}`);
+  if (item.added) return `Added ${type} to ${location}: ${title} (${item.id})\n`;
+  return `Already in ${location}: ${title} (${item.id})\n`;
+}
+
+/** Reports what else changed if the new entry is a decision record, or replaces one. */
+export function reportRecordChanges({ record }: AddedItem, result: ChangeResult, io: ProgramIo): void {
+  const recordEdits = result.steps.filter((step) => step.edit?.kind === 'record');
+  const steps = record === undefined ? recordEdits : result.steps;
+  reportSuperseded({ steps }, io);
+  for (const note of record?.notes ?? []) io.stderr(`${sanitizeLine(note)}\n`);
+}
+
+function formatSimilarEntry(entry: EntryView): string {
+  const name = entry.label ?? entry.name ?? entry.id;
+  const project = entry.origin ?? 'this project';
+  return `  ${name}  ${project}  ${toTitleLine(entry.title)}\n`;
+}
+
+const canBeRetiredHere = (entry: EntryView): boolean =>
+  entry.source !== 'hub' && getDeclaredStage(entry) !== 'obsolete';
+
+export function formatSimilarEntries(entries: readonly EntryView[]): string {
+  if (entries.length === 0) return '';
+  const rows = entries.map(formatSimilarEntry).join('');
+  const list = `Similar entries (${entries.length}):\n${rows}`;
+  if (!entries.some(canBeRetiredHere)) return list;
+  return `${list}If the new entry replaces one of these: ctx review retire <id> --by <new id>\n`;
+}
+
+const similarEntryToJson = ({ id, type, title, origin }: EntryView): object => ({
+  id,
+  type,
+  title,
+  origin: origin ?? null,
+});
+
+/** @param share the outcome of sharing, if that was tried. Fields that are undefined are left out. */
+export function formatAdditionJson(
+  type: EntryType,
+  item: AddedItem,
+  similarEntries: readonly EntryView[],
+  share: object | undefined,
+): string {
+  return formatJsonOutput('added', {
+    id: item.id,
+    type,
+    title: sanitizeTitle(item.entry.title),
+    file: item.file,
+    line: item.line,
+    added: item.added,
+    label: item.record?.label,
+    path: item.record?.path,
+    like: similarEntries.map(similarEntryToJson),
+    share,
+  });
+}
