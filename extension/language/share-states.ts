@@ -21,6 +21,8 @@ export interface SavedShare {
   };
   /** The number of the first version, by which people know the entry. */
   readonly number?: number | undefined;
+  /** An imported record goes by its label instead, such as `ADR-41`. */
+  readonly label?: string | undefined;
   readonly newerVersion?: Omit<NewerVersion, 'content'> | undefined;
   readonly rejection?: string | undefined;
 }
@@ -46,7 +48,8 @@ export function getCurrentState(share: SavedShare | undefined, sha256: string): 
 
 export function formatEntryName(share: SavedShare | undefined): string {
   const number = share?.number ?? share?.newest?.sequence;
-  return number === undefined ? 'a pending version' : `#${number}`;
+  if (number === undefined) return 'a pending version';
+  return share?.label ?? `#${number}`;
 }
 
 /** Describes the state in a sentence, for a tooltip. */

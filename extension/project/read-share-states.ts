@@ -7,6 +7,7 @@ import { readProjectName } from '../../core/client/state/connection-file';
 import type { HubFolder } from '../../core/client/state/hub-folder';
 import { getFirstNumber } from '../../core/entry/shared-versions';
 import { sha256Hex } from '../../core/machine/files/sha256';
+import { describeRecord } from '../../core/view/entry-view';
 import type { SavedShare, SavedShares } from '../language/share-states';
 
 export interface Shares {
@@ -34,6 +35,7 @@ function toSavedShare({ type, state, content = '', versions, newerVersion, rejec
         draft: newest.entry?.meta?.draft,
       },
       number: getFirstNumber(versions),
+      label: describeRecord({ type, content })?.label,
     }),
     newerVersion: newerVersion && version,
     rejection,

@@ -6,7 +6,15 @@
 import * as vscode from 'vscode';
 import { getErrorMessage, type HubError } from '../../core/base/errors';
 import { pluralize } from '../../core/base/units';
-import type { ChangeResult, Plan, Question, ShareOutcome, Step } from '../../core/client/operations/change';
+import {
+  type ChangeResult,
+  getSharedName,
+  type Plan,
+  type Question,
+  type SharedOutcome,
+  type ShareOutcome,
+  type Step,
+} from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { formatDraftNote } from '../../core/entry/stage-notes';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
@@ -32,8 +40,6 @@ import type { WorkspaceProjects } from '../project/projects';
 import { showFollowUpOffers } from './follow-up-offers';
 import { saveEntryFiles } from './local-entry';
 import { confirmStep, offerToJoin } from './share-questions';
-
-type SharedOutcome = Extract<ShareOutcome, { kind: 'shared' }>;
 
 const TRUSTED_HUBS_KEY = 'namedHubs';
 const WARN_SETTING = 'ctxHub.connection.warnWhenUnreachable';
@@ -233,8 +239,7 @@ function reportSuccess(result: ChangeResult): void {
 }
 
 export function describeShared(outcome: SharedOutcome, title: string): string {
-  const number = outcome.number ?? outcome.sequence;
-  return `Shared as #${number}: ${title}${describeReach(outcome)}`;
+  return `Shared as ${getSharedName(outcome)}: ${title}${describeReach(outcome)}`;
 }
 
 /** Says who got an entry, unless the entry counts for everyone. */

@@ -151,7 +151,7 @@ const PURE_FILES = {
   'hub/mirror/organization': 'address compare project-names',
   'hub/mirror/process': `
     doubts find-hold former-guide-paths former-readings image-format match-entries plan-pass
-    reader-notes record-guard tip upgrade`,
+    record-guard tip upgrade`,
   'hub/store/replay': 'guide-marks',
   'hub/web-data': 'guide-rows',
   'hub/withholding': `

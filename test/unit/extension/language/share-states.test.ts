@@ -23,6 +23,7 @@ describe('the lenses above a local entry', () => {
   it("show an entry's first number, and tell a draft from a version that counts", () => {
     const newest = { id: 'v2', sequence: 12, draft: 'try' };
     assert.deepEqual(lenses(saved('shared', { number: 3, newest })), ['Shared as #3 · draft']);
+    assert.deepEqual(lenses(saved('shared', { label: 'ADR-4' })), ['Shared as ADR-4']);
     assert.deepEqual(lenses(saved('behind', newer({ draft: 'try', declaredStage: 'obsolete' }))), [
       "Draft: ada's retirement · not in your files yet → open",
     ]);
