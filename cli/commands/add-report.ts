@@ -11,17 +11,17 @@ import { formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output'
 import { reportSuperseded } from './share-report';
 
 /** Says where the entry was written. */
-export function formatAddition(type: EntryType, item: AddedItem, cwd: string): string {
-  const title = sanitizeTitle(item.entry.title);
-  const file = path.relative(cwd, item.file);
-  if (item.record !== undefined) {
-    const name = item.record.label ?? type;
+export function formatAddition(type: EntryType, addition: AddedItem, cwd: string): string {
+  const title = sanitizeTitle(addition.entry.title);
+  const file = path.relative(cwd, addition.file);
+  if (addition.record !== undefined) {
+    const name = addition.record.label ?? type;
     const place = sanitizeLine(`${name} in ${file}`);
     return `Added ${place}: ${title}\n`;
   }
-  const location = sanitizeLine(`${file}:${item.line}`);
-  if (item.added) return `Added ${type} to ${location}: ${title} (${item.id})\n`;
-  return `Already in ${location}: ${title} (${item.id})\n`;
+  const location = sanitizeLine(`${file}:${addition.line}`);
+  if (addition.added) return `Added ${type} to ${location}: ${title} (${addition.id})\n`;
+  return `Already in ${location}: ${title} (${addition.id})\n`;
 }
 
 /** Reports what else changed if the new entry is a decision record, or replaces one. */
@@ -59,19 +59,19 @@ const similarEntryToJson = ({ id, type, title, origin }: EntryView): object => (
 /** @param share the outcome of sharing, if that was tried. Fields that are undefined are left out. */
 export function formatAdditionJson(
   type: EntryType,
-  item: AddedItem,
+  addition: AddedItem,
   similarEntries: readonly EntryView[],
   share: object | undefined,
 ): string {
   return formatJsonOutput('added', {
-    id: item.id,
+    id: addition.id,
     type,
-    title: sanitizeTitle(item.entry.title),
-    file: item.file,
-    line: item.line,
-    added: item.added,
-    label: item.record?.label,
-    path: item.record?.path,
+    title: sanitizeTitle(addition.entry.title),
+    file: addition.file,
+    line: addition.line,
+    added: addition.added,
+    label: addition.record?.label,
+    path: addition.record?.path,
     like: similarEntries.map(similarEntryToJson),
     share,
   });

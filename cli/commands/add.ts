@@ -63,23 +63,23 @@ async function runAdd(
   const input = await readInput(type, title, checkout, options, io);
 
   const { result, prompter } = await writeEntry(input, checkout, options, io);
-  const item = requireAddedEntry(result);
-  if (!isJson) io.stdout(formatAddition(type, item, io.cwd));
-  reportRecordChanges(item, result, io);
-  await warnIfIgnored(paths, [item.file], io);
+  const addition = requireAddedEntry(result);
+  if (!isJson) io.stdout(formatAddition(type, addition, io.cwd));
+  reportRecordChanges(addition, result, io);
+  await warnIfIgnored(paths, [addition.file], io);
 
-  const similarEntries = await findSimilarEntries(item, input.replaces, checkout);
+  const similarEntries = await findSimilarEntries(addition, input.replaces, checkout);
   if (!isJson) io.stdout(formatSimilarEntries(similarEntries));
 
-  const shouldShare = options.share ?? (await askToShare(item, paths, io, prompter));
+  const shouldShare = options.share ?? (await askToShare(addition, paths, io, prompter));
   let share: ShareReport | undefined;
   if (shouldShare) {
-    share = await shareNewEntry(item, checkout, options, io);
+    share = await shareNewEntry(addition, checkout, options, io);
     context.exit.code = share.exitCode;
   } else {
     reportHeld(result, io);
   }
-  if (isJson) io.stdout(formatAdditionJson(type, item, similarEntries, share?.json));
+  if (isJson) io.stdout(formatAdditionJson(type, addition, similarEntries, share?.json));
 }
 
 async function findTargetProject(options: AddFlags, context: CommandContext): Promise<ProjectPaths> {
@@ -158,26 +158,26 @@ async function writeEntry(
 
 /** Finds entries that a new entry may replace, apart from those that it does. */
 async function findSimilarEntries(
-  item: AddedItem,
+  addition: AddedItem,
   replacedEntries: readonly EntryReference[],
   checkout: Checkout,
 ): Promise<readonly EntryView[]> {
-  if (!item.added) return [];
-  const { title, content } = item.entry;
-  const entries = await checkout.catalog.findSimilar({ id: item.id, title, content });
+  if (!addition.added) return [];
+  const { title, content } = addition.entry;
+  const entries = await checkout.catalog.findSimilar({ id: addition.id, title, content });
   const replacedIds = new Set(replacedEntries.map((replaced) => replaced.id));
   return entries.filter((entry) => !replacedIds.has(entry.id));
 }
 
 /** Returns the command that shares a new entry later. */
-function formatShareCommand(item: AddedItem): string {
+function formatShareCommand(addition: AddedItem): string {
   // A record's ID is only a hash, and its number may be in several logs.
-  const name = item.record?.path ?? item.id;
+  const name = addition.record?.path ?? addition.id;
   return sanitizeLine(shellCommand`ctx share --id ${name}`);
 }
 
 async function askToShare(
-  item: AddedItem,
+  addition: AddedItem,
   paths: ProjectPaths,
   io: ProgramIo,
   prompter: Prompter | undefined,
@@ -186,7 +186,7 @@ async function askToShare(
   const connection = await readConnection(paths, io.env).catch(() => undefined);
   if (connection === undefined) return false;
   const hasAgreed = await prompter.confirm('Share it with other projects?');
-  if (!hasAgreed) io.stderr(`Not shared. To share it later: ${formatShareCommand(item)}\n`);
+  if (!hasAgreed) io.stderr(`Not shared. To share it later: ${formatShareCommand(addition)}\n`);
   return hasAgreed;
 }
 
@@ -195,12 +195,12 @@ async function askToShare(
  * entry is already saved.
  */
 async function shareNewEntry(
-  item: AddedItem,
+  addition: AddedItem,
   checkout: Checkout,
   options: AddFlags,
   io: ProgramIo,
 ): Promise<ShareReport> {
-  const { id } = item;
+  const { id } = addition;
   try {
     const change = { kind: 'share', ids: [id], isAddition: true } as const;
     const result = await checkout.change(change, { allowsSecret: options.allowSecret });
@@ -215,7 +215,7 @@ async function shareNewEntry(
     return { exitCode, json };
   } catch (error) {
     const reason = getErrorMessage(error);
-    const advice = `Run "${formatShareCommand(item)}" later.`;
+    const advice = `Run "${formatShareCommand(addition)}" later.`;
     io.stderr(`ctx: warning: saved locally, not shared: ${reason}\n${advice}\n`);
     const json = { id, state: 'not_shared', reason };
     return { exitCode: ERROR_CODE_INFO.not_shared.exit, json };

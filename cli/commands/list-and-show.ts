@@ -150,16 +150,18 @@ function formatEntry(entry: EntryView, requestedEntry: EntryView, cwd: string): 
     return `${formatFieldLines(fields)}\n${sanitizeBlock(toReadableText(content))}\n`;
   }
   const { origin = '', client = '', sequence = 0 } = entry;
+  // An earlier version is known by its own number.
+  const headingName = newerId === undefined ? entry.label : undefined;
   const fields = {
     id,
+    // Two records can have the same label, and only the number tells them apart.
+    number: headingName && `#${entry.number ?? sequence}`,
     replaces: supersedes,
     replaced: newerId && `by ${newerId}`,
     asked: requestedEntry.id === id ? undefined : `for ${requestedEntry.id}, an earlier version that is shown below`,
     note,
     file: entry.line === 0 ? undefined : location,
   };
-  // An earlier version is known by its own number.
-  const headingName = newerId === undefined ? entry.label : undefined;
   const text = renderSharedEntry({ ...entry, timestamp: date ?? '', origin, client, sequence, headingName });
   return text + formatFieldLines(fields);
 }

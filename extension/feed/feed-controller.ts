@@ -273,7 +273,7 @@ export class FeedController {
     const previousNotice = this.notice;
     this.notice = loadError === undefined ? cachedNotice : toMessageText(`Can't load the feed. ${loadError}`);
     if (this.notice !== previousNotice) this.changeEmitter.fire();
-    // The state is `filling` even if there are rows, because the tree renders slightly later than this change.
+    // The tree renders rows or a message slightly later than this change. Until then, `filling` shows "Loading…".
     if (loadError !== undefined) {
       this.view.setState('filling', this.notice, offlineReason);
     } else if (this.model.isEmpty && !this.hasPending) {

@@ -73,7 +73,7 @@ export function lensTitle(share: SavedShare | undefined, sha256: string): string
     pending: 'Pending',
     rejected: 'Share again · rejected',
     shared: `Shared as ${formatEntryName(share)}${share?.newest?.draft === undefined ? '' : ' · draft'}`,
-    edited: `Share again · changed since ${formatEntryName(share)}`,
+    edited: `Share again · changed since ${share?.label === undefined ? formatEntryName(share) : 'it was shared'}`,
     behind: `${newerTitle} · ${getBehindLabel(newerVersion)}`,
     diverged: `Conflicts with ${name}`,
     deleted: 'Deleted',

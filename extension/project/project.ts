@@ -301,6 +301,7 @@ export class OpenProject {
       this.reported = await this.openCatalog()
         .listReported(this.origin)
         .catch(onHubError(() => []));
+      // This event has the feed reload, even without marks. The project's own shares raise no `received` event.
       this.emit({ kind: 'marked', marks: [] });
     };
     this.reportQueue.run(reload).catch((error: unknown) => this.logInfo(getErrorMessage(error)));

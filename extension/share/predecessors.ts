@@ -1,4 +1,4 @@
-/** Shares an entry that is in its file, and asks whether it replaces the entries that it resembles. */
+/** Asks whether an entry replaces the entries that it resembles, before or after it is shared. */
 
 import type { ShareOutcome } from '../../core/client/operations/change';
 import type { ProjectItem } from '../../core/client/share-states/project-item';
@@ -11,27 +11,8 @@ import { showInfo, showSuccess } from '../common/vscode-helpers';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import { saveEntryFiles } from './local-entry';
+import { shareLocalEntry } from './share-entry';
 import type { Sharing } from './sharing';
-
-interface ShareOptions {
-  /** The entry's content before an edit that ctx has just made. */
-  readonly originalText?: string | undefined;
-  /** Whether the caller has a message of its own for success. */
-  readonly isSuccessReported?: boolean;
-}
-
-/** Plans the share of one entry, and has `Sharing` apply the plan. */
-export async function shareLocalEntry(
-  sharing: Sharing,
-  project: Project,
-  id: string,
-  options: ShareOptions = {},
-): Promise<ShareOutcome | undefined> {
-  const { originalText, isSuccessReported = false } = options;
-  const checkout = await openEditorCheckout(project.paths);
-  const plan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true, originalText });
-  return sharing.share(project, plan, { isSuccessReported });
-}
 
 async function findItem(project: Project, id: string): Promise<ProjectItem | undefined> {
   const checkout = await openEditorCheckout(project.paths);

@@ -78,7 +78,7 @@ export class Sharing {
   }
 
   /**
-   * Applies a plan to share, in one request, and reports the result in one message.
+   * Applies a plan to share, and reports the result in one message.
    * @param isSuccessReported whether the caller has a message of its own for success
    * @returns the outcome of the first step, or `undefined` if the project isn't connected or the user canceled
    */

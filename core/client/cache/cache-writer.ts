@@ -51,7 +51,7 @@ export interface CacheListener {
   readonly env: Env;
   /** Receives messages for the user, such as reconnects, hub restores and rejected entries. */
   readonly log: (message: string) => void;
-  /** Receives each entry from another project once, after it has been cached. */
+  /** Receives each new entry once it is cached: other projects' entries, and this project's that its files lack. */
   readonly onEntries: (entries: readonly StoredEntry[]) => void;
   /** Receives marks after they have been applied. A mark may mean that an entry must no longer be shown. */
   readonly onMarks?: ((marks: readonly SequencedMark[]) => void) | undefined;
@@ -148,10 +148,10 @@ export class CacheWriter {
 
   /**
    * Applies one batch from the hub.
-   * @returns `rebased` if the caller must listen again from {@link cursor}
-   * @throws HubError, in which case no cursor has moved
+   * @returns `cache reset` if the caller must listen again from {@link cursor}
+   * @throws HubError, in which case this writer's cursor hasn't moved, although the cache may have the batch
    */
-  async apply(batch: EntriesPush): Promise<'applied' | 'rebased'> {
+  async apply(batch: EntriesPush): Promise<'applied' | 'cache reset'> {
     const { journal, log } = this.options;
     const { entries, cursor } = batch;
     // A batch that isn't ahead is already in the cache, but the journal may still lack it.
@@ -162,7 +162,7 @@ export class CacheWriter {
       const outcome = await this.storeInCache(batch, incoming);
       if (outcome === 'behind') {
         await this.reloadProgress();
-        return 'rebased';
+        return 'cache reset';
       }
     }
     const hasRedaction = marks.some(({ kind }) => kind === 'redacted');
@@ -268,7 +268,7 @@ export class CacheWriter {
    * Fetches the entries that are missing after a legacy mirror was migrated. Legacy mirrors stored only entries from
    * other projects.
    */
-  async backfill(session: Pick<HubSession, 'syncPage'>): Promise<void> {
+  async fetchMissingProjects(session: Pick<HubSession, 'syncPage'>): Promise<void> {
     const { project } = this.options.connection;
     const endCursor = this.progress?.cursor;
     for (const origin of this.progress?.lacks ?? []) {

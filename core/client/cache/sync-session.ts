@@ -27,7 +27,7 @@ interface SyncSessionOptions {
 }
 
 export class SyncSession {
-  /** Whether another process reset the cache, so that listening must start again from the cache's position. */
+  /** Whether the cache was cleared, by another process or for an unhidden entry, so that listening must start again. */
   wasCacheReset = false;
   /** Settles when the last batch from the hub has been applied. */
   applyTask: Promise<void> = Promise.resolve();
@@ -123,7 +123,7 @@ export class SyncSession {
     await writer.applyAccess(session.hello);
     // Save the read limits, which determine the entries that this project may show while offline.
     if (accessKey(connection.value?.access) !== accessKey(access)) await connection.save({ access });
-    await writer.backfill(session);
+    await writer.fetchMissingProjects(session);
   }
 
   /** Listens from the start of the log, after the hub's log has diverged. */
@@ -141,7 +141,7 @@ export class SyncSession {
     if (this.hasEnded || this.wasCacheReset) return;
     const { writer, status } = this.options;
     const outcome = await writer.apply(batch);
-    this.wasCacheReset = outcome === 'rebased';
+    this.wasCacheReset = outcome === 'cache reset';
     if (this.wasCacheReset) void this.session.close();
     else status.advance(batch.cursor, batch.cursor);
   }

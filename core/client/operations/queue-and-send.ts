@@ -65,15 +65,15 @@ interface ShareOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onNotice?: ((message: string) => void) | undefined;
   readonly bulk?: BulkOptions | undefined;
-  /** See `findLinkFolder`. The keys are the IDs of the entries. */
+  /** The folder that each entry's relative links start from, by entry ID. See `findLinkFolder`. */
   readonly linkFolders?: ReadonlyMap<string, string>;
-  /** See `markImport`. */
+  /** Whether a version brings its entry to readers, instead of editing it. See `markImport`. */
   readonly isArrival?: (version: PublishedEntry) => boolean;
-  /** See `markImport`. */
+  /** Whether the project has shared nothing yet. */
   readonly isFirstShare?: boolean;
-  /** See `markLateArrivals`. */
+  /** Whether an entry with an old date counts as news. See `markLateArrivals`. */
   readonly isAfterFirstImport?: boolean;
-  /** See `Outbox.add`. */
+  /** Runs under the outbox's lock, and throws if the entries must no longer be queued. */
   readonly assertCurrent?: () => Promise<void>;
 }
 
@@ -109,7 +109,7 @@ interface Results {
 }
 
 /** Shares these entries along with any that are already queued. Errors that occur after queueing are returned. */
-export async function share(
+export async function queueAndSend(
   projectDir: string,
   entries: readonly PublishedEntry[],
   options: ShareOptions,

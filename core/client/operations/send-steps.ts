@@ -21,7 +21,7 @@ import type { ItemLocation } from '../share-states/project-item';
 import { type ChangeResult, type Plan, type Question, type Step, type StepResult, toError } from './change';
 import { createChangedError } from './edit-files';
 import type { LoadedProject } from './loaded-project';
-import { type BulkOptions, share, type ShareOutcome, type ShareResult } from './queue-and-send';
+import { type BulkOptions, queueAndSend, type ShareOutcome, type ShareResult } from './queue-and-send';
 
 export interface SendOptions {
   /**
@@ -95,6 +95,8 @@ async function decide(step: StepResult, options: SendOptions): Promise<StepResul
   if (secret !== undefined && !secret.isCtxToken) secretAnswer = allowsSecret ?? (await ask?.('secret', step));
   if (secretAnswer === false) return { ...step, held: undefined, version: undefined };
 
+  // If nobody could be asked about a secret, the version goes on, and `queueAndSend` refuses to queue it.
+
   // The file may have changed while a question was open.
   const hasAnswer = answer !== undefined || secretAnswer !== undefined;
   if (hasAnswer && location !== undefined) {
@@ -161,7 +163,7 @@ async function shareVersions(
   const linkFolders = await findLinkFolders(loaded, steps);
   const isArrival = ({ id, supersedes, meta }: PublishedEntry): boolean =>
     supersedes === undefined ? !earlierVersions.has(id) : isMergeTool(meta?.tool);
-  return share(loaded.paths.root, versions, {
+  return queueAndSend(loaded.paths.root, versions, {
     ...loaded.options,
     // Without a tool, resent versions keep the `meta` that they have.
     tool: isResend ? undefined : loaded.options.tool,

@@ -42,7 +42,7 @@ import {
 export const toStoredCopy = ({ entry, draft }: SharedResult): PublishedEntry =>
   draft === undefined ? entry : { ...entry, meta: { ...entry.meta, draft } };
 
-/** A line in the outbox file: either an entry or a tombstone for an earlier entry. */
+/** A line in the outbox file: an entry, a tombstone for one, or a tombstone that also names the edit that replaced it. */
 type OutboxLine = PublishedEntry | Tombstone | ReplacedVersion;
 
 interface Tombstone {

@@ -63,6 +63,14 @@ function areUnrelated(entries: readonly PublishedEntry[], ledger: Ledger): boole
   return new Set(entries.map(({ id }) => chains.get(id))).size === entries.length;
 }
 
+/** Builds a version that repeats one of the hub's. A draft stays a draft, and a withdrawal a withdrawal. */
+function buildRepetition(version: HubVersion): PublishedEntry {
+  const { id, timestamp, meta = {} } = version;
+  const repetition = buildSuccessor(version, id, timestamp);
+  if (meta.draft === undefined) return repetition;
+  return { ...repetition, meta: isWithdrawal(version) ? meta : { draft: meta.draft } };
+}
+
 /** Detects outdated versions. Use one instance per outbox drain, so that each batch fetches only new hub entries. */
 export class OutdatedVersions {
   private readonly hubVersions = new Map<string, HubVersion>();
@@ -120,65 +128,82 @@ export class OutdatedVersions {
   }
 
   /**
-   * Finds queued entries that are outdated, or whose base was retracted. If a backfill is about to resend older versions, this method also requeues
-   * the newest version, so that the newest version still comes last in the log.
+   * Finds queued entries that are outdated, or whose base was retracted. If a backfill is about to resend older
+   * versions, this method also requeues the newest version, so that the newest version still comes last in the log.
    * @returns the entries that must not be sent
    * @throws HubError if the hub can't be read right now
    */
   async check(pendingEntries: readonly PublishedEntry[]): Promise<readonly RejectedResult[]> {
     const { folder } = this.outbox;
     const isBackfill = isBackfilling(folder);
-    const mergedRecords = isBackfill
-      ? []
-      : await rejectMergedRecords(this.session, folder, pendingEntries).catch(onHubError(() => [], 'forbidden'));
-    if (mergedRecords.length > 0) return mergedRecords;
-    if (!isBackfill && pendingEntries.every(({ supersedes }) => supersedes === undefined)) return [];
-    const isCleared = (): boolean => pendingEntries.every(({ id }) => this.clearedIds.has(id));
-    if (!isBackfill && isCleared()) {
-      await this.fetchVersions(undefined).catch(onHubError(() => undefined, 'forbidden'));
-      if (isCleared()) return [];
+    if (!isBackfill) {
+      const findingMerged = rejectMergedRecords(this.session, folder, pendingEntries);
+      const mergedRecords = await findingMerged.catch(onHubError(() => [], 'forbidden'));
+      if (mergedRecords.length > 0) return mergedRecords;
+      // Only an edit can be outdated.
+      if (pendingEntries.every(({ supersedes }) => supersedes === undefined)) return [];
+      const isStillCleared = await this.isStillCleared(pendingEntries);
+      if (isStillCleared) return [];
     }
+
     const savedLedger = await readLedger(folder);
     // A backfill requeues entries before it clears the ledger, whose sequence numbers belong to the lost log.
     const isLedgerStale = isBackfill && pendingEntries.some(({ id }) => savedLedger.has(id));
     const ledger: Ledger = isLedgerStale ? new Map() : savedLedger;
     const pendingIds = new Set(pendingEntries.map(({ id }) => id));
-    const baseIds = pendingEntries.flatMap(({ supersedes: id }) => (id === undefined || pendingIds.has(id) ? [] : id));
-    const neededIds = [...baseIds, ...listDraftAncestors(pendingEntries, ledger)];
+    const baseIds = pendingEntries.flatMap(({ supersedes }) => supersedes ?? []);
+    const sharedBaseIds = baseIds.filter((id) => !pendingIds.has(id));
+    const neededIds = [...sharedBaseIds, ...listDraftAncestors(pendingEntries, ledger)];
     if (!isBackfill && neededIds.length === 0) return [];
+
     this.trackIds([...pendingIds, ...neededIds]);
+    const startTime = isBackfill ? undefined : findStartTime(neededIds, ledger);
     // A client that is awaiting approval can publish but can't read.
-    await this.catchUp(neededIds, isBackfill ? undefined : findStartTime(neededIds, ledger)).catch(
-      onHubError(() => undefined, 'forbidden'),
-    );
-    const retractedEdits: RejectedResult[] = [];
-    for (const { ids } of this.retractions) {
-      if (ids.some((id) => savedLedger.get(id)?.redacted !== true))
-        retractedEdits.push(...(await applyRetraction(this.outbox, ids)));
-    }
+    await this.catchUp(neededIds, startTime).catch(onHubError(() => undefined, 'forbidden'));
+    const retractedEdits = await this.applyNewRetractions(savedLedger);
     if (retractedEdits.length > 0) return retractedEdits;
 
-    const { outdatedEntries, gaps } = this.findConflicts(pendingEntries, ledger);
-    const isClear = outdatedEntries.length + gaps.length === 0 && this.cursor !== undefined;
-    if (isClear && areUnrelated(pendingEntries, ledger)) this.clearedIds = pendingIds;
-    // In a mirrored project, these are drafts, which overwrite nothing.
-    const rejections = (this.session.hello.mirrored === true ? [] : outdatedEntries).map(({ entry, rootId }) =>
-      createRejection(entry, rootId),
-    );
+    const conflicts = this.findConflicts(pendingEntries, ledger);
+    const hasConflicts = conflicts.outdatedEntries.length + conflicts.gaps.length > 0;
+    const hasReadHub = this.cursor !== undefined;
+    if (!hasConflicts && hasReadHub && areUnrelated(pendingEntries, ledger)) this.clearedIds = pendingIds;
+    return this.resolveConflicts(conflicts);
+  }
+
+  /** Whether the last check found no conflict in these entries, and the hub has received nothing else since. */
+  private async isStillCleared(pendingEntries: readonly PublishedEntry[]): Promise<boolean> {
+    const areCleared = (): boolean => pendingEntries.every(({ id }) => this.clearedIds.has(id));
+    if (!areCleared()) return false;
+    // Fetching empties `clearedIds` if it finds any other entry.
+    await this.fetchVersions(undefined).catch(onHubError(() => undefined, 'forbidden'));
+    return areCleared();
+  }
+
+  /**
+   * Applies the hub's retractions that the ledger lacks.
+   * @returns the queued edits of the retracted text
+   */
+  private async applyNewRetractions(ledger: Ledger): Promise<RejectedResult[]> {
+    const retractedEdits: RejectedResult[] = [];
+    for (const { ids } of this.retractions) {
+      const isKnown = ids.every((id) => ledger.get(id)?.redacted === true);
+      if (isKnown) continue;
+      const edits = await applyRetraction(this.outbox, ids);
+      retractedEdits.push(...edits);
+    }
+    return retractedEdits;
+  }
+
+  /** Rejects the outdated entries. Where resent entries would follow a newer version, queues that version again. */
+  private async resolveConflicts({ outdatedEntries, gaps }: VersionConflicts): Promise<RejectedResult[]> {
+    // In a mirrored project, the outdated entries are drafts, which overwrite nothing.
+    const overwritingEntries = this.session.hello.mirrored === true ? [] : outdatedEntries;
+    const rejections = overwritingEntries.map(({ entry, rootId }) => createRejection(entry, rootId));
     for (const { entries, newerVersion } of gaps) {
       // Only the author may approve sharing a secret, so don't resend another machine's text if it contains a secret.
-      if (findSecret(newerVersion.content) !== undefined)
-        rejections.push(...entries.map((entry) => createRejection(entry, entry.id)));
-      else {
-        const { id, timestamp, meta = {} } = newerVersion;
-        const { draft } = meta;
-        await this.outbox.add([
-          {
-            ...buildSuccessor(newerVersion, id, timestamp),
-            ...(draft !== undefined && { meta: isWithdrawal(newerVersion) ? meta : { draft } }),
-          },
-        ]);
-      }
+      const hasSecret = findSecret(newerVersion.content) !== undefined;
+      if (hasSecret) rejections.push(...entries.map((entry) => createRejection(entry, entry.id)));
+      else await this.outbox.add([buildRepetition(newerVersion)]);
     }
     return rejections;
   }

@@ -85,6 +85,7 @@ async function sendNextBatch(
   const pendingEntries = await outbox.listPending();
   if (pendingEntries.length === 0) return undefined;
   const batch = isSingle ? pendingEntries.slice(0, 1) : selectNextBatch(pendingEntries, session.hello.limits);
+  // A backfill resends what the project has shared before, as after the hub was restored from a backup.
   const wasBackfilling = isBackfilling(outbox.folder);
 
   const rejections = await outdatedVersions.check(pendingEntries).catch(onHubError((error) => error));
@@ -92,9 +93,10 @@ async function sendNextBatch(
   // A sync receives while it sends, so it may just have dropped an edit of retracted text.
   const isStillQueued = await isQueued(outbox, batch);
 
+  // If the check has changed the queue, send nothing. The next round selects a new batch.
   let outcome: BatchOutcome = { sharedResults: [], rejectedResults: rejections, nextStep: 'continue' };
   if (rejections.length === 0 && isStillQueued) outcome = await publishBatch(session, batch, outdatedVersions);
-  if (session.hello.mirrored === true) outcome = await requeueRivals(outbox, outcome);
+  if (session.hello.mirrored === true) outcome = await requeueIdConflicts(outbox, outcome);
   await outbox.settle(outcome);
   if (wasBackfilling && (await outbox.count()) === 0) endBackfill(outbox.folder);
   return outcome;
@@ -115,17 +117,20 @@ async function isQueued(outbox: Outbox, batch: readonly PublishedEntry[]): Promi
   return batch.every(({ id }) => queuedIds.has(id));
 }
 
-/** Drafts never conflict, so a first version whose ID the hub has with other text becomes a later version. */
-async function requeueRivals(outbox: Outbox, outcome: BatchOutcome): Promise<BatchOutcome> {
-  const rivals = outcome.rejectedResults
-    .filter(({ entry, error }) => error.code === 'id_conflict' && entry.supersedes === undefined)
-    .map(({ entry }) => entry);
-  if (rivals.length === 0) return outcome;
-  await outbox.unqueue(
-    rivals,
-    rivals.map((entry) => rebaseVersion(entry, entry.id)),
+/**
+ * In a mirrored project, the hub publishes from Git, so what a person sends is only a draft. Drafts never conflict, so a
+ * first version whose ID the hub has with other text becomes a later version.
+ */
+async function requeueIdConflicts(outbox: Outbox, outcome: BatchOutcome): Promise<BatchOutcome> {
+  const conflicts = outcome.rejectedResults.filter(
+    ({ entry, error }) => error.code === 'id_conflict' && entry.supersedes === undefined,
   );
-  return { ...outcome, rejectedResults: outcome.rejectedResults.filter(({ entry }) => !rivals.includes(entry)) };
+  if (conflicts.length === 0) return outcome;
+  const firstVersions = conflicts.map(({ entry }) => entry);
+  const laterVersions = firstVersions.map((entry) => rebaseVersion(entry, entry.id));
+  await outbox.unqueue(firstVersions, laterVersions);
+  const rejectedResults = outcome.rejectedResults.filter(({ entry }) => !firstVersions.includes(entry));
+  return { ...outcome, rejectedResults };
 }
 
 const publishBatch = (

@@ -1105,7 +1105,7 @@ export const mutants = [
     name: 'leaves a backfilled old version as the newest one',
     tests: ['test/integration/cli/sharing/outdated-versions.test.ts'],
     grep: 'backfill',
-    edits: [['OutdatedVersions.check', 'of gaps)', 'of gaps.slice(0, 0))']],
+    edits: [['OutdatedVersions.resolveConflicts', 'of gaps)', 'of gaps.slice(0, 0))']],
   },
   {
     name: 'truncates an intact last line that lacks a trailing newline',

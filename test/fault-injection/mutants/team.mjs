@@ -56,7 +56,7 @@ const TABLE_MUTANTS = [
     name: 'sending table: a queued edit repeats retracted text',
     tests: [LATE_SENDING],
     grep: 'an edit arrives',
-    edits: [['OutdatedVersions.check', 'savedLedger.get(id)?.redacted !== true', 'false']],
+    edits: [['OutdatedVersions.applyNewRetractions', 'ledger.get(id)?.redacted === true', 'true']],
   },
   {
     name: 'state table: an edit overwrites a correction in a stash',

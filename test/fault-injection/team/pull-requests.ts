@@ -73,7 +73,7 @@ export class PullRequestTeam {
     await ada.print('delete', 'road');
     await ada.print('add', 'decision', 'decision', '-m', 'Says w1.', '--id', 'decision', '--share');
     await ada.print('add', 'learning', 'learning', '-m', 'Says w2.', '--id', 'learning', '--share');
-    await ada.print('add', 'decision', nameRecord(3), '-m', 'Says w3.', '--adr', '--share');
+    await ada.print('add', 'decision', nameRecord(3), '-m', 'Says w3.', '--adr', '--share', '--json');
     repository.push(ada);
     if (isMirrored) succeeded(await repository.add(hub));
     const bob = await repository.connect(await joinTeam(hub, 'bob'));
@@ -94,7 +94,8 @@ export class PullRequestTeam {
       if (request.author === author || request.topic === topic) await this.close(request);
     git(author, 'pull', '-q', '--prune');
     git(author, 'switch', '-qc', word);
-    const number = /#(\d+)/.exec(await this.share(author, topic, word))?.[1] ?? assert.fail(`${word} wasn't shared`);
+    const json = await this.share(author, topic, word);
+    const number = /"number":(\d+)/.exec(json)?.[1] ?? assert.fail(`${word} wasn't shared`);
     commit(author);
     git(author, 'push', '-qu', 'origin', word);
     this.open.push({ author, topic, word, number, ending });
@@ -122,7 +123,7 @@ export class PullRequestTeam {
     const file = findFile(author, topic);
     replaceText(author, file, `Says ${oldWord}.`, `Says ${word}.`);
     await author.print('sync');
-    return author.print('share', '--id', file.startsWith(ADR_FOLDER) ? file : topic);
+    return author.print('share', '--id', file.startsWith(ADR_FOLDER) ? file : topic, '--json');
   }
 
   private async close(request: PullRequest): Promise<void> {

@@ -69,7 +69,7 @@ story("a hub's host", () => {
   });
 
   it('sees a record by its name, as its agents do, while JSON keeps the ID', async () => {
-    assert.match(await home.print('show', 'shop/ADR-1'), /^## ADR-1 · `shop` /);
+    assert.match(await home.print('show', 'shop/ADR-1'), /^## ADR-1 · `shop` [^]*^number: +#\d+$/m);
     assert.match(await home.print('show', 'shop/ADR-1'), /Superseded by Use a queue \(shop\/ADR-2\)/);
     assert.match(await shop.print('show', 'ADR-2'), /Replaces\*\*: Use cron \(ADR-1\)/);
     assert.match(await home.print('show', 'shop/ADR-1', '--json'), /Superseded by \(h1-/);

@@ -1,0 +1,26 @@
+/** Shares an entry that is in its file. */
+
+import type { ShareOutcome } from '../../core/client/operations/change';
+import { openEditorCheckout } from '../project/open-checkout';
+import type { Project } from '../project/project';
+import type { Sharing } from './sharing';
+
+interface ShareOptions {
+  /** The entry's content before an edit that ctx has just made. */
+  readonly originalText?: string | undefined;
+  /** Whether the caller has a message of its own for success. */
+  readonly isSuccessReported?: boolean;
+}
+
+/** Plans the share of one entry, and has `Sharing` apply the plan. */
+export async function shareLocalEntry(
+  sharing: Sharing,
+  project: Project,
+  id: string,
+  options: ShareOptions = {},
+): Promise<ShareOutcome | undefined> {
+  const { originalText, isSuccessReported = false } = options;
+  const checkout = await openEditorCheckout(project.paths);
+  const plan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true, originalText });
+  return sharing.share(project, plan, { isSuccessReported });
+}
