@@ -62,17 +62,19 @@ const formatListCommand = ({ origin }: Backlog): string => `ctx list --all --pro
 export const formatImports = (imports: readonly Backlog[]): string =>
   imports.map((backlog) => `  ${backlog.origin}  ${describeImport(backlog)}: ${formatListCommand(backlog)}\n`).join('');
 
+const formatName = ({ label, number }: ReceivedView): string => label ?? `#${number}`;
+
 export const formatAnswers = (answers: readonly FlagAnswer[]): string =>
   answers
     .map((answer) => {
-      const { number, origin, title } = answer.entry;
-      return `  #${number}  ${origin}  ${toPlainTitle(title)}\n    ${describeFlagAnswer(answer)}\n`;
+      const { origin, title } = answer.entry;
+      return `  ${formatName(answer.entry)}  ${origin}  ${toPlainTitle(title)}\n    ${describeFlagAnswer(answer)}\n`;
     })
     .join('');
 
 const MIN_TITLE_WIDTH = 16;
 
-/** The number, kind and project come before the title, so that a title can't spoof them. */
+/** The name, kind and project come before the title, so that a title can't spoof them. */
 export function formatFeedRows(
   items: readonly ReceivedView[],
   reader: FeedReader,
@@ -81,26 +83,26 @@ export function formatFeedRows(
 ): string {
   const getWidth = (getText: (item: ReceivedView) => string): number =>
     items.reduce((width, item) => Math.max(width, getText(item).length), 0);
-  const numberWidth = getWidth((item) => `#${item.number}`);
-  const kindWidth = getWidth(({ kind, label }) => label ?? kind);
+  const nameWidth = getWidth(formatName);
+  const kindWidth = getWidth(({ kind }) => kind);
   const originWidth = getWidth(({ origin }) => origin);
   const formatItem = (item: ReceivedView): string => {
-    const number = `  ${`#${item.number}`.padEnd(numberWidth)}  `;
-    const kind = `${(item.label ?? item.kind).padEnd(kindWidth)}  `;
+    const name = `  ${formatName(item).padEnd(nameWidth)}  `;
+    const kind = `${item.kind.padEnd(kindWidth)}  `;
     const origin = `${item.origin.padEnd(originWidth)}  `;
     const labels = listLabels(item, reader)
       .map((label) => `[${label}] `)
       .join('');
     const note = formatNote(item, reader);
-    const titleWidth = Math.max(MIN_TITLE_WIDTH, style.width - measureWidth(number + kind + origin + labels + note));
+    const titleWidth = Math.max(MIN_TITLE_WIDTH, style.width - measureWidth(name + kind + origin + labels + note));
     const title = fitToWidth(toPlainTitle(item.title), titleWidth);
     const row = formatRow(
-      [[number, 'yellow'], [kind, 'dim'], [origin, 'cyan'], [labels, 'yellow'], [title], [note, 'dim']],
+      [[name, 'yellow'], [kind, 'dim'], [origin, 'cyan'], [labels, 'yellow'], [title], [note, 'dim']],
       style,
     );
     const reason = findRetirementReason(item);
     if (reason === undefined) return row;
-    return row + formatRow([[fitToWidth(`${' '.repeat(number.length)}Reason: ${reason}`, style.width), 'dim']], style);
+    return row + formatRow([[fitToWidth(`${' '.repeat(name.length)}Reason: ${reason}`, style.width), 'dim']], style);
   };
   const days = [...groupBy(items, (item) => formatDay(item, now))];
   return days.map(([day, dayItems]) => formatRow([[day, 'bold']], style) + dayItems.map(formatItem).join('')).join('');

@@ -4,6 +4,7 @@ import { type Command, Option } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { loadReadMark } from '../../core/client/cache/read-marks';
+import type { Catalog } from '../../core/client/catalog/catalog';
 import {
   isSmallImport,
   loadLatestEntries,
@@ -25,6 +26,7 @@ import { formatLocalDay } from '../../core/markdown/draft';
 import { toReleasedText, toFeedJson, toFlagJson } from '../../core/view/entry-json';
 import type { EntryQuery } from '../../core/view/entry-query';
 import type { ReceivedView } from '../../core/view/entry-view';
+import { findCommandName } from '../common/command-names';
 import { addFilterOptions, type FilterOptions, parseKindArgument, parseEntryQuery } from '../common/entry-options';
 import { describeEmptyFilter } from '../common/entry-output';
 import { formatOpenFlags } from '../common/flag-report';
@@ -78,23 +80,29 @@ function formatHeading(page: UserFeed, { since, project, kind }: EntryQuery, now
 }
 
 /** @param latestItems entries that were already read, to show in place of unread ones */
-function printFeed(page: UserFeed, latestItems: readonly ReceivedView[], filter: EntryQuery, io: ProgramIo): void {
+async function printFeed(
+  catalog: Catalog,
+  page: UserFeed,
+  latestItems: readonly ReceivedView[],
+  filter: EntryQuery,
+  io: ProgramIo,
+): Promise<void> {
   const { entries: items, backfill, answers, flags, reader, hasMore } = page;
   const imports = listSummarizedImports(page);
   const now = new Date();
   const style = getTerminalStyle(io);
   const shownItems = [...items, ...backfill, ...latestItems];
-  const flagLines = formatOpenFlags(flags, reader.project).map((line) => `${line}\n`);
+  const flagLines = await formatOpenFlags(flags, catalog);
   const sections = [
     `${formatHeading(page, filter, now)}${latestItems.length > 0 ? '. These are the latest entries:' : ''}\n`,
     formatFeedRows(shownItems, reader, now, style) + formatImports(imports),
     answers.length === 0 ? '' : formatRow([['Answers to your flags', 'bold']], style) + formatAnswers(answers),
-    flags.length === 0 ? '' : formatRow([['Flags on your entries', 'bold']], style) + flagLines.join(''),
+    flags.length === 0 ? '' : formatRow([['Flags on your entries', 'bold']], style) + `${flagLines.join('\n')}\n`,
   ];
   io.stdout(sections.filter((section) => section !== '').join('\n'));
   const [firstItem] = shownItems;
   if (firstItem === undefined) return;
-  if (io.stdoutIsTty) io.stderr(`\nTo read an entry: ctx show ${firstItem.number}\n`);
+  if (io.stdoutIsTty) io.stderr(`\nTo read an entry: ctx show ${await findCommandName(catalog, firstItem)}\n`);
   const canContinue = io.stdoutIsTty && filter.since === undefined;
   if (hasMore)
     io.stderr(`There are more. ${canContinue ? 'Run this command again, or raise' : 'Raise'} --limit to see them.\n`);
@@ -148,7 +156,7 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
     const latestQuery = { ...filter, limit: filter.limit ?? LATEST_ROWS };
     const showsLatest = isEmpty(page) && filter.since === undefined;
     const latestItems = showsLatest ? await loadLatestEntries(catalog, latestQuery) : [];
-    printFeed(page, latestItems, filter, io);
+    await printFeed(catalog, page, latestItems, filter, io);
     const showsNothing = [items, backfill, latestItems, listSummarizedImports(page)].every(
       ({ length }) => length === 0,
     );

@@ -15,6 +15,7 @@ import { getRuleEntryId } from '../../core/entry/rule-id';
 import { toSafeName } from '../../core/entry/untrusted-text';
 import { parseIdentifier } from '../../core/machine/lookup/find-entry';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
+import { getShortName } from '../../core/view/entry-view';
 import { IDENTIFIER_HELP } from '../common/entry-options';
 import { addCommand, printResult, type JsonFlag, pluralize, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
@@ -114,6 +115,12 @@ function createFlagKindError(id: string, text: string): HubError {
   return new HubError('usage', `${problem} For example: ${sanitizeLine(words.map(shellQuote).join(' '))}`);
 }
 
+/** A user can read from any folder, so it isn't obvious that flagging needs a project. */
+function explainNeedForProject(cause: HubError): never {
+  const reason = 'A flag is sent in the name of a project, and any that you have connected will do.';
+  throw new HubError(cause.code, `${cause.message}\n${reason}`, { cause });
+}
+
 async function runFlag(
   idArgument: string,
   kindArgument: string,
@@ -124,7 +131,7 @@ async function runFlag(
   const kind = kindArgument.toLowerCase();
   const flagChange = kind === 'none' ? 'unflagged' : kind;
   if (flagChange !== 'unflagged' && !isFlagKind(flagChange)) throw createFlagKindError(idArgument, kindArgument);
-  const checkout = await openCurrentCheckout({ io }, true);
+  const checkout = await openCurrentCheckout({ io }, true).catch(onHubError(explainNeedForProject, 'config'));
   const { entry } = await resolveEntry(idArgument, { io });
   const { id, type, origin = checkout.project } = entry;
   // The hub may have a followed rule that this project doesn't subscribe to, so only the hub can tell.
@@ -134,8 +141,12 @@ async function runFlag(
       entry.origin === undefined ? `Run "ctx edit ${id}" to change it.` : 'Report it in its Git repository.';
     throw new HubError(cause.code, "This rule isn't on the hub, so it can't be flagged.", { cause, advice });
   };
-  await checkout.flag({ origin, type, id }, flagChange, reason).catch(onHubError(explainMissingRule, 'invalid'));
-  const text = `${kind === 'none' ? 'Cleared the flag:' : `Marked as ${kind}:`} ${sanitizeLine(entry.title)}\n`;
+  await checkout
+    .flag({ origin, type, id }, flagChange, reason)
+    .catch(onHubError(explainMissingRule, 'invalid'))
+    .catch(onHubError(explainNeedForProject, 'config'));
+  const name = entry.label === undefined ? '' : ` (${getShortName(entry, checkout.project)})`;
+  const text = `${kind === 'none' ? 'Cleared the flag:' : `Marked as ${kind}:`} ${sanitizeLine(entry.title)}${name}\n`;
   printResult(flags, io, 'flagged', { id, type, origin, flag: kind }, text);
 }
 

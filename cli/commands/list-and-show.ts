@@ -19,7 +19,8 @@ import { buildEntryLink, formatEntryLink } from '../../core/protocol/entry-link'
 import { toReadableText } from '../../core/text/record-content';
 import { toEntryJson } from '../../core/view/entry-json';
 import { sortNewestFirst, listActiveFilters } from '../../core/view/entry-query';
-import { type EntryView, getNewestSequence, getEntryNumber, isInCheckout } from '../../core/view/entry-view';
+import { type EntryView, getNewestSequence, isInCheckout } from '../../core/view/entry-view';
+import { findCommandName } from '../common/command-names';
 import {
   addFilterOptions,
   addSourceOptions,
@@ -224,10 +225,10 @@ async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promis
   }
   if (options.json === true) return;
   if (part?.notice !== undefined) io.stderr(`${part.notice}\n`);
-  const { kind, flag, origin = catalog.project, id: newestId } = newestEntry;
+  const { kind, flag, origin = catalog.project } = newestEntry;
   const number = getNewestSequence(newestEntry);
   if (flag !== undefined && origin === catalog.project)
-    io.stderr(`${formatFlagAnswers(kind, getEntryNumber(newestEntry) ?? newestId, newestEntry.record)}\n`);
+    io.stderr(`${formatFlagAnswers(kind, await findCommandName(catalog, newestEntry), newestEntry.record)}\n`);
   if (!io.stdoutIsTty || number === undefined || !showsNewestVersion(newestEntry)) return;
   const { markVersionRead } = await import('../../core/client/catalog/user-feed');
   await markVersionRead(catalog.reader, io.env, number).catch(

@@ -34,7 +34,8 @@ import { describeLogFinding, type LogFinding } from '../../core/review/log-findi
 import { extractSentences } from '../../core/search/excerpts';
 import { getField } from '../../core/text/parse';
 import { toEntryJson } from '../../core/view/entry-json';
-import { type EntryView, getEntryNumber, getShortName } from '../../core/view/entry-view';
+import { type EntryView, getShortName } from '../../core/view/entry-view';
+import { findCommandName } from '../common/command-names';
 import { parseLimit } from '../common/entry-options';
 import { formatFlagAnswers } from '../common/flag-report';
 import { openCatalog } from '../common/open-catalog';
@@ -87,7 +88,7 @@ export async function runReview(options: ReviewOptions, context: CommandContext)
   if (options.answers !== undefined) return addQuestionsFromFile(options.answers, options, context);
   if (options.questions === true) return listEntriesWithoutQuestions(limit, options, context);
   const base = options.diff === true ? 'HEAD' : options.diff;
-  if (options.markdown !== true) printFindings(await collectFindings(base, context), limit, options, context);
+  if (options.markdown !== true) await printFindings(await collectFindings(base, context), limit, options, context);
   else if (base === undefined) throw new HubError('usage', '--markdown requires --diff.');
   else io.stdout(await formatDiffAsMarkdown(base, context));
 }
@@ -98,9 +99,7 @@ interface Review {
   readonly decisions: readonly LinkedEntry<ChangeLink>[];
   readonly log: readonly LogFinding[];
   readonly isDiff: boolean;
-  readonly project: string;
-  /** Set if the hub's entries couldn't be read. */
-  readonly cacheError: HubError | undefined;
+  readonly catalog: Catalog;
 }
 
 /** @param base reviews only the entries that relate to the changes since this commit */
@@ -114,7 +113,7 @@ function collectFindings(base: string | undefined, context: CommandContext): Pro
     const catalog = await openCatalog(paths, io, { reader: readerPaths, needsLineNumbers: true });
     const found =
       base === undefined ? await reviewEverything(catalog, begin) : await reviewChange(catalog, base, begin);
-    return { ...found, isDiff: base !== undefined, project: catalog.project, cacheError: catalog.cacheError };
+    return { ...found, isDiff: base !== undefined, catalog };
   });
 }
 
@@ -147,7 +146,7 @@ async function reviewEverything(catalog: Catalog, begin: StepProgress['begin']):
 
 /** Describes the entries that relate to the changes since a commit, for a pull request. */
 export async function formatDiffAsMarkdown(base: string, context: CommandContext): Promise<string> {
-  const { findings, decisions, log, cacheError } = await collectFindings(base, context);
+  const { findings, decisions, log, catalog } = await collectFindings(base, context);
   const sections = [
     formatLogFindings(log),
     formatChangeDecisions(decisions, (entry) => entry.record ?? formatLocation(entry, context)),
@@ -159,7 +158,7 @@ export async function formatDiffAsMarkdown(base: string, context: CommandContext
         location: formatLocation(entry, context),
       })),
     ),
-    cacheError === undefined ? '' : `${INCOMPLETE_NOTE}\n`,
+    catalog.cacheError === undefined ? '' : `${INCOMPLETE_NOTE}\n`,
   ];
   return sections.filter((section) => section !== '').join('\n');
 }
@@ -192,9 +191,10 @@ function printLog(log: readonly LogFinding[], limit: number, io: ProgramIo): voi
   if (log.length > limit) io.stderr(`${log.length - limit} more. Raise --limit to see them.\n`);
 }
 
-function printFindings(review: Review, limit: number, flags: JsonFlag, context: CommandContext): void {
+async function printFindings(review: Review, limit: number, flags: JsonFlag, context: CommandContext): Promise<void> {
   const { io } = context;
-  const { findings, decisions, log, isDiff, cacheError } = review;
+  const { findings, decisions, log, isDiff, catalog } = review;
+  const { cacheError } = catalog;
   if (cacheError !== undefined) io.stderr(`${INCOMPLETE_NOTE}\n`);
   const shownFindings = findings.slice(0, limit);
   if (flags.json === true) {
@@ -214,7 +214,7 @@ function printFindings(review: Review, limit: number, flags: JsonFlag, context: 
   for (const { entry, why: reasons, about, hasBranch } of shownFindings) {
     const originLabel = entry.origin === undefined ? '' : `${entry.origin}  `;
     io.stdout(
-      `${entry.label === undefined ? entry.id : getShortName(entry, review.project)}  ${entry.kind}  ${originLabel}${sanitizeLine(entry.title)}\n    ${formatLocation(entry, context)}\n`,
+      `${entry.label === undefined ? entry.id : getShortName(entry, catalog.project)}  ${entry.kind}  ${originLabel}${sanitizeLine(entry.title)}\n    ${formatLocation(entry, context)}\n`,
     );
     for (const reason of reasons) if (reason !== '') io.stdout(`    ${sanitizeLine(reason)}\n`);
     if (entry.share_state === 'unmerged' && about === undefined && hasBranch !== true) {
@@ -223,7 +223,7 @@ function printFindings(review: Review, limit: number, flags: JsonFlag, context: 
         io.stdout(`    ${line}\n`);
     }
     if (entry.flag !== undefined && about === undefined)
-      io.stdout(`    ${formatFlagAnswers(entry.kind, getEntryNumber(entry) ?? entry.id, entry.record)}\n`);
+      io.stdout(`    ${formatFlagAnswers(entry.kind, await findCommandName(catalog, entry), entry.record)}\n`);
   }
   if (findings.length + decisions.length + log.length === 0 && cacheError === undefined)
     io.stderr('No entries need review.\n');

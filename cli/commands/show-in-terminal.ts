@@ -27,6 +27,7 @@ import { toPlaceId } from '../../core/guides/guide-link';
 import { printPaged } from '../../core/machine/terminal/pager';
 import { parseRecordContent } from '../../core/text/record-content';
 import { type EntryView, getEntryNumber, getShortName } from '../../core/view/entry-view';
+import { findCommandName } from '../common/command-names';
 import { sanitizeLine } from '../common/output';
 import { indentLines, renderTerminalMarkdown, renderTerminalTitle } from '../common/terminal-markdown';
 import { getTerminalStyle, paint, type TerminalStyle, wrapParts } from '../common/terminal-style';
@@ -89,9 +90,18 @@ function loadEntryTargets(entry: EntryView, catalog: Catalog): Promise<LocalPath
 }
 
 /** @param project that of the guides, unless they are in the checkout */
-function describeDestination(target: LocalPathTarget, project: string | undefined, cwd: string): string | undefined {
+async function describeDestination(
+  target: LocalPathTarget,
+  project: string | undefined,
+  catalog: Catalog,
+  cwd: string,
+): Promise<string | undefined> {
   const { line, record, guide, file, url } = target;
-  if (record !== undefined) return `ctx show ${record.sequence}  # ${toPlainTitle(getTitle(record.content), 60)}`;
+  if (record !== undefined) {
+    const [found] = await catalog.get([`#${record.sequence}`]);
+    const name = found === undefined ? record.sequence : await findCommandName(catalog, found.entry);
+    return `ctx show ${name}  # ${toPlainTitle(getTitle(record.content), 60)}`;
+  }
   const localPath = file && path.relative(cwd, file);
   if (guide === undefined) return localPath === undefined ? url : localPath + (line === undefined ? '' : `:${line}`);
   const id = project === undefined ? (localPath ?? guide.path) : `${project}/${guide.path}`;
@@ -99,17 +109,21 @@ function describeDestination(target: LocalPathTarget, project: string | undefine
 }
 
 /** Says how to open each path in a text that leads somewhere. */
-function renderLinks(targets: LocalPathTargets, project: string | undefined, io: ProgramIo): string[] {
+async function renderLinks(
+  targets: LocalPathTargets,
+  project: string | undefined,
+  catalog: Catalog,
+  io: ProgramIo,
+): Promise<string[]> {
   const style = getPageStyle(io);
-  const destinations = new Map(
-    [...targets].flatMap(([text, target]) => {
-      // A site's link may look nothing like its file.
-      const name =
-        (target.guide ?? target.record) && !text.includes(path.posix.basename(target.path)) ? text : target.path;
-      const destination = describeDestination(target, project, io.cwd);
-      return destination === undefined || destination === name ? [] : [[destination, name] as const];
-    }),
-  );
+  const destinations = new Map<string, string>();
+  for (const [text, target] of targets) {
+    // A site's link may look nothing like its file.
+    const name =
+      (target.guide ?? target.record) && !text.includes(path.posix.basename(target.path)) ? text : target.path;
+    const destination = await describeDestination(target, project, catalog, io.cwd);
+    if (destination !== undefined && destination !== name) destinations.set(destination, name);
+  }
   const lines = [...destinations].flatMap(([destination, name]) => [
     INDENT + paint(sanitizeLine(name), 'dim', style),
     INDENT + INDENT + sanitizeLine(destination),
@@ -129,9 +143,11 @@ export async function showGuideInTerminal(guide: GuideView, details: GuideDetail
   const style = getPageStyle(io);
   const header = joinDetails([`Guide from ${guide.project}`, guide.path, ...listGuideDetails(guide)]);
   const footer = [...(sourceUrl ? [`Source: ${sourceUrl}`] : []), `Link: ${shellCommand`ctx show ${guide.id} --link`}`];
+  const targets = await loadGuideTargets(catalog.options, guide, pages);
+  const linkLines = await renderLinks(targets, guide.origin, catalog, io);
   const lines = [
     ...renderVersion(guide.content, header, note === undefined ? [] : [note], style, true),
-    ...renderLinks(await loadGuideTargets(catalog.options, guide, pages), guide.origin, io),
+    ...linkLines,
     ...footer.map((line) => paint(sanitizeLine(line), 'dim', style)),
   ];
   await printPaged(`${lines.join('\n')}\n`, io);
@@ -149,11 +165,19 @@ export async function showInTerminal(
   const render = (version: EntryView, notes: readonly string[]): string[] =>
     renderVersion(version.content, formatHeader(version, catalog.project), notes, style);
   const number = getEntryNumber(entry) ?? newerVersion?.sequence;
+  const commandName = getEntryNumber(entry) === undefined ? number : await findCommandName(catalog, entry);
+  const targets = await loadEntryTargets(entry, catalog);
+  const linkLines = await renderLinks(
+    targets,
+    entry.origin === catalog.project ? undefined : entry.origin,
+    catalog,
+    io,
+  );
   const footer = joinDetails([
     source !== 'hub' ? `${path.relative(io.cwd, file)}:${line}` : undefined,
     // A record's ID is only a hash of its path.
     isDocument(entry) ? getShortName(entry, catalog.project) : `ID ${id}`,
-    number !== undefined && `Link: ctx show ${number} --link`,
+    number !== undefined && `Link: ctx show ${commandName} --link`,
   ]);
   const lines = [
     ...(olderVersion === undefined
@@ -172,11 +196,7 @@ export async function showInTerminal(
     ...(entry.draft && entry.proposed
       ? renderVersion(entry.proposed.content, "Proposed text, which doesn't count yet", [], style)
       : []),
-    ...renderLinks(
-      await loadEntryTargets(entry, catalog),
-      entry.origin === catalog.project ? undefined : entry.origin,
-      io,
-    ),
+    ...linkLines,
     ...(entry.draft?.url === undefined ? [] : [paint(`Branch: ${sanitizeLine(entry.draft.url)}`, 'dim', style)]),
     paint(footer, 'dim', style),
   ];

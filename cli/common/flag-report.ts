@@ -1,14 +1,16 @@
 /** Shows flags to the owner of the flagged entries, with the commands that answer them. */
 
+import type { Catalog } from '../../core/client/catalog/catalog';
 import type { EntryKind } from '../../core/entry/entry-kind';
 import { formatFlag, toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
 import type { FlaggedView } from '../../core/view/entry-view';
+import { findCommandName } from './command-names';
 
 /**
  * @param id an identifier that is safe to print
  * @param record the file that a mirror reads the entry from, which ctx can't always change
  */
-export function formatFlagAnswers(kind: EntryKind, id: string | number, record?: string): string {
+export function formatFlagAnswers(kind: EntryKind, id: string, record?: string): string {
   if (record !== undefined)
     return `If it still applies: ctx review confirm ${id}. If not, change the status in ${toSingleLine(record, 300)}, and merge that.`;
   const [problem, command] = kind === 'rule' ? ['To change it:', 'edit'] : ['If not:', 'review retire'];
@@ -18,14 +20,18 @@ export function formatFlagAnswers(kind: EntryKind, id: string | number, record?:
 const MAX_LISTED_FLAGS = 10;
 
 /** Formats the lines below a heading. Outside a project, each flag names the project in which to answer it. */
-export function formatOpenFlags(flags: readonly FlaggedView[], project: string): string[] {
-  const lines = flags
-    .slice(0, MAX_LISTED_FLAGS)
-    .flatMap(({ number, origin, kind, label, title, flag, record }) => [
-      `  #${number}  ${label ?? kind}  ${origin === project ? '' : `${origin}  `}${toTitleLine(title)}`,
+export async function formatOpenFlags(flags: readonly FlaggedView[], catalog: Catalog): Promise<string[]> {
+  const lines: string[] = [];
+  for (const entry of flags.slice(0, MAX_LISTED_FLAGS)) {
+    const { number, origin, kind, label, title, flag, record } = entry;
+    const isOwn = origin === catalog.project;
+    const answers = formatFlagAnswers(kind, await findCommandName(catalog, entry), record);
+    lines.push(
+      `  ${label ?? `#${number}`}  ${kind}  ${isOwn ? '' : `${origin}  `}${toTitleLine(title)}`,
       `    ${formatFlag(flag)}`,
-      `    ${formatFlagAnswers(kind, number, record)}${origin === project ? '' : ` (in ${origin})`}`,
-    ]);
+      `    ${answers}${isOwn ? '' : ` (in ${origin})`}`,
+    );
+  }
   const moreCount = flags.length - MAX_LISTED_FLAGS;
   return moreCount > 0 ? [...lines, `  and ${moreCount} more: ctx review --limit ${flags.length}`] : lines;
 }

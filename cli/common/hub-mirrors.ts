@@ -37,7 +37,10 @@ export async function selectCloneMirrors(root: string, mirrors: readonly MirrorI
   for (const [folder, candidates] of groupBy(mirrors, (mirror) => mirror.folder ?? '')) {
     if (!fs.existsSync(path.join(root, folder))) continue;
     const ids = await listRepositoryIds(root, folder === '' ? '' : `${folder}/`);
-    matches.push(...candidates.filter(({ repository = '' }) => ids.includes(repository)));
+    const related = candidates.filter(({ repository = '' }) => ids.includes(repository));
+    // Copies of a template have the same first commit, so only the name tells them apart.
+    const namesake = related.find(({ project }) => project === getDefaultProjectName(path.join(root, folder)));
+    matches.push(...(namesake === undefined ? related : [namesake]));
   }
   return matches;
 }

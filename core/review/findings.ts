@@ -10,6 +10,11 @@ import { formatLocalDay } from '../markdown/draft';
 import { getField } from '../text/parse';
 import { findMissingFiles, type FileHistory, type MissingFile } from './missing-files';
 
+export function describeFlagFinding(flag: Flag): string {
+  const text = `Flagged: ${formatFlag(flag)}`;
+  return /[.!?]$/.test(text) ? text : `${text}.`;
+}
+
 interface EntryIdentity {
   readonly id: string;
   readonly title: string;
@@ -82,7 +87,7 @@ function listReasons<E extends ReviewedEntry>(
   const isOld = sinceMs !== undefined && context.now.getTime() - sinceMs > OLD_TASK_DAYS * DAY_MS;
   const confirmedDay = getField(content, 'confirmed') ?? '';
   return [
-    ...(flag === undefined ? [] : [[0, `Flagged: ${formatFlag(flag)}.`] as const]),
+    ...(flag === undefined ? [] : [[0, describeFlagFinding(flag)] as const]),
     ...context
       .getReplacements(entry)
       .filter(({ origin, day }) => origin === undefined || day > confirmedDay)

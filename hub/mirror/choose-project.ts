@@ -78,7 +78,8 @@ async function requireFreeProject(
     throw askForProject(`It has the same history as ${project}.`);
   const mirror = clients.findMirror(project);
   if (mirror !== undefined && isRelated(mirror)) {
-    const advice = `If it has moved, pass --project ${project}. If it is a fork, pass another name.`;
+    const forkAdvice = defaultName === project ? 'another name' : `--project ${defaultName}`;
+    const advice = `If it has moved, pass --project ${project}. If it is a fork, or a copy of the same template, pass ${forkAdvice}.`;
     throw askForProject(`It has the same history as ${project}, which is already mirrored.`, advice);
   }
   if (mirror !== undefined || newcomer?.isPlanned(project) === true)

@@ -39,7 +39,8 @@ export async function collectNews(
   { isOnline, mayHaveDropped }: Readonly<Record<'isOnline' | 'mayHaveDropped', boolean>>,
   io: ProgramIo,
 ) {
-  const page = await loadUserFeed(await openCatalog(paths, io), { limit: MAX_COUNTED_ENTRIES }).catch(
+  const catalog = await openCatalog(paths, io);
+  const page = await loadUserFeed(catalog, { limit: MAX_COUNTED_ENTRIES }).catch(
     onHubError(({ message }) => {
       createNoticePrinter(io)(message);
       return undefined;
@@ -50,6 +51,7 @@ export async function collectNews(
     unreadItems: items.filter((item) => page?.isUnread(item)),
     hasMore,
     flags,
+    flagLines: await formatOpenFlags(flags, catalog),
     dropped: mayHaveDropped ? await findDroppedEntries(paths, io.env) : [],
     otherFolders: await findWaitingFolders(paths, io.env),
     ...(await checkSources(paths, isOnline, io)),
@@ -77,10 +79,10 @@ function summarizeUnread({ unreadItems, hasMore }: News): string[] {
   return [`  ${counts.join(', ')} from ${origins.join(', ')}${hasMore ? ', and more' : ''}`];
 }
 
-export function formatNews(news: News, project: string): string[] {
-  const { flags, outdatedSources, gitSources } = news;
+export function formatNews(news: News): string[] {
+  const { flagLines, outdatedSources, gitSources } = news;
   const sections: readonly (readonly [heading: string, lines: readonly string[]])[] = [
-    ['Flags on your entries:', formatOpenFlags(flags, project)],
+    ['Flags on your entries:', flagLines],
     [
       formatHeading('Followed rules are behind:', 'ctx rules update'),
       outdatedSources.map(({ source, count }) => `  ${source}: ${pluralize(count, 'change')}`),

@@ -324,7 +324,7 @@ function formatSummary(
     ...formatDrafts(drafts),
     ...formatSection(formatHeading('Pending:', 'ctx sync'), pendingRows),
     ...rejections.flatMap(({ entry, error }) => ['', `Rejected: ${entry.id}: ${error.message}`]),
-    ...formatNews(news, project),
+    ...formatNews(news),
   ];
 }
 

@@ -3,14 +3,13 @@
 import { onHubError } from '../../base/errors';
 import { getShareNote } from '../../entry/share-notes';
 import { getStage } from '../../entry/stage';
-import { formatFlag } from '../../entry/untrusted-text';
 import { readCommitMessages } from '../../git/commit-log';
 import { listDiffFiles, sampleDiffLines } from '../../git/diff';
 import { readFileHistory, findRemovedFiles, listGitFiles } from '../../git/file-history';
 import { listFilesWithWord } from '../../git/grep';
 import { formatLocalDay } from '../../markdown/draft';
 import { findRelatedEntries, extractDiffTopic } from '../../review/diff-relevance';
-import { type ReviewFinding, computeFindings } from '../../review/findings';
+import { type ReviewFinding, computeFindings, describeFlagFinding } from '../../review/findings';
 import { extractCodeNames, findMissingFiles, TEXT_FILE_PATTERN } from '../../review/missing-files';
 import { findBestLine } from '../../search/snippet';
 import type { EntryView } from '../../view/entry-view';
@@ -74,7 +73,7 @@ export async function addFlagFindings(
   const listedSequences = new Set(findings.flatMap(({ entry }) => (entry.flag && entry.shared_as) ?? []));
   const flagFindings = flaggedEntries
     .filter(({ origin, sequence }) => origin === catalog.project && !listedSequences.has(sequence))
-    .map((entry) => ({ entry, why: [`Flagged: ${formatFlag(entry.flag)}.`] }));
+    .map((entry) => ({ entry, why: [describeFlagFinding(entry.flag)] }));
   return [...flagFindings, ...findings];
 }
 

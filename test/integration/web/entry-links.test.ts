@@ -113,7 +113,7 @@ describe('links to and in an entry', () => {
     for (const part of [
       'ADR-2 from orders · imported by ',
       '  Status: Accepted',
-      'ctx show 1  # Queue every order',
+      'ctx show orders/ADR-1  # Queue every order',
       `${FILES_URL}docs/adr/flow.svg`,
     ])
       assert.ok(text.includes(part), `${part} in ${text}`);

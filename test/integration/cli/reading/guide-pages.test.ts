@@ -57,7 +57,7 @@ story("a guide's page in a terminal", () => {
     assert.match(text, /^Guide from shop · docs\/ops\/incidents\.md · changed \d{4}-\d\d-\d\d/);
     for (const line of [
       'ctx show "shop/docs/ops/on-call.md#Night shifts"  # On call',
-      'ctx show 1  # Use a queue',
+      'ctx show shop/ADR-1  # Use a queue',
       `${HANDBOOK_FILES}hr/pay.md`,
       `${HANDBOOK_FILES}docs/ops/chart.png`,
       `Source: ${HANDBOOK_FILES}${INCIDENTS}`,

@@ -14,7 +14,8 @@ import { freePort } from '../../../support/ports';
 import { removeTempDirs, tempDir, until, userEnv } from '../../../support/processes';
 import { createRepository, formatAdr } from '../../../support/record-repository';
 import { story } from '../../../support/story';
-import { type Folder, joinTeam, openFolder } from '../../../support/team';
+import { type Folder, joinTeam, openFolder, startProject } from '../../../support/team';
+import { hasTerminal } from '../../../support/terminal';
 
 story("a hub's host", () => {
   let hub: HubProcess;
@@ -118,6 +119,39 @@ story("a hub's host", () => {
     await followAdvice(stderr, 'ctx init', shop);
     assert.match((await followAdvice(stderr, 'ctx share', shop)).stdout, /^Shared as ADR-4, as a draft/m);
     assert.match(await shop.print('status'), /ADR-4 +Use UTC/);
+  });
+
+  it("and a teammate never need a record's number, unless two records have its name (needs a terminal)", async function () {
+    if (!hasTerminal) this.skip();
+    const eve = await joinTeam(hub, 'eve');
+    const flag = ['flag', 'shop/ADR-3', 'wrong', 'We drop logs.'];
+    assert.match((await eve.run(...flag)).stderr, /ctx init --share[^]*in the name of a project/);
+    const web = await startProject(eve, 'web');
+    assert.equal(await web.print(...flag), 'Marked as wrong: Keep logs (shop/ADR-3)\n');
+    const status = await shop.print('status');
+    assert.match(status, /^ {2}ADR-3 {2}decision {2}Keep logs$/m);
+    assert.match(await shop.print('review'), /We drop logs\.\n.*ctx review confirm ADR-3\./);
+    assert.match((await followAdvice(status, 'ctx review confirm', shop)).stdout, /Confirmed: Keep logs/);
+    const feed = await web.look('feed', '--since', '1d');
+    assert.match(feed, /ADR-3 +decision +shop[^]*ADR-3 +shop +Keep logs[^]*ctx show shop\/ADR-\d/);
+    assert.doesNotMatch(feed, /#\d/);
+    assert.match(await web.look('show', 'shop/ADR-3'), /Link: ctx show shop\/ADR-3 --link/);
+
+    const bank = createRepository(
+      { 'docs/adr/0001-cards.md': formatAdr('Take cards'), 'api/docs/adr/0001-rest.md': formatAdr('Use REST') },
+      home.env,
+    );
+    await home.print('hub', 'mirror', bank.cwd, '--project', 'bank', '--yes');
+    assert.match(await web.look('show', 'bank/docs/adr/0001-cards.md'), /Link: ctx show \d+ --link/);
+  });
+
+  it('can tell two copies of a template apart', async () => {
+    const copy = openFolder(path.join(tempDir(), 'store'), home.env);
+    git(home, 'clone', '-q', shop.cwd, copy.cwd);
+    const { stderr } = await home.run('hub', 'mirror', copy.cwd, '--yes');
+    assert.match(stderr, /a copy of the same template, pass --project store\./);
+    await home.print('hub', 'mirror', copy.cwd, '--project', 'store', '--yes');
+    assert.deepEqual((await copy.print('status')).match(/is the project \w+/g), ['is the project store']);
   });
 
   it('reads the hub that it has joined instead', async () => {
