@@ -73,7 +73,7 @@ export class PullRequestTeam {
     await ada.print('delete', 'road');
     await ada.print('add', 'decision', 'decision', '-m', 'Says w1.', '--id', 'decision', '--share');
     await ada.print('add', 'learning', 'learning', '-m', 'Says w2.', '--id', 'learning', '--share');
-    await ada.print('add', 'decision', nameRecord(3), '-m', 'Says w3.', '--adr', '--share', '--json');
+    await ada.print('add', 'decision', nameRecord(3), '-m', 'Says w3.', '--adr', '--share');
     repository.push(ada);
     if (isMirrored) succeeded(await repository.add(hub));
     const bob = await repository.connect(await joinTeam(hub, 'bob'));
@@ -119,7 +119,8 @@ export class PullRequestTeam {
 
   private async share(author: Folder, topic: string, word: string): Promise<string> {
     const oldWord = this.mergedWords.get(topic);
-    if (oldWord === undefined) return author.print('add', 'decision', topic, '-m', `Says ${word}.`, '--adr', '--share');
+    if (oldWord === undefined)
+      return author.print('add', 'decision', topic, '-m', `Says ${word}.`, '--adr', '--share', '--json');
     const file = findFile(author, topic);
     replaceText(author, file, `Says ${oldWord}.`, `Says ${word}.`);
     await author.print('sync');
