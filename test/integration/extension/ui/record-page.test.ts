@@ -177,7 +177,7 @@ describe("a record's page", function () {
     await until('the hostile diagram is drawn', () => isLoaded(webview.locator('.diagram img').first()));
     await until('the hostile image is shown', () => isLoaded(webview.getByAltText('Hostile')));
     await webview.locator('.diagram img').first().click();
-    for (const text of ['Script', 'Command'])
+    for (const text of [/^Script/, /Command/])
       await webview.locator('article p', { hasText: text }).click({ position: { x: 5, y: 5 } });
     assert.equal(await webview.locator('article :is(script, iframe, link, style, meta, svg, p[style])').count(), 0);
     const links = await webview
