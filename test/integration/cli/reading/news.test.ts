@@ -51,7 +51,8 @@ story("a day's news", () => {
     return model;
   }
 
-  const readToday = (feed: string): string[] => listWords(/^Today\n(?: +(?:#|Reason).*\n)*/m.exec(feed)?.[0] ?? '');
+  const readToday = (feed: string): string[] =>
+    listWords(/^Today\n(?: +(?:#|ADR-|Reason).*\n)*/m.exec(feed)?.[0] ?? '');
 
   /** @param added what has become news in this step */
   async function expectNews(added: readonly string[], unread: readonly string[]): Promise<void> {
