@@ -15,7 +15,7 @@ import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { formatLocalDay } from '../../core/markdown/draft';
 import { extractSummary } from '../../core/search/excerpts';
 import { splitSentences } from '../../core/text/plain';
-import type { ReceivedView } from '../../core/view/entry-view';
+import { getOriginBeside, type ReceivedView } from '../../core/view/entry-view';
 import { findRetirementReason } from '../../core/view/retirement-reason';
 import { WEEKDAYS } from '../common/parse-since';
 import { fitToWidth, formatRow, measureWidth, type TerminalStyle } from '../common/terminal-style';
@@ -62,50 +62,66 @@ const formatListCommand = ({ origin }: Backlog): string => `ctx list --all --pro
 export const formatImports = (imports: readonly Backlog[]): string =>
   imports.map((backlog) => `  ${backlog.origin}  ${describeImport(backlog)}: ${formatListCommand(backlog)}\n`).join('');
 
-const formatName = ({ label, number }: ReceivedView): string => label ?? `#${number}`;
+/** @param names the name that `ctx show` takes for each answer's entry */
+export function formatAnswers(answers: readonly FlagAnswer[], names: readonly string[]): string {
+  const formatAnswer = (answer: FlagAnswer, index: number): string => {
+    const name = names[index] ?? '';
+    const columns = [name, getOriginBeside(name, answer.entry), toPlainTitle(answer.entry.title)];
+    const row = columns.filter((column) => column !== '').join('  ');
+    return `  ${row}\n    ${describeFlagAnswer(answer)}\n`;
+  };
+  return answers.map(formatAnswer).join('');
+}
 
-export const formatAnswers = (answers: readonly FlagAnswer[]): string =>
-  answers
-    .map((answer) => {
-      const { origin, title } = answer.entry;
-      return `  ${formatName(answer.entry)}  ${origin}  ${toPlainTitle(title)}\n    ${describeFlagAnswer(answer)}\n`;
-    })
-    .join('');
+interface FeedRow {
+  readonly item: ReceivedView;
+  readonly name: string;
+  readonly origin: string;
+}
 
 const MIN_TITLE_WIDTH = 16;
 
-/** The name, kind and project come before the title, so that a title can't spoof them. */
+/**
+ * The name, kind and project come before the title, so that a title can't spoof them.
+ * @param names the name that `ctx show` takes for each item
+ */
 export function formatFeedRows(
   items: readonly ReceivedView[],
+  names: readonly string[],
   reader: FeedReader,
   now: Date,
   style: TerminalStyle,
 ): string {
-  const getWidth = (getText: (item: ReceivedView) => string): number =>
-    items.reduce((width, item) => Math.max(width, getText(item).length), 0);
-  const nameWidth = getWidth(formatName);
-  const kindWidth = getWidth(({ kind }) => kind);
+  const rows = items.map((item, index): FeedRow => {
+    const name = names[index] ?? '';
+    return { item, name, origin: getOriginBeside(name, item) };
+  });
+  const getWidth = (getText: (row: FeedRow) => string): number =>
+    rows.reduce((width, row) => Math.max(width, getText(row).length), 0);
+  const nameWidth = getWidth(({ name }) => name);
+  const kindWidth = getWidth(({ item }) => item.kind);
   const originWidth = getWidth(({ origin }) => origin);
-  const formatItem = (item: ReceivedView): string => {
-    const name = `  ${formatName(item).padEnd(nameWidth)}  `;
+  const formatItem = (row: FeedRow): string => {
+    const { item } = row;
+    const name = `  ${row.name.padEnd(nameWidth)}  `;
     const kind = `${item.kind.padEnd(kindWidth)}  `;
-    const origin = `${item.origin.padEnd(originWidth)}  `;
+    const origin = originWidth === 0 ? '' : `${row.origin.padEnd(originWidth)}  `;
     const labels = listLabels(item, reader)
       .map((label) => `[${label}] `)
       .join('');
     const note = formatNote(item, reader);
     const titleWidth = Math.max(MIN_TITLE_WIDTH, style.width - measureWidth(name + kind + origin + labels + note));
     const title = fitToWidth(toPlainTitle(item.title), titleWidth);
-    const row = formatRow(
+    const line = formatRow(
       [[name, 'yellow'], [kind, 'dim'], [origin, 'cyan'], [labels, 'yellow'], [title], [note, 'dim']],
       style,
     );
     const reason = findRetirementReason(item);
-    if (reason === undefined) return row;
-    return row + formatRow([[fitToWidth(`${' '.repeat(name.length)}Reason: ${reason}`, style.width), 'dim']], style);
+    if (reason === undefined) return line;
+    return line + formatRow([[fitToWidth(`${' '.repeat(name.length)}Reason: ${reason}`, style.width), 'dim']], style);
   };
-  const days = [...groupBy(items, (item) => formatDay(item, now))];
-  return days.map(([day, dayItems]) => formatRow([[day, 'bold']], style) + dayItems.map(formatItem).join('')).join('');
+  const days = [...groupBy(rows, ({ item }) => formatDay(item, now))];
+  return days.map(([day, dayRows]) => formatRow([[day, 'bold']], style) + dayRows.map(formatItem).join('')).join('');
 }
 
 /** Slack reads `<!channel>` and `<address|text>` even inside a code span. */

@@ -92,11 +92,14 @@ async function printFeed(
   const now = new Date();
   const style = getTerminalStyle(io);
   const shownItems = [...items, ...backfill, ...latestItems];
+  const names = await catalog.listShortIds(shownItems);
+  const answerNames = await catalog.listShortIds(answers.map(({ entry }) => entry));
+  const answerText = formatAnswers(answers, answerNames);
   const flagLines = await formatOpenFlags(flags, catalog);
   const sections = [
     `${formatHeading(page, filter, now)}${latestItems.length > 0 ? '. These are the latest entries:' : ''}\n`,
-    formatFeedRows(shownItems, reader, now, style) + formatImports(imports),
-    answers.length === 0 ? '' : formatRow([['Answers to your flags', 'bold']], style) + formatAnswers(answers),
+    formatFeedRows(shownItems, names, reader, now, style) + formatImports(imports),
+    answers.length === 0 ? '' : formatRow([['Answers to your flags', 'bold']], style) + answerText,
     flags.length === 0 ? '' : formatRow([['Flags on your entries', 'bold']], style) + `${flagLines.join('\n')}\n`,
   ];
   io.stdout(sections.filter((section) => section !== '').join('\n'));

@@ -11,7 +11,7 @@ import { toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
 import { formatLocalDay } from '../../core/markdown/draft';
 import { getStaleNote } from '../../core/text/parse';
 import type { EntryQuery } from '../../core/view/entry-query';
-import type { EntryView } from '../../core/view/entry-view';
+import { type EntryView, getOriginBeside } from '../../core/view/entry-view';
 import { pluralize, sanitizeLine } from './output';
 import { formatRow, getTerminalStyle, PIPED_STYLE, type RowPart } from './terminal-style';
 
@@ -45,10 +45,7 @@ export function formatEntryLines(
     ids.reduce((width, { length }) => Math.max(width, length), 0),
     MAX_ID_WIDTH,
   );
-  // A name such as `shop/ADR-41` says the project already.
-  const origins = entries.map(({ origin = '', label }, index) =>
-    label !== undefined && ids[index]?.endsWith(label) ? '' : origin,
-  );
+  const origins = entries.map((entry, index) => getOriginBeside(ids[index] ?? '', entry));
   const originWidth = origins.reduce((width, { length }) => Math.max(width, length), 0);
   return entries.map((entry, index) => {
     const { kind, date = '', title } = entry;

@@ -39,7 +39,8 @@ export async function selectCloneMirrors(root: string, mirrors: readonly MirrorI
     const ids = await listRepositoryIds(root, folder === '' ? '' : `${folder}/`);
     const related = candidates.filter(({ repository = '' }) => ids.includes(repository));
     // Copies of a template have the same first commit, so only the name tells them apart.
-    const namesake = related.find(({ project }) => project === getDefaultProjectName(path.join(root, folder)));
+    const defaultName = getDefaultProjectName(path.join(root, folder));
+    const namesake = related.find(({ project }) => project === defaultName);
     matches.push(...(namesake === undefined ? related : [namesake]));
   }
   return matches;

@@ -307,6 +307,10 @@ export function getShortName(entry: EntryView, project: string): string {
   return source === 'record' && path !== undefined ? escapeLine(path) : name;
 }
 
+/** Returns the project to show beside an entry's name. It is empty for a name such as `shop/ADR-41`, which says it. */
+export const getOriginBeside = (name: string, { origin = '', label }: EntryView): string =>
+  label !== undefined && name.endsWith(label) ? '' : origin;
+
 /** Returns the sequence number of the newest shared version, which read marks and the hub's requests use. */
 export const getNewestSequence = ({ sequence, shared_as }: EntryView): number | undefined =>
   sequence ?? shared_as?.at(-1);

@@ -78,8 +78,8 @@ async function requireFreeProject(
     throw askForProject(`It has the same history as ${project}.`);
   const mirror = clients.findMirror(project);
   if (mirror !== undefined && isRelated(mirror)) {
-    const forkAdvice = defaultName === project ? 'another name' : `--project ${defaultName}`;
-    const advice = `If it has moved, pass --project ${project}. If it is a fork, or a copy of the same template, pass ${forkAdvice}.`;
+    const forkArgument = defaultName === project ? 'another name' : `--project ${defaultName}`;
+    const advice = `If it has moved, pass --project ${project}. If it is a fork, or a copy of the same template, pass ${forkArgument}.`;
     throw askForProject(`It has the same history as ${project}, which is already mirrored.`, advice);
   }
   if (mirror !== undefined || newcomer?.isPlanned(project) === true)

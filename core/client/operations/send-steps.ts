@@ -95,8 +95,6 @@ async function decide(step: StepResult, options: SendOptions): Promise<StepResul
   if (secret !== undefined && !secret.isCtxToken) secretAnswer = allowsSecret ?? (await ask?.('secret', step));
   if (secretAnswer === false) return { ...step, held: undefined, version: undefined };
 
-  // If nobody could be asked about a secret, the version goes on, and `queueAndSend` refuses to queue it.
-
   // The file may have changed while a question was open.
   const hasAnswer = answer !== undefined || secretAnswer !== undefined;
   if (hasAnswer && location !== undefined) {
@@ -104,6 +102,7 @@ async function decide(step: StepResult, options: SendOptions): Promise<StepResul
     if (!isUnchanged) return refuse(step, createChangedError(location.file));
   }
 
+  // If nobody could be asked about a secret, the version goes on, and `queueAndSend` refuses to queue it.
   const isSecretAllowed = allowsSecret === true || secretAnswer === true;
   const version: PublishedEntry = isSecretAllowed ? { ...step.version, allow_secret: true } : step.version;
   try {

@@ -52,7 +52,7 @@ story("a day's news", () => {
   }
 
   const readToday = (feed: string): string[] =>
-    listWords(/^Today\n(?: +(?:#|ADR-|Reason).*\n)*/m.exec(feed)?.[0] ?? '');
+    listWords(/^Today\n(?: +(?:#|\S*ADR-|Reason).*\n)*/m.exec(feed)?.[0] ?? '');
 
   /** @param added what has become news in this step */
   async function expectNews(added: readonly string[], unread: readonly string[]): Promise<void> {

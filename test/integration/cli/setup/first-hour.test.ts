@@ -133,7 +133,7 @@ story("a hub's host", () => {
     assert.match(await shop.print('review'), /We drop logs\.\n.*ctx review confirm ADR-3\./);
     assert.match((await followAdvice(status, 'ctx review confirm', shop)).stdout, /Confirmed: Keep logs/);
     const feed = await web.look('feed', '--since', '1d');
-    assert.match(feed, /ADR-3 +decision +shop[^]*ADR-3 +shop +Keep logs[^]*ctx show shop\/ADR-\d/);
+    assert.match(feed, /shop\/ADR-3 +decision +[^]*shop\/ADR-3 +Keep logs[^]*ctx show shop\/ADR-\d/);
     assert.doesNotMatch(feed, /#\d/);
     assert.match(await web.look('show', 'shop/ADR-3'), /Link: ctx show shop\/ADR-3 --link/);
 
@@ -143,6 +143,33 @@ story("a hub's host", () => {
     );
     await home.print('hub', 'mirror', bank.cwd, '--project', 'bank', '--yes');
     assert.match(await web.look('show', 'bank/docs/adr/0001-cards.md'), /Link: ctx show \d+ --link/);
+  });
+
+  it("and a teammate open the record of a feed's row by its name, although others have its label", async () => {
+    const app = await startProject(await joinTeam(hub, 'fay'), 'app');
+    await app.print('add', 'decision', 'Use React', '-m', 'The team knows it.', '--adr', '--share');
+    const bus = createRepository(
+      { 'docs/adr/0001-kafka.md': formatAdr('Use Kafka'), 'api/docs/adr/0001-grpc.md': formatAdr('Use gRPC') },
+      home.env,
+    );
+    await home.print('hub', 'mirror', bus.cwd, '--project', 'bus', '--yes');
+    const rows = (await app.print('feed', '--since', '1d')).split('\n');
+    for (const title of ['Use cron', 'Use Kafka', 'Use gRPC']) {
+      const [name] = /\S+/.exec(rows.find((row) => row.includes(title)) ?? '') ?? assert.fail(rows.join('\n'));
+      assert.match(await app.print('show', name), new RegExp(`^${title}$`, 'm'));
+    }
+  });
+
+  it('and a teammate answer a flag by the name of a record that no mirror publishes', async () => {
+    const gus = await joinTeam(hub, 'gus');
+    const api = await startProject(gus, 'api');
+    const jobs = await startProject(gus, 'jobs');
+    await api.print('add', 'decision', 'Use REST', '-m', 'Every client speaks it.', '--adr', '--share');
+    await jobs.print('sync');
+    await jobs.print('flag', 'api/ADR-1', 'wrong', 'We use GraphQL.');
+    const status = await api.print('status');
+    assert.match(status, /ctx review confirm ADR-1\./);
+    assert.match((await followAdvice(status, 'ctx review confirm', api)).stdout, /Confirmed: Use REST/);
   });
 
   it('can tell two copies of a template apart', async () => {
