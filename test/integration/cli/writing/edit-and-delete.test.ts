@@ -215,6 +215,14 @@ describe('editing and deleting (needs a POSIX shell)', () => {
     }
   });
 
+  it('names each entry that a repeated --id leaves unshared', async () => {
+    for (const id of ['stripe', 'kafka', 'redis']) await addDecision(id);
+    const ids = ['stripe', 'kafka', 'redis', 'redis'].flatMap((id) => ['--id', id]);
+    const { stderr } = succeeded(await project.ctx(['share', ...ids]));
+    assert.deepEqual(stderr.match(/(?<=left out )\w+/g), ['stripe', 'kafka']);
+    assert.match(listShared().join('|'), /^Use redis[^|]*$/);
+  });
+
   it('names what was never shared, shares it by type, and warns about an uncommitted rule', async () => {
     await addDecision('stripe');
     await print('add', 'task', 'Rotate the key');
