@@ -15,7 +15,7 @@ import {
   type LocalPathTargets,
 } from '../../core/client/catalog/local-paths';
 import { readQueryAccess } from '../../core/client/catalog/query-access';
-import { getTitle } from '../../core/entry/entry';
+import { getTitle, type StoredEntry } from '../../core/entry/entry';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { getDisplayedBody } from '../../core/entry/entry-tokens';
 import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
@@ -27,7 +27,7 @@ import { toPlaceId } from '../../core/guides/guide-link';
 import { printPaged } from '../../core/machine/terminal/pager';
 import { parseRecordContent } from '../../core/text/record-content';
 import { type EntryView, getEntryNumber, getShortName } from '../../core/view/entry-view';
-import { findCommandName } from '../common/command-names';
+import { findCommandName, loadCommandNames } from '../common/command-names';
 import { sanitizeLine } from '../common/output';
 import { indentLines, renderTerminalMarkdown, renderTerminalTitle } from '../common/terminal-markdown';
 import { getTerminalStyle, paint, type TerminalStyle, wrapParts } from '../common/terminal-style';
@@ -89,19 +89,20 @@ function loadEntryTargets(entry: EntryView, catalog: Catalog): Promise<LocalPath
   return loadPathTargets(catalog.options, text, entry.source === 'local' ? entry.file : undefined, loadPages);
 }
 
+/** Returns a function that suggests a command for a linked record. An index page may link to every record of a project. */
+async function createRecordDescriber(targets: LocalPathTargets, catalog: Catalog) {
+  // A text links only to the records of its own project.
+  const origin = [...targets.values()].find(({ record }) => record !== undefined)?.record?.origin;
+  const names = origin === undefined ? undefined : await loadCommandNames(catalog, origin);
+  return ({ sequence, content }: StoredEntry): string => {
+    const name = names?.get(sequence) ?? sequence;
+    return `ctx show ${name}  # ${toPlainTitle(getTitle(content), 60)}`;
+  };
+}
+
 /** @param project that of the guides, unless they are in the checkout */
-async function describeDestination(
-  target: LocalPathTarget,
-  project: string | undefined,
-  catalog: Catalog,
-  cwd: string,
-): Promise<string | undefined> {
-  const { line, record, guide, file, url } = target;
-  if (record !== undefined) {
-    const [found] = await catalog.get([`#${record.sequence}`]);
-    const name = found === undefined ? record.sequence : await findCommandName(catalog, found.entry);
-    return `ctx show ${name}  # ${toPlainTitle(getTitle(record.content), 60)}`;
-  }
+function describeDestination(target: LocalPathTarget, project: string | undefined, cwd: string): string | undefined {
+  const { line, guide, file, url } = target;
   const localPath = file && path.relative(cwd, file);
   if (guide === undefined) return localPath === undefined ? url : localPath + (line === undefined ? '' : `:${line}`);
   const id = project === undefined ? (localPath ?? guide.path) : `${project}/${guide.path}`;
@@ -116,12 +117,14 @@ async function renderLinks(
   io: ProgramIo,
 ): Promise<string[]> {
   const style = getPageStyle(io);
+  const describeRecord = await createRecordDescriber(targets, catalog);
   const destinations = new Map<string, string>();
   for (const [text, target] of targets) {
     // A site's link may look nothing like its file.
     const name =
       (target.guide ?? target.record) && !text.includes(path.posix.basename(target.path)) ? text : target.path;
-    const destination = await describeDestination(target, project, catalog, io.cwd);
+    const destination =
+      target.record === undefined ? describeDestination(target, project, io.cwd) : describeRecord(target.record);
     if (destination !== undefined && destination !== name) destinations.set(destination, name);
   }
   const lines = [...destinations].flatMap(([destination, name]) => [

@@ -2,7 +2,7 @@
 
 import { onHubError } from '../../core/base/errors';
 import type { Catalog } from '../../core/client/catalog/catalog';
-import { type EntryView, getEntryNumber, getShortName } from '../../core/view/entry-view';
+import { type EntryView, getEntryNumber, getNewestSequence, getShortName } from '../../core/view/entry-view';
 
 const getNumberOrId = (entry: EntryView): string => String(getEntryNumber(entry) ?? entry.id);
 
@@ -15,4 +15,16 @@ export async function findCommandName(catalog: Catalog, entry: EntryView): Promi
   // A checkout's file and the hub's version of it have the same number, but may have different IDs.
   const opensEntry = found !== undefined && getNumberOrId(found.entry) === numberOrId;
   return opensEntry ? name : numberOrId;
+}
+
+/**
+ * Names all of a project's decisions with one query, which is faster than {@link findCommandName} for more than a few.
+ * @returns the names by the sequence number of each decision's newest version
+ */
+export async function loadCommandNames(catalog: Catalog, project: string) {
+  const { entries } = await catalog.list({ project, types: ['decision'], includesOlder: true });
+  const shortIds = await catalog.listShortIds(entries);
+  // A shell takes `#12` for a comment.
+  const names = shortIds.map((shortId) => shortId.replace(/^#/, ''));
+  return new Map(entries.map((entry, index) => [getNewestSequence(entry), names[index]]));
 }

@@ -149,7 +149,11 @@ story("a hub's host", () => {
     const app = await startProject(await joinTeam(hub, 'fay'), 'app');
     await app.print('add', 'decision', 'Use React', '-m', 'The team knows it.', '--adr', '--share');
     const bus = createRepository(
-      { 'docs/adr/0001-kafka.md': formatAdr('Use Kafka'), 'api/docs/adr/0001-grpc.md': formatAdr('Use gRPC') },
+      {
+        'docs/adr/0001-kafka.md': formatAdr('Use Kafka'),
+        'docs/adr/0002-avro.md': `${formatAdr('Use Avro')}\nIt suits [the broker](0001-kafka.md).\n`,
+        'api/docs/adr/0001-grpc.md': formatAdr('Use gRPC'),
+      },
       home.env,
     );
     await home.print('hub', 'mirror', bus.cwd, '--project', 'bus', '--yes');
@@ -158,6 +162,13 @@ story("a hub's host", () => {
       const [name] = /\S+/.exec(rows.find((row) => row.includes(title)) ?? '') ?? assert.fail(rows.join('\n'));
       assert.match(await app.print('show', name), new RegExp(`^${title}$`, 'm'));
     }
+  });
+
+  it('opens a linked record by the suggested command, although another has its name (needs a terminal)', async function () {
+    if (!hasTerminal) this.skip();
+    const [, name = ''] = /ctx show (\S+) {2}# Use Kafka/.exec(await home.look('show', 'bus/ADR-2')) ?? assert.fail();
+    assert.match(name, /^\d+$/);
+    assert.match(await home.print('show', name), /^Use Kafka$/m);
   });
 
   it('and a teammate answer a flag by the name of a record that no mirror publishes', async () => {
