@@ -134,6 +134,19 @@ function listOverDraft(
   return [...new Set([...states.filter((state) => state !== 'diverged'), ...finalStates])];
 }
 
+/**
+ * Whether the file is an edit on a branch that has committed retracted text since it last had the newest version.
+ * Such an edit may repeat what was erased.
+ */
+function isEditOfRetracted(model: Model, history: History, file: Text, newest: Version): boolean {
+  const versions = model.getVersions(file.topic);
+  if (versions.some((version) => isSameText(file, version))) return false;
+  const texts = history.list(file.topic, 'HEAD');
+  const newestIndex = texts.findIndex((text) => isSameText(text, newest));
+  const laterTexts = newestIndex === -1 ? [] : texts.slice(0, newestIndex);
+  return laterTexts.some((text) => versions.some((version) => version.isRetracted && isSameText(text, version)));
+}
+
 /** Lists the states that are right after a sync. There are several if the evidence in the folder allows several. */
 export function listExpectedStates(model: Model, folder: FolderName, history: History, topic: Topic): readonly State[] {
   const file = model.getFile(folder, topic);
@@ -144,7 +157,11 @@ export function listExpectedStates(model: Model, folder: FolderName, history: Hi
     file === undefined
       ? listWithoutFile(model, folder, history, version)
       : (version.isDraft ? listOverDraft : listWithFile)(model, folder, history, file, version);
-  if (!newest.isRetracted) return compare(newest);
+  if (!newest.isRetracted) {
+    // ctx knows retracted text only by its hash, which a reformatted commit doesn't have.
+    const mayBeWithheld = file !== undefined && isEditOfRetracted(model, history, file, newest);
+    return mayBeWithheld ? ['retracted', ...compare(newest)] : compare(newest);
+  }
   // A folder that never received the retracted version compares its file with the one that readers get.
   const visible = newest.wish.folder === folder ? undefined : model.getVisible(topic);
   return ['retracted', ...(file === undefined ? (['shared'] as const) : []), ...(visible ? compare(visible) : [])];

@@ -295,6 +295,28 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
       assert.match(readTexts(), /a while\.\n\n\S+ Retired, because/);
     });
 
+  it("keeps back its author's edit of the retracted text after a teammate has shared the earlier text again", async () => {
+    const { ada, bob, id } = await setUp();
+    edit(bob, 'DECISIONS.md', 'thirty seconds.', 'thirty seconds. The code is 1234.');
+    await output(bob, 'share', '--changed');
+    commit(bob);
+    await output(ada, 'sync');
+    await output(bob, 'retract', id);
+    edit(bob, 'DECISIONS.md', 'Give up', 'Stop');
+    await output(ada, 'sync');
+    const sharedCount = logOf(hub).length;
+    await output(ada, 'share', '--id', id, '--replace');
+    assert.equal(logOf(hub).length, sharedCount + 1);
+
+    await output(bob, 'sync');
+    assert.match(await output(bob, 'status'), /^Retracted.* --replace\n.*Payment timeout/m);
+    await bob.ctx(['share', '--changed']);
+    assert.doesNotMatch(readTexts(), /The code is/);
+    edit(bob, 'DECISIONS.md', ' The code is 1234.', '');
+    await output(bob, 'share', '--id', id, '--replace');
+    assert.match(readTexts(), /Stop after thirty/);
+  });
+
   it('shares an edit of the correction after the merge of a branch that still had the retracted text', async () => {
     const { ada, id } = await setUp();
     git(ada, 'switch', '-q', '-c', 'old');
