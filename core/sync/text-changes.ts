@@ -1,7 +1,4 @@
-/**
- * Compares versions of a text word by word. Used when Git history doesn't show which version an edit was based on. No
- * I/O.
- */
+/** Compares versions of a text word by word. Used when Git history doesn't show which version an edit was based on. */
 
 /**
  * Counts words and pairs of adjacent words. Counting pairs distinguishes occurrences of a common word by their context.

@@ -1,7 +1,4 @@
-/**
- * Detects conflicts between queued versions and versions on the hub. On the hub, the last version to arrive wins. No
- * I/O.
- */
+/** Detects conflicts between queued versions and versions on the hub. On the hub, the last version to arrive wins. */
 
 import type { PublishedEntry } from '../entry/entry';
 import { buildVersionChains } from '../entry/version-chains';

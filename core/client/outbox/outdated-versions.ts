@@ -24,6 +24,7 @@ import { isBackfilling } from './backfill-marker';
 import { buildSuccessor } from './build-version';
 import { formatOverwriteAdvice } from './entry-versions';
 import { rejectMergedRecords } from './merged-records';
+import { rejectOrphanedEdits } from './orphaned-edits';
 import type { Outbox } from './outbox';
 import { rebaseVersion } from './replace-queued';
 import { type Ledger, readLedger } from './share-ledger';
@@ -144,6 +145,8 @@ export class OutdatedVersions {
       if (pendingEntries.every(({ supersedes }) => supersedes === undefined)) return [];
       const isStillCleared = await this.isStillCleared(pendingEntries);
       if (isStillCleared) return [];
+      const orphanedEdits = await rejectOrphanedEdits(this.outbox, pendingEntries);
+      if (orphanedEdits.length > 0) return orphanedEdits;
     }
 
     const savedLedger = await readLedger(folder);

@@ -1,6 +1,7 @@
 /** A change that was planned offline, or before a sync, neither undoes a teammate's edit nor repeats retracted text. */
 
 import assert from 'node:assert/strict';
+import { HubError } from '../../../../../core/base/errors';
 import type { Change } from '../../../../../core/client/operations/change';
 import { hasGit } from '../../../../support/processes';
 import { shared } from '../../../../support/shared-entry';
@@ -73,4 +74,49 @@ describe('a change that is sent late (needs Git)', () => {
       assert.match(messages, /erased was retracted/);
       assert.equal(totals?.pendingCount, 0);
     });
+
+  for (const [title, kind, action] of ROWS.filter((row) => row[2] !== resend && row[2] !== replace))
+    it(`${title} is rejected if another process has just found the queued text before it outdated`, async () => {
+      const item = toItem(kind, 'corrected');
+      const ada = await createAuthor([item], () => 'Body corrected original, and more.');
+      const bob = await createTeammate(ada);
+      await bob.receive();
+      ada.edit(item, 'original', 'anew');
+      await ada.share({ kind: 'share edits' });
+      bob.edit(item, 'more', 'less');
+      await bob.queue({ kind: 'share edits' });
+
+      const changes = action(item, bob);
+      for (const change of changes.slice(0, -1)) await bob.queue(change);
+      const checkout = await bob.open();
+      const plan = await checkout.plan(changes.at(-1) ?? assert.fail());
+      await (await bob.open()).apply({ steps: [] }, { sendsQueued: true, timeoutMs: 60_000 });
+      const { outcomes } = await checkout.apply(plan, { timeoutMs: 60_000 });
+
+      assert.deepEqual(
+        ada.hub.log.map(({ client }) => client),
+        ['ada@laptop', 'ada@laptop'],
+      );
+      const [outcome] = outcomes;
+      assert.match(outcome?.kind === 'refused' ? outcome.error.message : '', /newer version of entry \S*corrected/);
+      assert.equal(await bob.outbox.count(), 0);
+    });
+
+  it('an edit has to be shared again if the hub has just rejected the queued text before it', async () => {
+    const item = toItem('decision', 'refused');
+    const ada = await createAuthor([item], () => 'Body refused original.');
+    ada.edit(item, 'original', 'anew');
+    await ada.queue({ kind: 'share edits' });
+    const [change = assert.fail()] = edit(item, ada);
+    const checkout = await ada.open();
+    const plan = await checkout.plan(change);
+    const [entry = assert.fail()] = await ada.outbox.listPending();
+    await ada.outbox.settle({ sharedResults: [], rejectedResults: [{ entry, error: new HubError('invalid', 'No.') }] });
+
+    const [outcome] = (await checkout.apply(plan, { timeoutMs: 60_000 })).outcomes;
+    assert.match(outcome?.kind === 'refused' ? outcome.error.message : '', /Share it again/);
+    await (await ada.open()).change(change, { timeoutMs: 60_000 });
+    assert.deepEqual(ada.listVersions(item), ada.hub.log);
+    assert.match(ada.hub.log.at(-1)?.content ?? '', /Changed refused anew/);
+  });
 });
