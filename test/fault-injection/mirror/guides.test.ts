@@ -25,7 +25,8 @@ async function withhold(world: GuideWorld, command: 'hide' | 'redact'): Promise<
   const line = world.createName('line');
   const name = world.createName('page');
   const copy = world.createName('page');
-  const [edited, lines] = random.oneOf([...model.published]) ?? assert.fail();
+  // By now, every page may be withheld or held back.
+  const [edited, lines] = random.oneOf([...model.published]) ?? [world.createName('page'), []];
   world.commit(name, [line]);
   world.commit(copy, [line]);
   world.commit(edited, [...lines, line]);
