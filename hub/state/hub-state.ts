@@ -1,7 +1,4 @@
-/**
- * The hub's state machine, which does no I/O. `plan` computes a batch's effects, and `commit` applies them once they
- * are durable.
- */
+/** The hub's state machine. `plan` computes a batch's effects, and `commit` applies them once they are durable. */
 
 import { HubError } from '../../core/base/errors';
 import { entryKey, type LineType } from '../../core/entry/entry';

@@ -102,7 +102,7 @@ async function decide(step: StepResult, options: SendOptions): Promise<StepResul
     if (!isUnchanged) return refuse(step, createChangedError(location.file));
   }
 
-  // If nobody could be asked about a secret, the version goes on, and `queueAndSend` refuses to queue it.
+  // If there was no user to ask about a secret, `queueAndSend` rejects the version.
   const isSecretAllowed = allowsSecret === true || secretAnswer === true;
   const version: PublishedEntry = isSecretAllowed ? { ...step.version, allow_secret: true } : step.version;
   try {

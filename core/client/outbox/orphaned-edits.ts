@@ -1,5 +1,5 @@
 /**
- * A command may plan an edit of queued text just before another process sends that text, and has it rejected. The hub
+ * A command may plan an edit of queued text just before that text is rejected in another process. The hub
  * would accept the edit without its base, and readers would get it as a second entry.
  */
 
