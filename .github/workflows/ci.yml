@@ -23,6 +23,9 @@ jobs:
       options: --privileged --init --shm-size 8g
     steps:
       - uses: actions/checkout@v6
+        with:
+          # The compatibility tests build released versions from their commits.
+          fetch-depth: 0
       # Git refuses to use a repository that belongs to another user.
       - run: chown --recursive root .
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0

@@ -45,6 +45,8 @@ for (const [release, checkCount] of [
   ['19596d6', 32],
   // Mirrors that nodes share, a takeover, holds and releases, and sign-outs.
   ['4a09717', 26],
+  // Kept lines, held and released images, a user's own hub, entries with sections, and read marks.
+  ['be4bf72', 22],
 ] as const)
   describe(`data of release ${release}`, () => {
     let releasePorts: (() => void) | undefined;

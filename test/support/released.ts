@@ -7,6 +7,7 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
+import { buildRelease, canBuildRelease } from './build-release';
 import { startHub, type HubProcess, type HubProcessOptions } from './hub-process';
 import { tempDir, until, userEnv, type Finished } from './processes';
 import { runCommand } from './run-command';
@@ -33,7 +34,10 @@ const RELEASES = [
   'cfabd05',
   '19596d6',
   '4a09717',
+  'be4bf72',
 ] as const;
+/** The full commits of the releases whose programs the tests build. The earlier programs are among the fixtures. */
+const BUILT_RELEASES: Partial<Record<Release, string>> = { be4bf72: 'be4bf72c048b361d34d0098885ccd72a6758307a' };
 /** The releases to run beside this version. The oldest needs a process for each command, so only the campaign runs it. */
 export const MIXED_RELEASES = RELEASES.slice(scaled(1, 0));
 export const RELEASES_BEFORE_RULES = ['21d5981', 'a40b16b'] as const;
@@ -61,10 +65,22 @@ function unpack(name: string, folder = tempDir('ctx-released')): string {
 }
 
 /**
- * Unpacks a released build. All tests share one copy, so that its compiled code is cached: don't modify it.
+ * Whether tests with a release's program should be skipped, because this clone lacks the Git history to build it. In
+ * the GitHub workflows, they fail instead.
+ */
+export function lacksReleasedProgram(release: Release): boolean {
+  const commit = BUILT_RELEASES[release];
+  return commit !== undefined && process.env['CTX_TEST_STRICT'] !== '1' && !canBuildRelease(commit);
+}
+
+/**
+ * Unpacks or builds a released program. All tests share one copy, so that its compiled code is cached: don't modify it.
  * @returns the path to its `ctx.js`
  */
 export function unpackReleasedProgram(commit: Release = '21d5981'): string {
+  const fullCommit = BUILT_RELEASES[commit];
+  if (fullCommit !== undefined) return path.join(buildRelease(fullCommit), 'dist', 'ctx.js');
+
   const folder = path.resolve('dist-test', `released-${commit}`);
   if (!fs.existsSync(folder)) {
     const partial = unpack(`${commit}-program`, fs.mkdtempSync(`${folder}-`));
