@@ -378,10 +378,19 @@ export class Lifecycles {
     }
     if (end === undefined) {
       const cycle = [...path].slice([...path].indexOf(current)).flatMap((member) => this.findStep(member) ?? []);
-      end = cycle.reduce((a, b) => (a.since > b.since ? a : b)).target;
+      end = cycle.reduce((a, b) => (this.isLaterStep(a, b) ? a : b)).target;
     }
     for (const member of path) this.ends.set(member, end);
     return end;
+  }
+
+  /**
+   * One version can both replace an entry and say that it was superseded. Its status then decides, so that the result
+   * doesn't depend on which entry of the cycle is described first.
+   */
+  private isLaterStep(step: Step, other: Step): boolean {
+    if (step.since !== other.since || !Number.isFinite(step.since)) return step.since > other.since;
+    return other.target.some(({ sequence }) => sequence === other.since);
   }
 
   /** Finds the current entry that an entry's replacement has led to, if restoring the entry left that in place. */

@@ -80,6 +80,8 @@ const CASES: readonly (readonly [title: string, log: string, expected: string])[
   ['a cycle of statuses', 'A ok, B ok <A, A >B, B >A <A', 'current obsolete>A'],
   ['a cycle whose winner was accepted only as a draft', 'A ok draft, B ok <A, A >B, B >A <A', 'current obsolete>A'],
   ['a cycle of replacements', 'A ok, B ok <A, A ok <B', 'current obsolete>A'],
+  ['a cycle that one version closes and gives up', 'A ok <B, B >A <A', 'current obsolete>A'],
+  ['a longer such cycle', 'A ok <B, C ok <A, B >A <C', 'current obsolete>A obsolete>A'],
   ['an edit in a cycle', 'A ok, B ok <A, A ok <B, B ok <A =typo', 'current obsolete>A'],
   ['an entry that replaces itself', 'A ok <A', 'current'],
   ['a successor that the reader lacks', 'A >Z', 'obsolete'],
