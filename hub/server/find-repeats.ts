@@ -4,7 +4,7 @@ import { entryKey } from '../../core/entry/entry';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import type { Repeat } from '../../core/protocol/responses';
 import { parseStoredEntry } from '../store/log-reader';
-import { listAllPassages } from '../withholding/comparable-lines';
+import { listAllPassages, reduceLine } from '../withholding/comparable-lines';
 import type { HubContext } from './hub-context';
 
 const MAX_REPEATS = 100;
@@ -26,6 +26,19 @@ export function findSharedLines(text: string, lines: ReadonlySet<string>): Share
   };
 }
 
+/** Each search reads all of a project's text, so further lines of a long text count only where they stand alone. */
+const MAX_SEARCHED_LINES = 200;
+
+/** Finds lines that a text has inside longer ones, however those are wrapped. */
+function findEnclosedLines(text: string, searchedLines: readonly string[]): SharedLines {
+  const reducedLines = text.split('\n').map(reduceLine);
+  const reducedText = reducedLines.join('');
+  const lines = searchedLines.filter((line) => reducedText.includes(line));
+  if (lines.length === 0) return { lines, lineCount: 0 };
+  const enclosingLines = reducedLines.filter((reduced) => lines.some((line) => reduced.includes(line)));
+  return { lines, lineCount: Math.max(1, enclosingLines.length) };
+}
+
 /**
  * @param ownKeys the erased entry's versions. The response lists those that remain separately.
  * @returns one match for each entry, with its newest version that has such lines
@@ -38,12 +51,14 @@ export async function findEntriesWith(
   ownKeys: ReadonlySet<string>,
 ): Promise<readonly Match[]> {
   const matchesByEntry = new Map<string, Match>();
+  const searchedLines = [...lines].slice(0, MAX_SEARCHED_LINES);
   for await (const version of projectLines.listVersions(project, await projectLines.count(project))) {
     const key = entryKey(version);
     if (hiddenEntries.keys.has(key) || ownKeys.has(key)) continue;
     const entry = parseStoredEntry(version);
     if (!canRead(filter, entry)) continue;
-    const shared = findSharedLines(entry.content, lines);
+    const equalLines = findSharedLines(entry.content, lines);
+    const shared = equalLines.lineCount > 0 ? equalLines : findEnclosedLines(entry.content, searchedLines);
     if (shared.lineCount === 0) continue;
     const [first = key] = [...(await summary.findVersions(key))].sort();
     matchesByEntry.set(first, { kind: 'entry', name: String(version.sequence), ...shared });

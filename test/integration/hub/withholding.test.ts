@@ -324,6 +324,20 @@ describe('withheld text', function () {
     assert.deepEqual((await shop.listGuides()).split(/\s+/), [PAGE, 'docs/common.md']);
   });
 
+  it('names the entries that have a line inside a longer one', async () => {
+    const shop = await createShop({ 'README.md': 'Shop' });
+    await shop.share('inside', 'Tell guests: the lab door opens with maple otter 4417 until March.');
+    await shop.share('wrapped', 'Tell guests that the lab door\nopens with **maple otter 4417** until March.');
+    await shop.share('other', 'Tell guests: the lab door opens with a key until March.');
+    await shop.share('door', 'The lab door opens with maple otter 4417');
+    const { repeats = [] } = await shop.retract('door');
+    const findId = (name: string) => logEntries(hub.dataDir).find(({ sequence }) => sequence === Number(name))?.id;
+    assert.deepEqual(
+      repeats.map(({ name }) => findId(name)),
+      ['inside', 'wrapped'],
+    );
+  });
+
   it('names only what the caller may read', async () => {
     const shop = await createShop({ [PAGE]: formatGuide('Accounts', LINE) });
     await shop.share('first', LINE);
