@@ -8,6 +8,8 @@ import { describeFlagAnswer, type UserFeed } from '../../core/client/catalog/use
 import { CLOCK_SKEW_LABEL } from '../../core/entry/clock-skew';
 import { getKindInfo, getPreviewText } from '../../core/entry/entry-kind';
 import { listLabels as listStageLabels } from '../../core/entry/entry-warnings';
+import { mentionsUser } from '../../core/entry/mentions';
+import { formatNoteText } from '../../core/entry/notes';
 import { type FeedReader, isChangedRule } from '../../core/entry/read-mark';
 import { getStage, getStateLabel } from '../../core/entry/stage';
 import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
@@ -68,7 +70,8 @@ export function formatAnswers(answers: readonly FlagAnswer[], names: readonly st
     const name = names[index] ?? '';
     const columns = [name, getOriginBeside(name, answer.entry), toPlainTitle(answer.entry.title)];
     const row = columns.filter((column) => column !== '').join('  ');
-    return `  ${row}\n    ${describeFlagAnswer(answer)}\n`;
+    const note = answer.note === '' ? '' : `    Answer: ${formatNoteText(answer.note)}\n`;
+    return `  ${row}\n    ${describeFlagAnswer(answer)}\n${note}`;
   };
   return answers.map(formatAnswer).join('');
 }
@@ -106,9 +109,9 @@ export function formatFeedRows(
     const name = `  ${row.name.padEnd(nameWidth)}  `;
     const kind = `${item.kind.padEnd(kindWidth)}  `;
     const origin = originWidth === 0 ? '' : `${row.origin.padEnd(originWidth)}  `;
-    const labels = listLabels(item, reader)
-      .map((label) => `[${label}] `)
-      .join('');
+    // A digest has no such label, because it is for everyone.
+    const mentionLabels = mentionsUser(item.content, reader.client) ? ['mentions you'] : [];
+    const labels = [...mentionLabels, ...listLabels(item, reader)].map((label) => `[${label}] `).join('');
     const note = formatNote(item, reader);
     const titleWidth = Math.max(MIN_TITLE_WIDTH, style.width - measureWidth(name + kind + origin + labels + note));
     const title = fitToWidth(toPlainTitle(item.title), titleWidth);

@@ -9,6 +9,7 @@ import {
   isSmallImport,
   loadLatestEntries,
   loadUserFeed,
+  markAnswersRead,
   markAsRead,
   markReadUpTo,
   type UserFeed,
@@ -20,6 +21,7 @@ import {
   resolveReaderProject,
 } from '../../core/client/setup/reader-project';
 import { ENTRY_KINDS } from '../../core/entry/entry-kind';
+import { mentionsUser } from '../../core/entry/mentions';
 import { isChangedRule } from '../../core/entry/read-mark';
 import { formatTimeAgo } from '../../core/entry/stage-notes';
 import { formatLocalDay } from '../../core/markdown/draft';
@@ -55,14 +57,18 @@ const toImportJson = ({ origin, client, received_at, count }: UserFeed['imports'
   received_at,
 });
 
-function toAnswerJson({ entry, flag, answer, client, at }: UserFeed['answers'][number]): object {
+function toAnswerJson({ entry, flag, answer, note, client, at }: UserFeed['answers'][number]): object {
   const { id, type, origin, sequence } = entry;
-  return { id, type, origin, sequence, title: toReleasedText(entry).title, flag, answer, client, at };
+  return { id, type, origin, sequence, title: toReleasedText(entry).title, flag, answer, note, client, at };
 }
 
 /** The entries of a small import have rows of their own. */
 const listSummarizedImports = ({ imports }: UserFeed): UserFeed['imports'] =>
   imports.filter((entries) => !isSmallImport(entries));
+
+/** Lists the unread mentions that the limit would leave out. */
+const listEarlierMentions = ({ entries, mentions }: UserFeed): readonly ReceivedView[] =>
+  mentions.filter((mention) => !entries.some(({ sequence }) => sequence === mention.sequence));
 
 const isEmpty = (page: UserFeed): boolean =>
   page.entries.length + page.backfill.length + listSummarizedImports(page).length + page.answers.length === 0;
@@ -91,7 +97,7 @@ async function printFeed(
   const imports = listSummarizedImports(page);
   const now = new Date();
   const style = getTerminalStyle(io);
-  const shownItems = [...items, ...backfill, ...latestItems];
+  const shownItems = [...items, ...listEarlierMentions(page), ...backfill, ...latestItems];
   const names = await catalog.listShortIds(shownItems);
   const answerNames = await catalog.listShortIds(answers.map(({ entry }) => entry));
   const answerText = formatAnswers(answers, answerNames);
@@ -112,11 +118,16 @@ async function printFeed(
 }
 
 /** A filtered or partial feed marks only the entries that it has shown. */
-function markShownItems(page: UserFeed, { since, project, kind }: EntryQuery, reader: ProjectPaths, io: ProgramIo) {
+async function markShownItems(
+  page: UserFeed,
+  { since, project, kind }: EntryQuery,
+  reader: ProjectPaths,
+  io: ProgramIo,
+): Promise<void> {
   const isComplete = !page.hasMore && (since ?? project ?? kind) === undefined;
-  return isComplete
-    ? markReadUpTo(reader, io.env, page.lastSequence)
-    : markAsRead(reader, io.env, [...page.entries, ...page.backfill]);
+  if (isComplete) return markReadUpTo(reader, io.env, page.lastSequence);
+  await markAsRead(reader, io.env, [...page.entries, ...page.mentions, ...page.backfill]);
+  await markAnswersRead(reader, io.env, page.answers);
 }
 
 async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: CommandContext): Promise<void> {
@@ -146,9 +157,10 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
   if (options.json === true) {
     io.stdout(
       formatJsonOutput('feed', {
-        entries: [...items, ...backfill].map((entry) =>
-          toFeedJson(entry, page.isUnread(entry), isChangedRule(entry, page.reader)),
-        ),
+        entries: [...items, ...backfill].map((entry) => ({
+          ...toFeedJson(entry, page.isUnread(entry), isChangedRule(entry, page.reader)),
+          ...(mentionsUser(entry.content, page.reader.client) && { mentions_you: true }),
+        })),
         more: hasMore,
         flags: flags.map(toFlagJson),
         imports: listSummarizedImports(page).map(toImportJson),
@@ -175,8 +187,9 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
 
 const HELP = `
 Shows unread entries, newest first, the flags on your entries and rules, and the
-answers to your flags. In a terminal, the entries then count as read, here and
-in the editor. Piped output, --json and --markdown leave them unread.
+answers to your flags. An entry that says @ and your user name is labeled, and
+listed even beyond the limit. In a terminal, the entries then count as read,
+here and in the editor. Piped output, --json and --markdown leave them unread.
 
 With --since, shows what the hub received in that time, whether or not you have
 read it. An import of many old entries takes one line.

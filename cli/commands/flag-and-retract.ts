@@ -121,6 +121,19 @@ function explainNeedForProject(cause: HubError): never {
   throw new HubError(cause.code, `${cause.message}\n${reason}`, { cause });
 }
 
+/** A flag isn't queued, so the message keeps its text in a command that sends it again. */
+function explainUnsentFlag(cause: HubError, words: readonly string[]): never {
+  if (!cause.codeInfo.retry) throw cause;
+  const command = sanitizeLine(
+    words
+      .filter((word) => word !== '')
+      .map(shellQuote)
+      .join(' '),
+  );
+  const advice = `Flags and answers aren't queued. When the hub is reachable, run: ${command}`;
+  throw new HubError(cause.code, `${cause.message}\n${advice}`, { cause });
+}
+
 async function runFlag(
   idArgument: string,
   kindArgument: string,
@@ -144,7 +157,8 @@ async function runFlag(
   await checkout
     .flag({ origin, type, id }, flagChange, reason)
     .catch(onHubError(explainMissingRule, 'invalid'))
-    .catch(onHubError(explainNeedForProject, 'config'));
+    .catch(onHubError(explainNeedForProject, 'config'))
+    .catch(onHubError((cause) => explainUnsentFlag(cause, ['ctx', 'flag', idArgument, kind, reason])));
   const name = entry.label === undefined ? '' : ` (${getShortName(entry, checkout.project)})`;
   const text = `${kind === 'none' ? 'Cleared the flag:' : `Marked as ${kind}:`} ${sanitizeLine(entry.title)}${name}\n`;
   printResult(flags, io, 'flagged', { id, type, origin, flag: kind }, text);
@@ -171,12 +185,16 @@ const FLAG_HELP = `
 You can flag an entry or rule from any project. Everyone who can read it sees
 the flag, and it ranks lower in search results. Its owner sees the flag in
 "ctx status", "ctx feed" and "ctx review" until they confirm, retire or replace
-the entry, or change the rule. To answer a flag, run "ctx review confirm <id>".
+the entry, or change the rule.
+
+To answer the flags on an entry, clear them with "none" and a note. Everyone
+whose flag you clear gets the answer in "ctx feed". "ctx show" lists an entry's
+flags and answers. Your later flag replaces your own unanswered one.
 
 Examples:
   $ ctx flag 12 outdated "The API has a new version"
   $ ctx flag web/no-console wrong "It fires in comments"
-  $ ctx flag 12 none`;
+  $ ctx flag 12 none "The old version is supported until 2030"`;
 
 export function addTo(program: Command, { io }: CommandContext): void {
   addCommand(program, 'retract', 'Remove an entry you shared', RETRACT_HELP)
@@ -186,7 +204,7 @@ export function addTo(program: Command, { io }: CommandContext): void {
   addCommand(program, 'flag', 'Report an entry as outdated or wrong', FLAG_HELP)
     .argument('<id>', IDENTIFIER_HELP)
     .argument('<flag>', 'outdated, wrong, or none to clear the flag')
-    .argument('[reason]', 'One-line reason')
+    .argument('[reason]', 'A note of up to 1,000 characters')
     .option('--json', 'Print the result as JSON')
     .action((id: string, kind: string, reason: string | undefined, flags: JsonFlag) =>
       runFlag(id, kind, reason ?? '', flags, io),

@@ -3,6 +3,7 @@
 import path from 'node:path';
 import type { Command } from 'commander';
 import { onHubError } from '../../core/base/errors';
+import type { Catalog } from '../../core/client/catalog/catalog';
 import { describeDuplicateId, findDuplicateIds } from '../../core/client/project/duplicate-ids';
 import { describeUnreadEntryFiles } from '../../core/client/project/entry-files';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
@@ -11,13 +12,14 @@ import { requireReadableProject } from '../../core/client/setup/reader-project';
 import { isEntryType } from '../../core/entry/entry';
 import { ENTRY_KINDS, type EntryKind } from '../../core/entry/entry-kind';
 import { formatWarning, getWarnings, renderSharedEntry } from '../../core/entry/entry-warnings';
+import { describeOmittedNotes, type EntryNotes, formatNote } from '../../core/entry/notes';
 import { getShareNote, renderNewerVersion } from '../../core/entry/share-notes';
 import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
-import { formatFlag, toPlainTitle } from '../../core/entry/untrusted-text';
+import { formatFlag, toPlainTitle, wrapInFence } from '../../core/entry/untrusted-text';
 import { parseIdentifier, getRequestedVersion } from '../../core/machine/lookup/find-entry';
 import { buildEntryLink, formatEntryLink } from '../../core/protocol/entry-link';
 import { toReadableText } from '../../core/text/record-content';
-import { toEntryJson } from '../../core/view/entry-json';
+import { toEntryJson, toNotesJson } from '../../core/view/entry-json';
 import { sortNewestFirst, listActiveFilters } from '../../core/view/entry-query';
 import { type EntryView, getNewestSequence, isInCheckout } from '../../core/view/entry-view';
 import { findCommandName } from '../common/command-names';
@@ -182,9 +184,25 @@ function addShareDetails(text: string, entry: EntryView, reference: string): str
   return `${formatFieldLines({ note })}\n${sections.filter((section) => section !== '').join('\n\n')}\n`;
 }
 
+/** Agents read this too, so other people's words are in a fence. */
+function formatNotes({ notes, omitted }: EntryNotes): string {
+  if (notes.length === 0) return '';
+  const omittedText = omitted === 0 ? '' : ` ${describeOmittedNotes(omitted)}`;
+  return `\nFlags and answers, oldest first.${omittedText}\n\n${wrapInFence(notes.map(formatNote).join('\n'))}\n`;
+}
+
 /** Whether `ctx show` prints the text of the entry's newest shared version. */
 const showsNewestVersion = ({ source, share_state: state, newer_version: newerVersion }: EntryView): boolean =>
   source === 'hub' || state === 'shared' || newerVersion?.content !== undefined;
+
+/** Marks a version as read, and the answer to the user's flag on it. */
+async function markShown(catalog: Catalog, sequence: number, { notes }: EntryNotes): Promise<void> {
+  const { markAnswersRead, markVersionRead } = await import('../../core/client/catalog/user-feed');
+  await markVersionRead(catalog.reader, catalog.options.env, sequence);
+  if (notes.length === 0) return;
+  const answers = (await catalog.listFlagAnswers()).filter(({ entry }) => entry.sequence === sequence);
+  await markAnswersRead(catalog.reader, catalog.options.env, answers);
+}
 
 async function runShowLink(id: string, options: JsonFlag, { io }: IoContext): Promise<void> {
   const resolved = await resolveEntryOrGuide(id, options, { io });
@@ -209,7 +227,11 @@ async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promis
   if (!('entry' in resolved)) return (await import('./show-guide')).showGuide(resolved, options, io);
   const { catalog, heading, ...found } = resolved;
   const { entry: newestEntry, version } = found;
-  const fields = { entry: toEntryJson(newestEntry), ...(version && { asked: toEntryJson(version) }) };
+  const notes = await catalog.listNotes(newestEntry);
+  const fields = {
+    entry: { ...toEntryJson(newestEntry), ...toNotesJson(notes) },
+    ...(version && { asked: toEntryJson(version) }),
+  };
   const askedEntry = getRequestedVersion(id, found);
   const wholeEntries = await catalog.resolveTitles([...new Set([newestEntry, askedEntry])]);
   const part =
@@ -218,10 +240,10 @@ async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promis
   if (io.stdoutIsTty && options.json !== true) {
     const [entry = newestEntry, olderVersion] = titledEntries;
     const { showInTerminal } = await import('./show-in-terminal');
-    await showInTerminal(entry, olderVersion, catalog, io);
+    await showInTerminal(entry, olderVersion, notes, catalog, io);
   } else {
     const texts = titledEntries.map((entry) => formatEntry(entry, askedEntry, io.cwd));
-    printResult(options, io, 'entry', fields, addShareDetails(texts.join('\n'), newestEntry, id));
+    printResult(options, io, 'entry', fields, addShareDetails(texts.join('\n'), newestEntry, id) + formatNotes(notes));
   }
   if (options.json === true) return;
   if (part?.notice !== undefined) io.stderr(`${part.notice}\n`);
@@ -230,8 +252,7 @@ async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promis
   if (flag !== undefined && origin === catalog.project)
     io.stderr(`${formatFlagAnswers(kind, await findCommandName(catalog, newestEntry), newestEntry.record)}\n`);
   if (!io.stdoutIsTty || number === undefined || !showsNewestVersion(newestEntry)) return;
-  const { markVersionRead } = await import('../../core/client/catalog/user-feed');
-  await markVersionRead(catalog.reader, io.env, number).catch(
+  await markShown(catalog, number, notes).catch(
     onHubError(({ message }) => createNoticePrinter(io)(`This entry stays unread. ${message}`)),
   );
 }

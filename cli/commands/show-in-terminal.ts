@@ -19,6 +19,13 @@ import { getTitle, type StoredEntry } from '../../core/entry/entry';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { getDisplayedBody } from '../../core/entry/entry-tokens';
 import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
+import {
+  describeNote,
+  describeOmittedNotes,
+  type EntryNotes,
+  formatNoteText,
+  getNoteDay,
+} from '../../core/entry/notes';
 import { getStageLabel } from '../../core/entry/stage';
 import { isDocument, listCredits } from '../../core/entry/stage-notes';
 import { formatAuthor, toPlainTitle } from '../../core/entry/untrusted-text';
@@ -56,6 +63,26 @@ function renderVersion(
     ...indentLines([...renderTerminalTitle(title, innerStyle), ...(body.length === 0 ? [] : ['', ...body])], INDENT),
     '',
   ];
+}
+
+/** A note's text is indented, so that it can't imitate the line that says who wrote another. */
+function renderNotes({ notes, omitted }: EntryNotes, style: TerminalStyle): string[] {
+  if (notes.length === 0) return [];
+  const textIndent = INDENT + INDENT;
+  const textStyle = { ...style, width: style.width - textIndent.length };
+  const lines = [paint('Flags and answers', 'bold', style)];
+  if (omitted > 0) lines.push(INDENT + paint(describeOmittedNotes(omitted), 'dim', style));
+  for (const note of notes) {
+    const heading = joinDetails([
+      describeNote(note),
+      getNoteDay(note),
+      note.sequence > 0 && `note ${note.sequence}`,
+      note.isOpen && 'open',
+    ]);
+    lines.push(INDENT + paint(heading, note.isOpen ? 'yellow' : 'dim', style));
+    if (note.text !== '') lines.push(...indentLines(wrapParts([[formatNoteText(note.text)]], textStyle), textIndent));
+  }
+  return [...lines, ''];
 }
 
 function formatHeader(entry: EntryView, project: string): string {
@@ -160,6 +187,7 @@ export async function showGuideInTerminal(guide: GuideView, details: GuideDetail
 export async function showInTerminal(
   entry: EntryView,
   olderVersion: EntryView | undefined,
+  entryNotes: EntryNotes,
   catalog: Catalog,
   io: ProgramIo,
 ): Promise<void> {
@@ -199,6 +227,7 @@ export async function showInTerminal(
     ...(entry.draft && entry.proposed
       ? renderVersion(entry.proposed.content, "Proposed text, which doesn't count yet", [], style)
       : []),
+    ...renderNotes(entryNotes, style),
     ...linkLines,
     ...(entry.draft?.url === undefined ? [] : [paint(`Branch: ${sanitizeLine(entry.draft.url)}`, 'dim', style)]),
     paint(footer, 'dim', style),

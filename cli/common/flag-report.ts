@@ -1,9 +1,9 @@
 /** Shows flags to the owner of the flagged entries, with the commands that answer them. */
 
-import type { Catalog } from '../../core/client/catalog/catalog';
+import type { Catalog, OpenFlag } from '../../core/client/catalog/catalog';
 import type { EntryKind } from '../../core/entry/entry-kind';
-import { formatFlag, toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
-import type { FlaggedView } from '../../core/view/entry-view';
+import { describeOmittedNotes, formatUndatedNote } from '../../core/entry/notes';
+import { toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
 import { findCommandName } from './command-names';
 
 /**
@@ -20,15 +20,16 @@ export function formatFlagAnswers(kind: EntryKind, id: string, record?: string):
 const MAX_LISTED_FLAGS = 10;
 
 /** Formats the lines below a heading. Outside a project, each flag names the project in which to answer it. */
-export async function formatOpenFlags(flags: readonly FlaggedView[], catalog: Catalog): Promise<string[]> {
+export async function formatOpenFlags(flags: readonly OpenFlag[], catalog: Catalog): Promise<string[]> {
   const lines: string[] = [];
   for (const entry of flags.slice(0, MAX_LISTED_FLAGS)) {
-    const { number, origin, kind, label, title, flag, record } = entry;
+    const { number, origin, kind, label, title, notes, omitted, record } = entry;
     const isOwn = origin === catalog.project;
     const answers = formatFlagAnswers(kind, await findCommandName(catalog, entry), record);
     lines.push(
       `  ${label ?? `#${number}`}  ${kind}  ${isOwn ? '' : `${origin}  `}${toTitleLine(title)}`,
-      `    ${formatFlag(flag)}`,
+      ...(omitted === 0 ? [] : [`    ${describeOmittedNotes(omitted)}`]),
+      ...notes.map((note) => `    ${formatUndatedNote(note)}`),
       `    ${answers}${isOwn ? '' : ` (in ${origin})`}`,
     );
   }

@@ -76,15 +76,26 @@ export interface Mark {
   readonly origin: string;
   readonly type: EntryType;
   readonly ids: readonly string[];
-  /** The entries' sequence numbers, in the same order as their IDs. Set by the hub. */
+  /** The sequence numbers of the entries, or of the notes, in the same order. Set by the hub. */
   readonly sequences?: readonly number[];
+  /** The lines of the notes that a `redacted` mark erases. Its `ids` are empty, or older clients would delete entries. */
+  readonly notes?: readonly Pick<StoredEntry, 'origin' | 'id'>[];
+  /** Set on a mark without text that takes the place of an erased note. */
+  readonly restates?: { readonly sequence: number; readonly at: string };
 }
+
+const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null;
 
 /** Whether a value is a valid mark. Ignores unknown fields, but rejects unknown kinds. */
 export function isMark(value: unknown): value is Mark {
   if (typeof value !== 'object' || value === null) return false;
-  const { kind, origin, type, ids } = value as Readonly<Record<string, unknown>>;
+  const { kind, origin, type, ids, notes = [], restates } = value as Readonly<Record<string, unknown>>;
+  const hasValidNotes = Array.isArray(notes) && notes.every((note) => isObject(note) && typeof note['id'] === 'string');
+  const isValidRestatement =
+    isObject(restates) && Number.isSafeInteger(restates['sequence']) && typeof restates['at'] === 'string';
   return (
+    hasValidNotes &&
+    (restates === undefined || isValidRestatement) &&
     (MARK_KINDS as readonly unknown[]).includes(kind) &&
     typeof origin === 'string' &&
     typeof type === 'string' &&
@@ -266,8 +277,6 @@ export function checkPublishedEntry(entry: PublishedEntry): void {
 
 /** The result of parsing a line: an entry, an error, or `foreign` if the entry belongs to another project. */
 export type EntryLine = PublishedEntry | 'foreign' | HubError;
-
-const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null;
 
 /** Extracts the entry, which is either the whole line or its `entry` field. */
 function extractEntry(line: Record<string, unknown>, origin: string, location: string): PublishedEntry | 'foreign' {

@@ -7,7 +7,7 @@ import { getRuleEntryId } from './rule-id';
 /** A sequence number up to which all entries are read, plus any later entries that the user has read. */
 export interface ReadMark {
   readonly upTo: number;
-  /** The {@link entryKey} of each later entry that was read, oldest first. */
+  /** The {@link entryKey} of each later entry that was read, or an answer's {@link getAnswerKey}, oldest first. */
   readonly beyond: readonly string[];
 }
 
@@ -105,3 +105,15 @@ export function createUnreadTest(mark: ReadMark, reader: FeedReader): (entry: Ar
   const isUnseen = createUnseenTest(mark, reader);
   return (entry) => isUnseen(entry) && (entry.kind !== 'task' || entry.origin === reader.project);
 }
+
+/** No entry's key has a space. */
+const ANSWER_KEY_PREFIX = 'answer ';
+
+/** Returns the key under which a mark's `beyond` lists an answer to a flag. */
+export const getAnswerKey = ({ sequence }: { readonly sequence: number }): string => `${ANSWER_KEY_PREFIX}${sequence}`;
+
+export const isAnswerKeyAfter = (key: string, sequence: number): boolean =>
+  key.startsWith(ANSWER_KEY_PREFIX) && Number(key.slice(ANSWER_KEY_PREFIX.length)) > sequence;
+
+export const isAnswerUnread = (answer: { readonly sequence: number }, { upTo, beyond }: ReadMark): boolean =>
+  answer.sequence > upTo && !beyond.includes(getAnswerKey(answer));

@@ -229,6 +229,18 @@ export interface TextTargets {
   readonly citations: readonly (readonly [text: string, target: EntryLink])[];
 }
 
+/** A flag or an answer. */
+export interface NoteRow {
+  readonly sequence: number;
+  readonly kind: 'outdated' | 'wrong' | 'unflagged';
+  readonly client: string;
+  readonly at: string;
+  /** Who did what, such as `ada@laptop answered`. */
+  readonly summary: string;
+  readonly text: string;
+  readonly open: boolean;
+}
+
 /** A full entry. Invisible characters in untrusted text are escaped. */
 export interface EntryDetail extends EntryLink, LifecycleFields, TextTargets, Pick<EntryRow, 'reason'> {
   /** By this, the hub finds a record's images. It isn't sent. */
@@ -236,6 +248,9 @@ export interface EntryDetail extends EntryLink, LifecycleFields, TextTargets, Pi
   /** The text of a draft edit. All other fields have the text that counts. */
   readonly proposed_text?: string | undefined;
   readonly history: EntryHistory;
+  /** The newest flags and answers, oldest first, and the number of earlier ones. */
+  readonly notes: readonly NoteRow[];
+  readonly omitted_notes: number;
   /** The entry among those that it has replaced and that have replaced it, oldest first. Empty if there are none. */
   readonly chain: readonly ChainRow[];
   readonly id: string;

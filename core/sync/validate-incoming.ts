@@ -44,6 +44,8 @@ const isRetracted = ({ content }: StoredEntry): boolean => content.trim() === ''
 
 /** A mark with its sequence number, author and reason. */
 export interface SequencedMark extends Mark {
+  /** The ID of its own line. */
+  readonly id: string;
   readonly sequence: number;
   readonly client: string;
   readonly reason: string;
@@ -86,8 +88,8 @@ export function classifyIncoming(entries: readonly StoredEntry[], filter: Incomi
   let skippedCount = 0;
   for (const entry of entries) {
     if (isMark(entry.mark)) {
-      const { sequence, client, content: reason, received_at: receivedAt } = entry;
-      marks.push({ ...entry.mark, sequence, client, reason, at: receivedAt });
+      const { id, sequence, client, content: reason, received_at: receivedAt } = entry;
+      marks.push({ ...entry.mark, id, sequence, client, reason, at: receivedAt });
     } else if (!isValidEntry(entry)) skippedCount += isRetracted(entry) ? 0 : 1;
     else if (entry.origin === filter.origin) (isAdoptionEntry(entry) ? adoptions : localEntries).push(entry);
     else if (isSubscribed(entry, filter)) (isAdoptionEntry(entry) ? adoptions : receivedEntries).push(entry);

@@ -3,6 +3,7 @@
  * fields, so a new field of `EntryView` becomes public only when it is added here.
  */
 
+import type { EntryNotes } from '../entry/notes';
 import type { NewerVersion } from '../entry/share-state';
 import type { LifecycleFields, StagedEntry, VersionText } from '../entry/stage';
 import { type Standing, toStanding } from '../entry/standing';
@@ -131,6 +132,23 @@ export function toFeedJson(entry: ReceivedView, unread: boolean, needsUpdate: bo
 }
 
 /** Serializes an open flag for `ctx feed` and `ctx status`. */
-export function toFlagJson({ id, type, kind, origin, sequence, title, flag }: ReceivedView): object {
-  return { id, type, kind, origin, sequence, title, flag };
+export function toFlagJson(entry: ReceivedView & EntryNotes): object {
+  const { id, type, kind, origin, sequence, title, flag } = entry;
+  return { id, type, kind, origin, sequence, title, flag, ...toNotesJson(entry) };
+}
+
+/** Serializes an entry's flags and answers. An answer's kind is `none`, as in `ctx flag`. */
+export function toNotesJson({ notes, omitted }: EntryNotes): object {
+  if (notes.length === 0) return {};
+  return {
+    notes: notes.map(({ sequence, kind, client, at, text, isOpen }) => ({
+      sequence: sequence || undefined,
+      kind: kind === 'unflagged' ? 'none' : kind,
+      client,
+      at: at || undefined,
+      text,
+      open: isOpen,
+    })),
+    omitted_notes: omitted,
+  };
 }

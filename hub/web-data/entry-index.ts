@@ -75,7 +75,7 @@ import { pickLifecycleFields, toReleasedText } from '../../core/view/entry-json'
 import { createEntryTest, type EntryQuery, type MixedQuery } from '../../core/view/entry-query';
 import type { ReceivedView, EntryView } from '../../core/view/entry-view';
 import { findRetirementReason } from '../../core/view/retirement-reason';
-import { toLinkedParts, toPageHistory, toWarningRows } from './entry-reports';
+import { toLinkedParts, toPageHistory, toPageNotes, toWarningRows } from './entry-reports';
 import { countGuides, toGuideRows } from './guide-rows';
 import {
   sumByKind,
@@ -281,14 +281,25 @@ export class EntryIndex {
 
   /**
    * Clears all entries from the index.
-   * @param lines all marks up to the cursor
+   * @param lines the marks up to the cursor that readers get
    */
   async reset(cursor: Cursor, lines: Uint8Array): Promise<void> {
     this.projectIndex.clear();
     await this.cache.remove();
     await this.open();
-    const marks = parseLogLines(lines).marks.filter(({ kind }) => kind !== 'shown');
+    const marks = parseLogLines(lines).marks.filter(({ kind }) => kind !== 'shown' && kind !== 'hidden');
     await this.cache.applyBatch({ afterSequence: 0, entries: [], marks, cursor });
+  }
+
+  /** Whether an older version of ctx has indexed lines without their notes. */
+  async lacksNotes({ sequence }: Cursor): Promise<boolean> {
+    return ((await this.cache.notesCursor())?.sequence ?? 0) < sequence;
+  }
+
+  /** @param lines see {@link reset} */
+  async backfillNotes(cursor: Cursor, lines: Uint8Array): Promise<void> {
+    const { epoch = '' } = (await this.cache.progress()) ?? {};
+    await this.cache.backfillNotes(epoch, { afterSequence: 0, marks: parseLogLines(lines).marks, cursor });
   }
 
   /**
@@ -557,6 +568,7 @@ export class EntryIndex {
       authors: entry.authors?.map((name) => toSingleLine(name)),
       proposed_text: entry.draft && entry.proposed && escapeInvisible(entry.proposed.content),
       history: toPageHistory(view.entries.listChanges(version), version.type),
+      ...toPageNotes(view.entries.listNotes(version)),
       chain: listChainRows(view.entries, version),
       flags: [...(isHidden ? (['hidden'] as const) : []), ...flags],
       replaces: supersedes === undefined ? undefined : selectLinks(`id = ? and ${READABLE_CONDITION}`, supersedes)[0],

@@ -1,7 +1,8 @@
-/** Converts an entry's warnings, references and history for the web UI, limited to what one reader may see. */
+/** Converts an entry's warnings, notes, references and history for the web UI, limited to what one reader may see. */
 
 import type { EntryType } from '../../core/entry/entry';
 import { type EntryReports, getWarnings } from '../../core/entry/entry-warnings';
+import { describeNote, formatNoteText, keepNewestNotes, type Note } from '../../core/entry/notes';
 import type { RelatedEntry } from '../../core/entry/stage';
 import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
 import { splitAtReferences } from '../../core/lifecycle/references';
@@ -40,6 +41,15 @@ export const toLinkedParts = (
     );
     return referencedEntry && toEntryLink(referencedEntry);
   });
+
+export function toPageNotes(allNotes: readonly Note[]): Pick<EntryDetail, 'notes' | 'omitted_notes'> {
+  const { notes, omitted } = keepNewestNotes(allNotes);
+  const rows = notes.map((note) => {
+    const { sequence, kind, client, at, text, isOpen } = note;
+    return { sequence, kind, client, at, summary: describeNote(note), text: formatNoteText(text), open: isOpen };
+  });
+  return { notes: rows, omitted_notes: omitted };
+}
 
 const MAX_HISTORY_VERSIONS = 50;
 const MAX_CHANGED_LINES = 20;

@@ -372,14 +372,22 @@ export class IndexService {
     await this.pendingBackfill;
     const { cursor, firstSequence } = await this.alertOnFailure(this.worker.call('open'));
     this.firstSequence = firstSequence;
-    if (cursor !== undefined && (await log.hasCursor(cursor))) return cursor;
+    if (cursor !== undefined && (await log.hasCursor(cursor))) {
+      if (await this.alertOnFailure(this.worker.call('lacksNotes', cursor)))
+        await this.alertOnFailure(this.worker.call('backfillNotes', cursor, await this.readMarksUpTo(cursor)));
+      return cursor;
+    }
     const head = log.head();
-    const marks = (await log.marks()).filter(({ sequence }) => sequence <= head.sequence);
-    await this.alertOnFailure(this.worker.call('reset', head, concatLines(marks)));
+    await this.alertOnFailure(this.worker.call('reset', head, await this.readMarksUpTo(head)));
     this.firstSequence = head.sequence + 1;
     // Index the newest entries now, so that the first response includes them.
     await this.backfillBatch();
     return head;
+  }
+
+  private async readMarksUpTo(cursor: Cursor): Promise<Uint8Array> {
+    const marks = await this.deps.log.marks();
+    return this.concatVisibleLines(marks.filter(({ sequence }) => sequence <= cursor.sequence));
   }
 
   private async backfillAll(): Promise<void> {

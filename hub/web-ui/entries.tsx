@@ -35,6 +35,7 @@ import { FacetMenu } from './facets';
 import { FolderPane } from './guide-folder';
 import { GuidePane, GuideResult } from './guides';
 import { History } from './history';
+import { Notes } from './notes';
 import { PagePane, PageTitle } from './page-pane';
 import { IndexBesidePage, ProjectHomePane } from './project-home';
 import { MentionedBy, ReplacementChain } from './related-entries';
@@ -386,6 +387,7 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
       )}
       <ReplacementChain entry={entry} />
       <EntryBody entry={entry} />
+      <Notes entry={entry} />
       <MentionedBy entry={entry} />
       <Details entry={entry} />
       <History entry={entry} />

@@ -345,7 +345,10 @@ describe('layers', () => {
       'core/lifecycle/lifecycle.ts',
       'core/machine/cache-db/version-source.ts',
     ]);
-    assert.deepEqual(listUsers(/ resolveFlag\(/), ['core/machine/cache-db/flag-queries.ts']);
+    assert.deepEqual(listUsers(/ resolveFlag\(/), [
+      'core/lifecycle/note-thread.ts',
+      'core/machine/cache-db/flag-queries.ts',
+    ]);
     // The cache also copies flags to another cache.
     assert.deepEqual(listUsers(/import .*\bselectFlags\b/), [
       'core/machine/cache-db/entry-cache.ts',

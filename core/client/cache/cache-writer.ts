@@ -285,6 +285,26 @@ export class CacheWriter {
     }
   }
 
+  /** Fetches the flags and answers that an older version of ctx has passed over. */
+  async fetchMissingNotes(session: Pick<HubSession, 'syncPage'>): Promise<void> {
+    const { progress, appliedCursor: endCursor } = this;
+    const { entries, connection } = this.cache;
+    if (progress === undefined || endCursor === undefined) return;
+    const cursor = await entries.notesCursor();
+    if (getSequence(cursor) >= endCursor.sequence) return;
+
+    // Every subscription delivers all readable marks, so this one asks for as few entries as it can.
+    const origins = connection.project === '' ? undefined : [connection.project];
+    const request = { types: ['task' as const], origins, versions_and: [], since: progress.since, to: endCursor };
+    let afterSequence = getSequence(cursor);
+    for await (const page of readSyncPages(session, { ...request, cursor })) {
+      const { marks } = classifyIncoming(page.entries, this.incomingFilter);
+      await entries.backfillNotes(progress.epoch, { afterSequence, marks, cursor: page.cursor });
+      afterSequence = page.cursor.sequence;
+      if (marks.length > 0) this.options.onCacheReplaced?.();
+    }
+  }
+
   /** Recovers when the hub's log has diverged: requeues the entries that this machine sent, and resyncs the rest. */
   async rewind(): Promise<void> {
     const { outbox, journal, log } = this.options;

@@ -61,7 +61,7 @@ export class LedgerUpdater {
 
   /** Applies marks that have just arrived for the project's entries. */
   async applyMarks(projectMarks: readonly SequencedMark[]): Promise<void> {
-    for (const { kind, ids } of projectMarks) if (kind === 'redacted') await this.erase(ids);
+    for (const { kind, ids } of projectMarks) if (kind === 'redacted' && ids.length > 0) await this.erase(ids);
     await this.outbox.recordWithheld(projectMarks.filter(({ kind }) => kind === 'hidden'));
   }
 

@@ -66,10 +66,10 @@ export function getBackoffPath(env: Env, connection: Connection): string {
 }
 
 /**
- * Part of the records that let a command skip its own session. Versions before 0.9.0 share the cache, but don't store
- * whether the hub offers guides, so this version can't rely on their sessions.
+ * Part of the records that let a command skip its own session. Versions before 0.12.0 share the cache, but don't store
+ * notes, so this version can't rely on their sessions.
  */
-export const SESSION_FORMAT = 3;
+export const SESSION_FORMAT = 4;
 
 /**
  * Returns the path of a heartbeat file that is written every few seconds while a process listens to the hub. Each token

@@ -124,6 +124,7 @@ export class SyncSession {
     // Save the read limits, which determine the entries that this project may show while offline.
     if (accessKey(connection.value?.access) !== accessKey(access)) await connection.save({ access });
     await writer.fetchMissingProjects(session);
+    await writer.fetchMissingNotes(session);
   }
 
   /** Listens from the start of the log, after the hub's log has diverged. */

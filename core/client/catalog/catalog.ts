@@ -11,6 +11,7 @@ import { compareNaturally } from '../../base/compare-naturally';
 import { HubError, onHubError } from '../../base/errors';
 import { type StoredEntry, entryKey } from '../../entry/entry';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry-types';
+import { type EntryNotes, keepNewestNotes, NO_NOTES } from '../../entry/notes';
 import { isWrittenBy, type ArrivedEntry } from '../../entry/read-mark';
 import { isDocument } from '../../entry/stage-notes';
 import { type GuideView, parseGuideReference } from '../../guides/guide';
@@ -19,10 +20,11 @@ import type { VersionName, Lifecycle } from '../../lifecycle/lifecycle';
 import { findCountedNews } from '../../lifecycle/news';
 import { type EntryReference, findUntitledReferences, insertReferenceTitles } from '../../lifecycle/references';
 import { selectSyncProgress, type SyncProgress } from '../../machine/cache-db/entry-cache';
-import { EntryReader, type EntryHistory } from '../../machine/cache-db/entry-reader';
+import { EntryReader, type EntryHistory, type FlagAnswer } from '../../machine/cache-db/entry-reader';
 import { selectEntryUpTo } from '../../machine/cache-db/feed-queries';
-import { type FlagAnswer, hasFlagHistory, hasFlags } from '../../machine/cache-db/flag-queries';
+import { hasFlags } from '../../machine/cache-db/flag-queries';
 import { type Backlog, type ImportOrder, selectImported } from '../../machine/cache-db/import-queries';
+import { selectFlaggedBy } from '../../machine/cache-db/note-table';
 import { type ProjectTotals, selectProjectTotals, selectEntryCounts } from '../../machine/cache-db/project-totals';
 import { selectEntriesSince, type CachedEntry } from '../../machine/cache-db/queries';
 import { preloadDatabase } from '../../machine/database/database';
@@ -78,6 +80,9 @@ import { loadRelatedEntries, type RelatedEntries } from './related-entries';
 import type { RuleMode } from './rule-entries';
 import { listPipedIds, listShortIds } from './short-ids';
 import { listSequences } from './snapshot';
+
+/** A flagged entry, with the notes of all of its open flags. */
+export type OpenFlag = FlaggedView & EntryNotes;
 
 function listOpenFlags(reader: EntryReader, { project, client }: Connection): FlaggedView[] {
   return reader
@@ -400,14 +405,35 @@ export class Catalog {
   }
 
   /** Lists the flags that the project has yet to answer, newest first. Outside a project, those on the user's entries. */
-  async listOpenFlags(): Promise<FlaggedView[]> {
+  async listOpenFlags(): Promise<OpenFlag[]> {
     const cache = await this.source.findCache();
     if (cache === undefined) return [];
     const { connection } = cache;
     return this.source.listShared(
       (sql) => hasFlags(sql, connection.project || undefined),
-      (reader) => listOpenFlags(reader, connection),
+      (reader) =>
+        listOpenFlags(reader, connection).map((entry) => {
+          const openNotes = reader.listNotes(entry).filter(({ isOpen }) => isOpen);
+          return { ...entry, ...keepNewestNotes(openNotes) };
+        }),
     );
+  }
+
+  /** Lists the flags and answers of an entry. If the cache is unusable, it only warns. */
+  async listNotes(entry: EntryView): Promise<EntryNotes> {
+    const { origin = this.project, first_id: firstId, kind } = entry;
+    // A rule in its file has no number, and its first version has the rule's ID.
+    const id = firstId ?? (kind === 'rule' ? entry.id : undefined);
+    if (id === undefined) return NO_NOTES;
+    const readNotes = async (): Promise<EntryNotes | undefined> =>
+      (await this.source.findCache())?.entries.read((sql) =>
+        keepNewestNotes(new EntryReader(sql).listNotes({ origin, id })),
+      );
+    const warn = onHubError(({ message }) => {
+      this.warn(message);
+      return undefined;
+    });
+    return (await readNotes().catch(warn)) ?? NO_NOTES;
   }
 
   /** Lists the proposals that teammates have made for the project. */
@@ -419,7 +445,7 @@ export class Catalog {
   async listFlagAnswers(): Promise<FlagAnswer[]> {
     const { client = '' } = (await this.source.findCache())?.connection ?? {};
     return this.source.listShared(
-      (sql) => hasFlagHistory(sql, client),
+      (sql) => selectFlaggedBy(sql, client).length > 0,
       (reader) => reader.listFlagAnswers(client),
     );
   }

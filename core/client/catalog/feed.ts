@@ -4,6 +4,7 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { getPersonName } from '../../entry/entry';
 import { type EntryKind, toEntryType } from '../../entry/entry-kind';
 import { ENTRY_TYPES } from '../../entry/entry-types';
+import { mentionsUser, toMention } from '../../entry/mentions';
 import { type ArrivedEntry, getFeedSequence, toArrivedEntry } from '../../entry/read-mark';
 import { isRuleEntryId } from '../../entry/rule-id';
 import type { Lifecycle } from '../../lifecycle/lifecycle';
@@ -32,6 +33,8 @@ export interface FeedQuery {
   readonly excludedProjects?: readonly string[] | undefined;
   /** Selects the rows before they are loaded. */
   readonly isSelected?: ((entry: ArrivedEntry) => boolean) | undefined;
+  /** Selects the entries whose text mentions this client's user. */
+  readonly mentioned?: string | undefined;
   readonly listsImports?: boolean | undefined;
   /** Lists a replaced entry next to its successor. By default, the successor's row stands for both. */
   readonly listsReplaced?: boolean | undefined;
@@ -57,12 +60,13 @@ function toArrival({ versions, news }: Lifecycle): ArrivedEntry {
 }
 
 /** Lists the entries whose place in the feed is this version: its own entry, and those that it has replaced. */
-function listPlacedEntries(source: CachedVersions, row: CachedEntry): ArrivedEntry[] {
+function listPlacedEntries(source: CachedVersions, row: CachedEntry, mentioned?: string): ArrivedEntry[] {
   const versions = source.loadVersions(row);
   if (versions === undefined) return [];
   const own = source.lifecycles.describe(versions);
   return [own, ...source.lifecycles.listPredecessors(own)]
     .filter(({ news, shown, fields }) => news !== undefined || (isRuleEntryId(shown.id) && fields.dormant !== true))
+    .filter(({ shown }) => mentioned === undefined || mentionsUser(shown.content, mentioned))
     .map(toArrival)
     .filter((entry) => getFeedSequence(entry) === row.entry.sequence);
 }
@@ -131,11 +135,12 @@ class FeedScan {
   }
 
   private addArrivals(sql: Sqlite, range: FeedRange): void {
-    const { kinds, since, isSelected, limit } = this.query;
+    const { kinds, since, isSelected, mentioned, limit } = this.query;
     const source = new CachedVersions(sql, { nowMs: Date.now() });
-    for (const row of scanArrivals(sql, range)) {
+    const text = mentioned && toMention(mentioned);
+    for (const row of scanArrivals(sql, { ...range, text })) {
       if (this.arrivals.length > limit || Date.parse(row.entry.received_at) < (since?.getTime() ?? 0)) break;
-      for (const entry of listPlacedEntries(source, row)) {
+      for (const entry of listPlacedEntries(source, row, mentioned)) {
         const isMatch = kinds?.includes(entry.kind) !== false && isSelected?.(entry) !== false;
         if (isMatch && !this.isCovered(source, entry)) this.arrivals.push(entry);
       }

@@ -11,7 +11,10 @@ import {
   createUnseenTest,
   EVERYTHING_READ,
   type FeedReader,
+  getAnswerKey,
   getFeedSequence,
+  isAnswerKeyAfter,
+  isAnswerUnread,
   isNews,
   isOwnShare,
   MAX_READ_KEYS,
@@ -20,17 +23,16 @@ import {
 } from '../../entry/read-mark';
 import { toSafeName } from '../../entry/untrusted-text';
 import { selectEntryUpTo, selectKeysAfter } from '../../machine/cache-db/feed-queries';
-import type { FlagAnswer } from '../../machine/cache-db/flag-queries';
 import type { Env } from '../../machine/files/platform';
 import { getPersonName } from '../../protocol/roles';
 import { type EntryQuery, createEntryTest } from '../../view/entry-query';
-import type { FlaggedView, ReceivedView } from '../../view/entry-view';
+import type { ReceivedView } from '../../view/entry-view';
 import { findProjectCache } from '../cache/project-cache';
 import { loadReadMark, updateReadMark } from '../cache/read-marks';
 import type { ProjectPaths } from '../project/project-directory';
 import { hasRuleFiles } from '../rules/has-rule-files';
 import { readConnection } from '../state/connection-file';
-import type { Backlog, CacheSummary, Catalog } from './catalog';
+import type { Backlog, CacheSummary, Catalog, FlagAnswer, OpenFlag } from './catalog';
 import type { FeedQuery, Feed } from './feed';
 
 export interface UserFeedQuery
@@ -44,7 +46,9 @@ export interface UserFeed extends Feed {
   /** The entries of the imports that are too small for a summary, newest first. */
   readonly backfill: readonly ReceivedView[];
   readonly isUnread: (entry: ArrivedEntry) => boolean;
-  readonly flags: readonly FlaggedView[];
+  readonly flags: readonly OpenFlag[];
+  /** The unread entries that mention the user, however many newer ones there are. Empty for a time range. */
+  readonly mentions: readonly ReceivedView[];
   /** The answers to the user's own flags. */
   readonly answers: readonly FlagAnswer[];
   readonly reader: FeedReader;
@@ -68,6 +72,8 @@ async function loadFeedReader({ paths, reader: readerProject, options: { env } }
   const updates = await countPendingUpdates(paths.root, readerProject, env);
   return { project, client, followedProjects, changedRules: new Set(updates.flatMap(({ ruleKeys }) => ruleKeys)) };
 }
+
+const MAX_MENTIONS = 50;
 
 export const isSmallImport = ({ count }: Backlog): boolean => count <= MAX_LISTED_BACKLOG;
 
@@ -110,10 +116,13 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
   );
   const room = limit - feed.entries.length;
   const answers = (await catalog.listFlagAnswers())
-    .filter(({ sequence, at }) => (since === undefined ? sequence > mark.upTo : at >= since.toISOString()))
+    .filter((answer) => (since === undefined ? isAnswerUnread(answer, mark) : answer.at >= since.toISOString()))
     .filter(({ entry }) => createEntryTest({ project, kind }, catalog.project)(entry));
+  const mentionQuery = { afterSequence, kinds, project, isSelected, mentioned: reader.client, limit: MAX_MENTIONS };
+  const mentions = since === undefined ? (await catalog.feed(mentionQuery)).entries : [];
   return {
     ...feed,
+    mentions,
     isUnread,
     answers,
     reader,
@@ -152,13 +161,25 @@ export async function markAsRead(
   );
 }
 
+/** Marks answers to the user's flags as read. */
+export async function markAnswersRead(
+  readerProject: ProjectPaths,
+  env: Env,
+  answers: readonly Pick<FlagAnswer, 'sequence'>[],
+): Promise<void> {
+  if (answers.length === 0) return;
+  await updateReadMark(readerProject, env, (mark) =>
+    mergeReadMarks(mark, { beyond: answers.filter(({ sequence }) => sequence > mark.upTo).map(getAnswerKey) }),
+  );
+}
+
 /** Beyond this many keys, a mark is compacted, which leaves room for the entries that the user opens later. */
 const MAX_UNCOMPACTED_KEYS = MAX_READ_KEYS / 2;
 const SCAN_STEP_SIZE = 500;
 
 /**
  * Like {@link markAsRead}, for thousands of entries. A mark holds a limited number of keys, so this moves it up to the
- * oldest entry that stays unread.
+ * oldest entry or answer that stays unread.
  * @throws HubError `too_large` if the keys still don't fit, because dropping any would make entries unread again
  */
 export async function markManyAsRead(catalog: Catalog, entries: readonly ArrivedEntry[]): Promise<void> {
@@ -181,11 +202,14 @@ export async function markManyAsRead(catalog: Catalog, entries: readonly Arrived
     limit: Infinity,
     stepSize: SCAN_STEP_SIZE,
   });
-  const oldestUnread = unread.entries.at(-1);
-  const upTo = oldestUnread === undefined ? upToSequence : getFeedSequence(oldestUnread) - 1;
-  const laterKeys = await loadKeysAfter(readerProject, env, upTo);
+  const answers = (await catalog.listFlagAnswers()).filter((answer) =>
+    isAnswerUnread(answer, { upTo: afterSequence, beyond }),
+  );
+  const oldestUnread = [...unread.entries.slice(-1), ...answers.slice(-1)];
+  const upTo = Math.min(upToSequence, ...oldestUnread.map((item) => getFeedSequence(item) - 1));
+  const isLaterKey = await createLaterKeyTest(readerProject, env, upTo);
   await updateReadMark(readerProject, env, (mark) => {
-    const keptKeys = [...new Set([...mark.beyond, ...keys])].filter((key) => laterKeys.has(key));
+    const keptKeys = [...new Set([...mark.beyond, ...keys])].filter(isLaterKey);
     if (keptKeys.length <= MAX_READ_KEYS) return { upTo: Math.max(mark.upTo, upTo), beyond: keptKeys };
     throw new HubError('too_large', "Can't mark this many entries as read while older ones are unread.", {
       advice: 'Use Mark All as Read instead.',
@@ -193,9 +217,15 @@ export async function markManyAsRead(catalog: Catalog, entries: readonly Arrived
   });
 }
 
-async function loadKeysAfter(readerProject: ProjectPaths, env: Env, sequence: number): Promise<ReadonlySet<string>> {
+/** Creates a function that tells whether a key is that of an entry or answer after a sequence number. */
+async function createLaterKeyTest(
+  readerProject: ProjectPaths,
+  env: Env,
+  sequence: number,
+): Promise<(key: string) => boolean> {
   const cache = await findProjectCache(readerProject, env, () => undefined);
-  return new Set(await cache?.entries.read((sql) => selectKeysAfter(sql, sequence)));
+  const entryKeys = new Set(await cache?.entries.read((sql) => selectKeysAfter(sql, sequence)));
+  return (key) => entryKeys.has(key) || isAnswerKeyAfter(key, sequence);
 }
 
 /** Marks the version with a sequence number as read. A local entry's file doesn't have the ID of its newest version. */
@@ -207,9 +237,9 @@ export async function markVersionRead(readerProject: ProjectPaths, env: Env, seq
 
 /** Marks everything up to a sequence number as read, which also clears the editor's badge. */
 export async function markReadUpTo(readerProject: ProjectPaths, env: Env, sequence: number): Promise<void> {
-  const laterKeys = await loadKeysAfter(readerProject, env, sequence);
+  const isLaterKey = await createLaterKeyTest(readerProject, env, sequence);
   await updateReadMark(readerProject, env, (mark) => {
-    const beyond = mark.beyond.filter((key) => laterKeys.has(key));
+    const beyond = mark.beyond.filter(isLaterKey);
     return {
       ...mergeReadMarks({ ...mark, beyond }, { upTo: sequence }),
       lookedAt: new Date().toISOString(),

@@ -1,7 +1,7 @@
 /** Retracts a project's own entries from the hub, and flags entries as outdated or wrong. */
 
 import { HubError, onHubError } from '../../base/errors';
-import { REQUEST_TIMEOUT_MS } from '../../base/limits';
+import { MAX_REASON_LENGTH, REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { EntryName, FlagChange } from '../../entry/entry';
 import { withLock } from '../../machine/files/file-lock';
 import type { Env } from '../../machine/files/platform';
@@ -34,7 +34,7 @@ async function sendMark(projectDir: string, request: MarkRequest, options: MarkO
 
 /**
  * Sets or clears an entry's flag, which is visible to all readers.
- * @param reason a one-line explanation, which may be empty
+ * @param reason a note, which may be empty
  */
 export async function flagEntry(
   projectDir: string,
@@ -43,6 +43,10 @@ export async function flagEntry(
   reason: string,
   options: MarkOptions,
 ): Promise<void> {
+  if (reason.length > MAX_REASON_LENGTH) {
+    const problem = `The note has ${reason.length} characters, and the limit is ${MAX_REASON_LENGTH}. Nothing was sent.`;
+    throw new HubError('invalid', problem, { advice: 'Shorten it, or link to a longer text.' });
+  }
   checkReason(reason);
   const paths = projectPaths(projectDir);
   const { project } = await requireConnection(paths, options.env);

@@ -17,8 +17,18 @@ import { markToFlag, type EntryFlags, replacesFlag } from '../../sync/entry-flag
 import type { SequencedMark } from '../../sync/validate-incoming';
 import { Database } from '../database/database';
 import type { Sqlite } from '../database/sqlite';
-import { saveMarkPosition, selectFlags } from './flag-queries';
+import { hasMarkAfter, saveMarkPosition, selectFlags } from './flag-queries';
 import { addToIndex, markStatusChecked, removeFromIndex, updateIndex, updateIndexUnlessReadOnly } from './index-writer';
+import {
+  applyNoteBatch,
+  deleteVersionNotes,
+  eraseNotes,
+  insertNotes,
+  type MarkBatch,
+  NOTES_ORIGIN,
+  selectAllNotes,
+  selectNotesCursor,
+} from './note-table';
 import { CLEAR_STATEMENTS, CACHE_SCHEMA } from './schema';
 import { parseStoredEntry, serializeEntry } from './stored-line';
 import { updateTermCounts } from './term-counts';
@@ -251,10 +261,13 @@ function relinkVersions(sql: Sqlite, origin: string): void {
 
 /** After a mark that removes entries, call {@link relinkVersions}. */
 function applyMark(sql: Sqlite, sequencedMark: SequencedMark): void {
-  const { kind, origin, ids } = sequencedMark;
+  const { kind, origin, ids, notes, restates } = sequencedMark;
+  if (notes !== undefined) return;
   const flag = markToFlag(sequencedMark);
   for (const id of ids) {
-    if (changesFlag(kind)) saveMarkPosition(sql, sequencedMark, id);
+    // Another flag or answer may have arrived while the hub was erasing the note.
+    if (restates !== undefined && hasMarkAfter(sql, origin, id, restates.sequence)) continue;
+    if (changesFlag(kind)) saveMarkPosition(sql, { ...sequencedMark, ...restates }, id);
     if (replacesFlag(sequencedMark)) sql.run('delete from flags where origin = ? and id = ?', origin, id);
     if (flag !== undefined) sql.run('insert into flags values (?, ?, ?)', origin, id, JSON.stringify(flag));
     if (kind === 'redacted' || kind === 'hidden') removeEntry(sql, origin, id);
@@ -375,7 +388,11 @@ export class EntryCache {
       const progress = selectSyncProgress(sql) ?? createProgress({});
       const cachedSequence = progress.cursor?.sequence ?? 0;
       if (cachedSequence < afterSequence) return 'behind';
-      if (cachedSequence >= cursor.sequence) return 'taken';
+      if (cachedSequence >= cursor.sequence) {
+        // An older version of ctx may have stored the batch first.
+        applyNoteBatch(sql, progress.epoch, { afterSequence, marks, cursor });
+        return 'taken';
+      }
       const { shown: lastUnhideSequence = 0 } = progress;
       const newMarks = marks.filter(({ sequence }) => sequence > cachedSequence);
       const unhideMark = newMarks.findLast(({ kind, sequence }) => kind === 'shown' && sequence > lastUnhideSequence);
@@ -394,11 +411,26 @@ export class EntryCache {
       // Skip old `hidden` marks: the full resync already omitted the entries that are still hidden.
       const appliedMarks = newMarks.filter(({ kind, sequence }) => kind !== 'hidden' || sequence > lastUnhideSequence);
       for (const appliedMark of appliedMarks) applyMark(sql, appliedMark);
+      applyNoteBatch(sql, progress.epoch, { afterSequence, marks, cursor });
+      // A version that was hidden in this batch was deleted before its notes were stored.
+      for (const { kind, origin, ids } of appliedMarks) if (kind === 'hidden') deleteVersionNotes(sql, origin, ids);
       const removals = appliedMarks.filter(({ kind }) => kind === 'redacted' || kind === 'hidden');
       for (const origin of new Set(removals.map((removal) => removal.origin))) relinkVersions(sql, origin);
       this.countTerms(sql, entries.length);
       saveProgress(sql, { ...progress, cursor, at: new Date().toISOString() });
       return 'taken';
+    });
+  }
+
+  /** Returns how far the notes are complete. That is behind the cursor if an older version of ctx has advanced it. */
+  notesCursor(): Promise<Cursor | undefined> {
+    return this.read((sql) => selectNotesCursor(sql, selectSyncProgress(sql)?.epoch ?? ''));
+  }
+
+  /** Stores the notes of a range that the cache already has, unless the cache was cleared since `epoch`. */
+  backfillNotes(epoch: string, batch: MarkBatch): Promise<void> {
+    return this.write((sql) => {
+      if (selectSyncProgress(sql)?.epoch === epoch) applyNoteBatch(sql, epoch, batch);
     });
   }
 
@@ -475,7 +507,9 @@ export class EntryCache {
   async snapshotFrom(source: EntryCache, maxSequence: number): Promise<void> {
     const progress = await source.progress();
     const lastEntry =
-      maxSequence === 0 ? undefined : await this.copyFrom(source, ({ sequence }) => sequence <= maxSequence);
+      maxSequence === 0
+        ? undefined
+        : await this.copyFrom(source, ({ sequence }) => sequence <= maxSequence, maxSequence);
     const isComplete = progress?.cursor !== undefined && progress.cursor.sequence <= maxSequence;
     const { cursor, at: syncedAt } = isComplete
       ? progress
@@ -485,11 +519,18 @@ export class EntryCache {
   }
 
   /**
-   * Copies entries with their flags.
+   * Copies entries with their flags and notes.
    * @returns the last entry that was included
    */
-  private async copyFrom(source: EntryCache, isIncluded: EntryPredicate): Promise<StoredEntry | undefined> {
+  private async copyFrom(
+    source: EntryCache,
+    isIncluded: EntryPredicate,
+    lastNoteSequence = Infinity,
+  ): Promise<StoredEntry | undefined> {
     const flags = (await source.read(selectFlags)) ?? {};
+    const notes = groupBy((await source.read(selectAllNotes)) ?? [], ({ origin, versionId }) =>
+      entryKey({ origin, id: versionId }),
+    );
     const batchQuery = 'select line from entries where sequence > ? order by sequence limit ?';
     let lastEntry: StoredEntry | undefined;
     for (let afterSequence = 0; ;) {
@@ -504,6 +545,12 @@ export class EntryCache {
         const cachedSequence = selectSyncProgress(sql)?.cursor?.sequence ?? 0;
         const entries = includedEntries.filter(({ sequence }) => sequence > cachedSequence);
         addUnlessRetracted(sql, entries);
+        insertNotes(
+          sql,
+          entries
+            .flatMap((entry) => notes.get(entryKey(entry)) ?? [])
+            .filter(({ sequence }) => sequence <= lastNoteSequence),
+        );
         for (const entry of entries) {
           const flag = flags[entryKey(entry)];
           if (flag === undefined) continue;
@@ -519,6 +566,8 @@ export class EntryCache {
     await this.write((sql) => {
       const changedOrigins = new Set<string>();
       for (const { origin, ids } of retractions) {
+        if (origin === NOTES_ORIGIN) eraseNotes(sql, ids);
+        else deleteVersionNotes(sql, origin, ids);
         const removedIds = ids.filter((id) => removeEntry(sql, origin, id));
         for (const id of removedIds) sql.run('delete from flags where origin = ? and id = ?', origin, id);
         if (removedIds.length > 0) changedOrigins.add(origin);

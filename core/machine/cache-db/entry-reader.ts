@@ -3,13 +3,16 @@
 import { lazy } from '../../base/lazy';
 import { type StoredEntry, entryKey } from '../../entry/entry';
 import type { HeldFiles, HeldState } from '../../entry/held-files';
+import type { Note } from '../../entry/notes';
 import {
   type Lifecycle,
   type Version,
   type Versions,
   describeVersion,
+  isDraft,
   type VersionName,
 } from '../../lifecycle/lifecycle';
+import { type NoteAnswer, NoteThread } from '../../lifecycle/note-thread';
 import { findReplacedReferences } from '../../lifecycle/references';
 import { buildVersionHistory, type VersionHistory } from '../../lifecycle/version-history';
 import type { EntryFlags } from '../../sync/entry-flags';
@@ -27,7 +30,8 @@ import {
 import type { Sqlite } from '../database/sqlite';
 import { selectSyncProgress } from './entry-cache';
 import { selectVersion } from './feed-queries';
-import { selectFlags, type FlagAnswer, selectFlagAnswers } from './flag-queries';
+import { createPrematurityTest, selectFlags } from './flag-queries';
+import { selectFlaggedBy, selectNotes } from './note-table';
 import type { CachedEntry } from './queries';
 import { type CheckoutEntries, CachedVersions } from './version-source';
 
@@ -57,6 +61,11 @@ export interface EntryHistory extends Pick<Lifecycle, 'shown' | 'versions'> {
   readonly changes: VersionHistory;
   /** The text that counts of the first entry that the `Replaces` field names, whether or not that has taken effect. */
   readonly predecessor: Version | undefined;
+}
+
+export interface FlagAnswer extends NoteAnswer {
+  /** The entry's newest version. */
+  readonly entry: ReceivedView;
 }
 
 const NO_IDS: ReadonlySet<unknown> = new Set();
@@ -182,10 +191,43 @@ export class EntryReader {
     return this.describeNewest([...new Set(entries)]).filter((entry): entry is FlaggedView => entry.flag !== undefined);
   }
 
+  /**
+   * Lists an entry's flags and answers, oldest first.
+   * @param name any of the entry's versions
+   */
+  listNotes(name: VersionName): Note[] {
+    const versions = this.shared.findVersions(name);
+    if (versions === undefined) return [];
+    const notes = this.loadThread(versions).list();
+
+    // Until the next sync, the cache may have a flag that only an older version of ctx has stored.
+    const flag = this.getFlags()[entryKey(versions.at(-1) ?? name)];
+    if (flag === undefined || notes.some(({ isOpen, client }) => isOpen && client === flag.client)) return notes;
+    return [...notes, { sequence: 0, kind: flag.kind, client: flag.client, at: '', text: flag.reason, isOpen: true }];
+  }
+
   /** Lists what other users did about a person's flags, newest first. */
   listFlagAnswers(client: string): FlagAnswer[] {
-    const answers = this.sql === undefined ? [] : selectFlagAnswers(this.sql, client, this.getFlags());
-    return answers.map((answer) => ({ ...answer, entry: this.describeVersion(answer.entry) }));
+    const names = this.sql === undefined ? [] : selectFlaggedBy(this.sql, client);
+    const answers: FlagAnswer[] = [];
+    for (const versions of new Set(names.map((name) => this.shared.findVersions(name)))) {
+      const answer = versions && this.loadThread(versions).findAnswer(client);
+      if (versions === undefined || answer === undefined) continue;
+      for (const entry of this.describeNewest([versions])) answers.push({ ...answer, entry });
+    }
+    return answers.sort((a, b) => b.sequence - a.sequence);
+  }
+
+  /**
+   * A note has the readers of the version that it marks. So, like a flag, it never moves to a version of another type,
+   * which a draft may have too. The subscription may not cover the first version.
+   */
+  private loadThread(versions: Versions): NoteThread<Version> {
+    const [{ origin }] = versions;
+    const notes = this.sql === undefined ? [] : selectNotes(this.sql, origin, this.shared.listIds(versions));
+    const types = [versions.at(-1)?.type, versions.findLast((version) => !isDraft(version))?.type];
+    const readableNotes = notes.filter(({ type }) => types.includes(type));
+    return new NoteThread(versions, readableNotes, createPrematurityTest(this.shared));
   }
 
   /** A note on a version before the one that counts is outdated. */

@@ -2,15 +2,11 @@
 
 import { groupBy } from '../../base/group-by';
 import { entryKey, type Flag, type StoredEntry } from '../../entry/entry';
-import { getDeclaredStage } from '../../entry/status';
 import { type FlagMark, resolveFlag } from '../../lifecycle/flags';
-import { isDraft } from '../../lifecycle/lifecycle';
+import type { Version } from '../../lifecycle/lifecycle';
 import { findSuccessorReference } from '../../lifecycle/references';
-import { getPersonName } from '../../protocol/roles';
 import type { EntryFlags } from '../../sync/entry-flags';
 import type { SequencedMark } from '../../sync/validate-incoming';
-import { removeField } from '../../text/edit';
-import type { ReceivedView } from '../../view/entry-view';
 import type { SqlRow, Sqlite } from '../database/sqlite';
 import { CachedVersions } from './version-source';
 
@@ -19,7 +15,7 @@ type PastFlag = Pick<Flag, 'kind' | 'client'> & { readonly sequence: number };
 
 /** Earlier releases stored only the type and sequence. */
 interface MarkPosition extends Pick<SequencedMark, 'type' | 'sequence'>, Partial<Pick<SequencedMark, 'client' | 'at'>> {
-  /** The flag that this mark cleared. */
+  /** The flag that this mark cleared. Earlier releases, which share the cache, find answers with it. */
   readonly cleared?: PastFlag | undefined;
 }
 
@@ -43,6 +39,21 @@ export function saveMarkPosition(
 function selectMarkPosition(sql: Sqlite, origin: string, id: string): MarkPosition | undefined {
   const [row] = sql.all('select flag from flags where origin = ? and id = ?', origin, id + POSITION_SUFFIX);
   return row && (JSON.parse(String(row['flag'])) as MarkPosition);
+}
+
+/** Whether a version's flag was set or cleared after a position in the log. */
+export const hasMarkAfter = (sql: Sqlite, origin: string, id: string, sequence: number): boolean =>
+  (selectMarkPosition(sql, origin, id)?.sequence ?? 0) > sequence;
+
+/** Removes the text of the flag that was set at a position in the log, if its version still has that flag. */
+export function eraseFlagReason(sql: Sqlite, origin: string, sequence: number): void {
+  sql.run(
+    `update flags set flag = json_set(flag, '$.reason', '') where origin = ?1 and id || ?2 in
+       (select id from flags where origin = ?1 and json_extract(flag, '$.sequence') = ?3)`,
+    origin,
+    POSITION_SUFFIX,
+    sequence,
+  );
 }
 
 /** Selects the last flag that was set on one version, even if it has been cleared since. */
@@ -85,8 +96,7 @@ function selectMarks(sql: Sqlite, versions: readonly StoredEntry[], flags: Entry
   });
 }
 
-function createPrematurityTest(sql: Sqlite): (version: StoredEntry) => boolean {
-  const { lifecycles } = new CachedVersions(sql);
+export function createPrematurityTest({ lifecycles }: CachedVersions): (version: Version) => boolean {
   return (version) => findSuccessorReference(version.content) !== undefined && lifecycles.isPremature(version);
 }
 
@@ -107,7 +117,7 @@ export function selectFlags(sql: Sqlite): EntryFlags {
   const flaggedVersions = sql
     .all(FLAGGED_VERSIONS)
     .map(({ head, line }) => ({ head: String(head), entry: JSON.parse(String(line)) as StoredEntry }));
-  const isPremature = createPrematurityTest(sql);
+  const isPremature = createPrematurityTest(new CachedVersions(sql));
   // A flag never moves to a version of another type, whose readers may not be allowed to read the flag.
   for (const chain of groupBy(flaggedVersions, ({ head, entry }) => `${entry.origin} ${entry.type} ${head}`).values()) {
     const versions = chain.map(({ entry }) => entry);
@@ -118,87 +128,4 @@ export function selectFlags(sql: Sqlite): EntryFlags {
     }
   }
   return Object.fromEntries(currentFlags);
-}
-
-export interface FlagAnswer<Entry = ReceivedView> {
-  /** The entry's newest version. */
-  readonly entry: Entry;
-  readonly flag: Flag['kind'];
-  /** `cleared` means that the text stayed as it was. */
-  readonly answer: 'corrected' | 'confirmed' | 'retired' | 'cleared';
-  readonly client: string;
-  /** The position and time of the version or mark that answered the flag. */
-  readonly sequence: number;
-  readonly at: string;
-}
-
-const VERSIONS_OF_ENTRY = `with heads (head) as (select coalesce(newest, id) from entries where id = ?2 and +origin = ?1)
-  select line, sequence from heads cross join entries on origin = ?1 and newest = head
-  union all
-  select line, sequence from heads cross join entries on id = head and +origin = ?1
-  order by sequence`;
-
-function findAnswer(
-  sql: Sqlite,
-  origin: string,
-  id: string,
-  { kind, client, sequence }: PastFlag,
-): FlagAnswer<StoredEntry> | undefined {
-  const versions = sql.all(VERSIONS_OF_ENTRY, origin, id).map(({ line }) => JSON.parse(String(line)) as StoredEntry);
-  const entry = versions.at(-1);
-  const flaggedVersion = versions.find((version) => version.id === id);
-  if (entry === undefined || flaggedVersion === undefined) return undefined;
-  const marks = [{ id, sequence, flag: { kind, client, reason: '' } }];
-  const answeringVersion = versions.find(
-    (version, index) => version.sequence > sequence && resolveFlag(versions.slice(0, index + 1), marks) === undefined,
-  );
-  const laterMarks = versions.flatMap((version) => selectMarkPosition(sql, origin, version.id) ?? []);
-  const [event] = [
-    ...(answeringVersion === undefined ? [] : [{ ...answeringVersion, at: answeringVersion.received_at }]),
-    ...laterMarks
-      .filter((mark) => mark.sequence > sequence)
-      .sort((a, b) => b.sequence - a.sequence)
-      .slice(0, 1),
-  ].sort((a, b) => a.sequence - b.sequence);
-  if (event === undefined) return undefined;
-  const getWording = ({ content }: StoredEntry): string =>
-    removeField(removeField(content, 'confirmed'), 'not confirmed');
-  const unchangedAnswer = answeringVersion === undefined ? 'cleared' : 'confirmed';
-  const counted = versions.findLast((version) => !isDraft(version)) ?? entry;
-  const currentAnswer = getWording(counted) === getWording(flaggedVersion) ? unchangedAnswer : 'corrected';
-  const answer = getDeclaredStage(counted) === 'obsolete' ? 'retired' : currentAnswer;
-  return { entry, flag: kind, answer, client: event.client ?? '', sequence: event.sequence, at: event.at ?? '' };
-}
-
-/** Selects the versions on which a person may have set or cleared a flag. */
-const selectMarkedBy = (sql: Sqlite, client: string): readonly SqlRow[] =>
-  sql.all(
-    'select origin, id from flags where instr(id, ?) > 0 and instr(flag, ?) > 0',
-    POSITION_SUFFIX,
-    getPersonName(client),
-  );
-
-/** Whether {@link selectFlagAnswers} may find any. */
-export const hasFlagHistory = (sql: Sqlite, client: string): boolean => selectMarkedBy(sql, client).length > 0;
-
-/**
- * Selects what other users did about a person's flags, newest first.
- * @param currentFlags see {@link selectFlags}
- */
-export function selectFlagAnswers(sql: Sqlite, client: string, currentFlags: EntryFlags): FlagAnswer<StoredEntry>[] {
-  const person = getPersonName(client);
-  const answers = selectMarkedBy(sql, client)
-    .flatMap((row) => {
-      const origin = String(row['origin']);
-      const id = String(row['id']).slice(0, -POSITION_SUFFIX.length);
-      const flag = entryKey({ origin, id }) in currentFlags ? undefined : selectLastFlag(sql, origin, id);
-      return flag === undefined || getPersonName(flag.client) !== person
-        ? []
-        : (findAnswer(sql, origin, id, flag) ?? []);
-    })
-    .sort((a, b) => b.sequence - a.sequence);
-  const latestAnswers = [...groupBy(answers, ({ entry }) => entryKey(entry)).values()].flatMap(
-    ([answer]) => answer ?? [],
-  );
-  return latestAnswers.filter((answer) => getPersonName(answer.client) !== person);
 }

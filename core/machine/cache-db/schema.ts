@@ -105,3 +105,31 @@ export const TERM_COUNTS_SCHEMA = `
     delete from term_counts where sequence = old.sequence;
     update term_counts_state set sequence = 0 where not exists (select 1 from entries);
   end;`;
+
+/**
+ * Holds the flags and answers, and the position in the log up to which they are complete. This isn't a migration either.
+ * The triggers erase a version's notes whichever version of ctx deletes it or records its retraction. The second is for
+ * a version that the subscription doesn't cover, whose notes arrive all the same.
+ */
+export const NOTES_SCHEMA = `
+  create table notes (
+    sequence integer primary key,
+    id text not null,
+    origin text not null,
+    version_id text not null,
+    type text not null,
+    kind text not null,
+    client text not null,
+    person text not null,
+    at text not null,
+    text text not null
+  );
+  create index notes_by_version on notes (origin, version_id);
+  create index notes_by_person on notes (person);
+  create table notes_state (epoch text primary key, sequence integer not null, digest text not null);
+  create trigger erase_notes after delete on entries begin
+    delete from notes where origin = old.origin and version_id = old.id;
+  end;
+  create trigger erase_retracted_notes after insert on taken_back begin
+    delete from notes where origin = new.origin and version_id in (select value from json_each(new.ids));
+  end;`;

@@ -691,7 +691,7 @@ export const mutants = [
   {
     name: 'feed: marking many entries as read also marks older ones',
     tests: ['test/unit/core/client/cache/read-marks.test.ts'],
-    edits: [['markManyAsRead', 'oldestUnread === undefined', 'true']],
+    edits: [['markManyAsRead', 'unread.entries.slice(-1)', '[]']],
   },
   {
     name: "What's New: keeps a retracted entry",

@@ -1,0 +1,123 @@
+/**
+ * Stores every flag and answer, whole. Older versions of ctx share the cache and advance its cursor without storing
+ * them, so the table has a cursor of its own.
+ */
+
+import { changesFlag, type EntryType, type FlagChange, getPersonName } from '../../entry/entry';
+import type { VersionName } from '../../lifecycle/lifecycle';
+import type { StoredNote } from '../../lifecycle/note-thread';
+import type { Cursor } from '../../protocol/log-line';
+import { getNoteText } from '../../sync/entry-flags';
+import type { SequencedMark } from '../../sync/validate-incoming';
+import type { SqlRow, Sqlite } from '../database/sqlite';
+import { eraseFlagReason } from './flag-queries';
+import { NOTES_SCHEMA } from './schema';
+
+export interface CachedNote extends StoredNote {
+  /** The ID of its line in the log. */
+  readonly id: string;
+  readonly origin: string;
+  readonly type: EntryType;
+}
+
+/** A range of the log, with all of its marks. */
+export interface MarkBatch {
+  readonly afterSequence: number;
+  readonly marks: readonly SequencedMark[];
+  readonly cursor: Cursor;
+}
+
+/** Erased notes are recorded in `taken_back` under this origin, which no project has, so that every cache erases them. */
+export const NOTES_ORIGIN = '';
+
+const hasTable = (sql: Sqlite): boolean => sql.all("select 1 from sqlite_master where name = 'notes'").length > 0;
+
+/** @returns undefined if no notes were stored since the cache was last cleared */
+export function selectNotesCursor(sql: Sqlite, epoch: string): Cursor | undefined {
+  const [row] = hasTable(sql) ? sql.all('select sequence, digest from notes_state where epoch = ?', epoch) : [];
+  return row && { sequence: Number(row['sequence']), digest: String(row['digest']) };
+}
+
+export function insertNotes(sql: Sqlite, notes: readonly CachedNote[]): void {
+  if (!hasTable(sql)) sql.exec(NOTES_SCHEMA);
+  for (const { sequence, id, origin, versionId, type, kind, client, at, text } of notes) {
+    const values = [sequence, id, origin, versionId, type, kind, client, getPersonName(client), at, text];
+    sql.run('insert or replace into notes values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)', ...values);
+  }
+}
+
+/** Deletes notes by the IDs of their lines, and their copies in the current flags. */
+export function eraseNotes(sql: Sqlite, ids: readonly string[]): void {
+  if (!hasTable(sql)) return;
+  const condition = 'id in (select value from json_each(?))';
+  for (const row of sql.all(`select origin, sequence from notes where ${condition}`, JSON.stringify(ids)))
+    eraseFlagReason(sql, String(row['origin']), Number(row['sequence']));
+  sql.run(`delete from notes where ${condition}`, JSON.stringify(ids));
+}
+
+export function deleteVersionNotes(sql: Sqlite, origin: string, versionIds: readonly string[]): void {
+  const statement = 'delete from notes where origin = ? and version_id in (select value from json_each(?))';
+  if (hasTable(sql)) sql.run(statement, origin, JSON.stringify(versionIds));
+}
+
+function applyMark(sql: Sqlite, mark: SequencedMark): void {
+  const { kind, origin, type, ids, client, restates, notes, sequences = [] } = mark;
+  if (changesFlag(kind)) {
+    // A mark that restates an erased note takes its place.
+    const { sequence, at } = restates ?? mark;
+    const [versionId = ''] = ids;
+    insertNotes(sql, [{ sequence, id: mark.id, origin, versionId, type, kind, client, at, text: getNoteText(mark) }]);
+  } else if (notes !== undefined) {
+    // The hub no longer sends these notes, but an older version may have stored one as the current flag.
+    for (const sequence of sequences) eraseFlagReason(sql, origin, sequence);
+    const noteIds = notes.map(({ id }) => id);
+    eraseNotes(sql, noteIds);
+    sql.run('insert into taken_back values (?, ?, ?)', NOTES_ORIGIN, mark.at, JSON.stringify(noteIds));
+  } else if (kind === 'redacted') deleteVersionNotes(sql, origin, ids);
+}
+
+/** Stores a batch's notes, unless that would leave a gap. Skips those that are already stored. */
+export function applyNoteBatch(sql: Sqlite, epoch: string, { afterSequence, marks, cursor }: MarkBatch): void {
+  const storedCursor = selectNotesCursor(sql, epoch);
+  const storedSequence = storedCursor?.sequence ?? 0;
+  if (storedSequence < afterSequence || storedSequence >= cursor.sequence) return;
+
+  if (!hasTable(sql)) sql.exec(NOTES_SCHEMA);
+  // These are from before the cache was cleared, and perhaps from a log that a restore has replaced.
+  if (storedCursor === undefined) sql.exec('delete from notes; delete from notes_state');
+  for (const mark of marks) if (mark.sequence > storedSequence) applyMark(sql, mark);
+  sql.run('insert or replace into notes_state values (?, ?, ?)', epoch, cursor.sequence, cursor.digest);
+}
+
+const toCachedNote = (row: SqlRow): CachedNote => ({
+  sequence: Number(row['sequence']),
+  id: String(row['id']),
+  origin: String(row['origin']),
+  versionId: String(row['version_id']),
+  type: String(row['type']) as EntryType,
+  kind: String(row['kind']) as FlagChange,
+  client: String(row['client']),
+  at: String(row['at']),
+  text: String(row['text']),
+});
+
+/** Selects the notes on some versions of a project, oldest first. */
+export function selectNotes(sql: Sqlite, origin: string, versionIds: readonly string[]): CachedNote[] {
+  if (!hasTable(sql)) return [];
+  const query = `select notes.* from json_each(?) cross join notes on origin = ? and version_id = value order by sequence`;
+  return sql.all(query, JSON.stringify([...new Set(versionIds)]), origin).map(toCachedNote);
+}
+
+export const selectAllNotes = (sql: Sqlite): CachedNote[] =>
+  hasTable(sql) ? sql.all('select * from notes').map(toCachedNote) : [];
+
+/** Selects the versions that a person has flagged. */
+export function selectFlaggedBy(sql: Sqlite, client: string): VersionName[] {
+  if (!hasTable(sql)) return [];
+  return sql
+    .all(
+      "select distinct origin, version_id from notes where person = ? and kind != 'unflagged'",
+      getPersonName(client),
+    )
+    .map((row) => ({ origin: String(row['origin']), id: String(row['version_id']) }));
+}
