@@ -1,6 +1,6 @@
 /** Argument parsing, help layout and output helpers shared by `ctx` and `ctx hub`. */
 
-import { Command, Help } from 'commander';
+import { Command, Help, type Option } from 'commander';
 import { HubError } from '../base/errors';
 import type { ProgramIo } from '../base/program-io';
 import { escapeInvisible } from '../entry/untrusted-text';
@@ -26,12 +26,30 @@ class CompactHelp extends Help {
   }
 }
 
-/** A command whose usage errors point to its own `--help`, unless it has a custom hint. */
+const takesOneValue = (option: Option): boolean =>
+  (option.required || option.optional) && !option.variadic && option.parseArg !== collectValues;
+
+/** A command that warns about dropped values. Its usage errors point to its own `--help`, unless it has a custom hint. */
 class HelpfulCommand extends Command {
   private hasCustomHint = false;
 
   override createCommand(name?: string): Command {
     return new HelpfulCommand(name);
+  }
+
+  override addOption(option: Option): this {
+    if (takesOneValue(option)) this.warnIfRepeated(option);
+    return super.addOption(option);
+  }
+
+  /** Scripts may rely on the last value winning, so this is no error. A value may be a secret, so none is shown. */
+  private warnIfRepeated(option: Option): void {
+    const values = new Set<unknown>();
+    const warning = `ctx: warning: ${option.long ?? option.flags} takes one value, so only the last one is used.\n`;
+    this.on(`option:${option.name()}`, (value: unknown) => {
+      if (values.size === 1 && !values.has(value)) this.configureOutput().writeErr?.(warning);
+      values.add(value);
+    });
   }
 
   override createHelp(): Help {

@@ -48,7 +48,8 @@ function databaseOf(dataDir: string): Record<string, string> {
 export async function startHub(options: HubProcessOptions = {}): Promise<HubProcess> {
   const dataDir = options.dataDir ?? path.join(tempDir('ctx-hub'), 'data');
   const home = path.dirname(dataDir);
-  const args = ['hub', 'start', '--port', '0', '--data-dir', dataDir, ...(options.args ?? [])];
+  const portArgs = options.args?.includes('--port') === true ? [] : ['--port', '0'];
+  const args = ['hub', 'start', ...portArgs, '--data-dir', dataDir, ...(options.args ?? [])];
   const running = start(args, {
     cwd: home,
     env: userEnv(home, { ...databaseOf(dataDir), ...options.env }),

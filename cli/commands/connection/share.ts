@@ -435,17 +435,6 @@ Examples:
   $ ctx share --id 0199f3a2
   $ ctx add learning "Retries need jitter" -m "Clients retry in step" --share`;
 
-/** Creates a parser for `--id`. Scripts may rely on the last value winning, so a repetition is only a warning. */
-function createIdParser(io: ProgramIo): (id: string, earlierId: string | undefined) => string {
-  return (id, earlierId) => {
-    if (earlierId !== undefined && earlierId !== id)
-      io.stderr(
-        `ctx: warning: left out ${sanitizeLine(earlierId)}, because --id takes one entry. Share it separately.\n`,
-      );
-    return id;
-  };
-}
-
 /** @param name `publish` is the command's original name, which still works */
 export function addShareCommand(parent: Command, name: 'share' | 'publish', context: CommandContext): void {
   addCommand(parent, name, SUMMARIES.share, HELP)
@@ -460,7 +449,7 @@ export function addShareCommand(parent: Command, name: 'share' | 'publish', cont
     )
     .option('--rules', 'Share all new, edited and deleted rules')
     .option('--merged', 'Share all new, edited and deleted entries (for CI jobs)')
-    .option('--id <id>', 'Share the entry with this ID', createIdParser(context.io))
+    .option('--id <id>', 'Share the entry with this ID')
     .option('--replace', 'With --id, overwrite a newer version from another branch or machine')
     .option('--from <file>', "Share this project's entries from a JSON Lines file, such as entries.jsonl.rejected")
     .option('--dry-run', 'Only show what --changed, --type, --rules, --merged or --from would send')

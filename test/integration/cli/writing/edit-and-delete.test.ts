@@ -215,11 +215,11 @@ describe('editing and deleting (needs a POSIX shell)', () => {
     }
   });
 
-  it('names each entry that a repeated --id leaves unshared', async () => {
+  it('warns that a repeated --id shares only the last entry', async () => {
     for (const id of ['stripe', 'kafka', 'redis']) await addDecision(id);
     const ids = ['stripe', 'kafka', 'redis', 'redis'].flatMap((id) => ['--id', id]);
     const { stderr } = succeeded(await project.ctx(['share', ...ids]));
-    assert.deepEqual(stderr.match(/(?<=left out )\w+/g), ['stripe', 'kafka']);
+    assert.match(stderr, /--id takes one value, so only the last one is used/);
     assert.match(listShared().join('|'), /^Use redis[^|]*$/);
   });
 
