@@ -8,7 +8,7 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { readGitEditor } from '../../core/git/config';
 import { withFileErrors } from '../../core/machine/files/file-errors';
 import type { Prompter } from '../../core/machine/terminal/prompter';
-import { type InputFlags, isAttended } from '../../core/machine/terminal/prompts';
+import { hasKeyboard, type InputFlags } from '../../core/machine/terminal/prompts';
 import { type Editor, findEditor, runEditor } from '../../core/machine/terminal/text-editor';
 import { detectBomEncoding, normalizeNewlines } from '../../core/rules/base/decode';
 import { sanitizeBlock, sanitizeLine } from './output';
@@ -67,11 +67,11 @@ const describeEarlyReturn = ({ command }: Editor): string =>
   `The editor (${command}) returned immediately. If it is still open, add its option to wait for the file, such as --wait.`;
 
 /** @param alternative what to do instead, if there is no editor */
-async function requireEditor(alternative: string, flags: InputFlags, io: ProgramIo) {
-  const editorOptions = { env: io.env, cwd: io.cwd, isAttended: isAttended(flags, io) };
-  const editor = await findEditor(io.env, editorOptions.isAttended, () => readGitEditor(io.cwd, io.env));
-  if (editor !== undefined) return { editor, editorOptions };
-  const problem = editorOptions.isAttended
+async function requireEditor(alternative: string, flags: InputFlags, io: ProgramIo): Promise<Editor> {
+  const isAttended = hasKeyboard(flags, io);
+  const editor = await findEditor(io.env, isAttended, () => readGitEditor(io.cwd, io.env));
+  if (editor !== undefined) return editor;
+  const problem = isAttended
     ? 'No editor was found. Set VISUAL or EDITOR.'
     : "An editor can't be opened without a terminal.";
   throw new HubError('usage', problem, { advice: alternative });
@@ -79,8 +79,8 @@ async function requireEditor(alternative: string, flags: InputFlags, io: Program
 
 /** Opens one of the user's own files in their editor, and waits for it. */
 export async function editFile(file: string, alternative: string, flags: InputFlags, io: ProgramIo): Promise<void> {
-  const { editor, editorOptions } = await requireEditor(alternative, flags, io);
-  await runEditor(editor.command, file, editorOptions);
+  const editor = await requireEditor(alternative, flags, io);
+  await runEditor(editor.command, file, flags, io);
 }
 
 /**
@@ -93,7 +93,7 @@ export async function editText<T>(
   io: ProgramIo,
   prompter: Prompter | undefined,
 ): Promise<T | undefined> {
-  const { editor, editorOptions } = await requireEditor(alternative, flags, io);
+  const editor = await requireEditor(alternative, flags, io);
   // Reading the signal installs its handlers, so Ctrl-C in the editor doesn't end ctx before it names the draft.
   const { signal } = io;
   const file = writeDraftFile(fileName, text);
@@ -103,7 +103,7 @@ export async function editText<T>(
     for (;;) {
       const wasSaved = watchForSave(file);
       const startMs = performance.now();
-      await runEditor(editor.command, file, editorOptions).catch((error: unknown) => {
+      await runEditor(editor.command, file, flags, io).catch((error: unknown) => {
         isDraftNeeded = fs.existsSync(file) && !(editor.isInTerminal && isUnchanged(fs.readFileSync(file, 'utf8')));
         throw error;
       });

@@ -118,6 +118,13 @@ export function isInBackground(): boolean {
   return foregroundGroup !== '-1' && group !== foregroundGroup;
 }
 
+/**
+ * Returns the environment for the user's own editor, browser or pager. The extension's launcher sets
+ * `ELECTRON_RUN_AS_NODE` for ctx, and an Electron app that inherits it starts as Node.js.
+ */
+export const omitRunAsNode = (env: Env): Env =>
+  Object.fromEntries(Object.entries(env).filter(([name]) => name.toUpperCase() !== 'ELECTRON_RUN_AS_NODE'));
+
 /** Reads a value that is available only on Linux. On other systems, the host name alone identifies the machine. */
 function readLinuxValue(read: () => string): string {
   try {

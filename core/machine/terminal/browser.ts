@@ -7,7 +7,14 @@ import path from 'node:path';
 import type { ProgramIo } from '../../base/program-io';
 import { writeFileAtomic } from '../files/atomic-file';
 import { withFileErrors } from '../files/file-errors';
-import { ctxHome, getWindowsProgram, PRIVATE_DIR_MODE, PRIVATE_FILE_MODE, userHome } from '../files/platform';
+import {
+  ctxHome,
+  getWindowsProgram,
+  omitRunAsNode,
+  PRIVATE_DIR_MODE,
+  PRIVATE_FILE_MODE,
+  userHome,
+} from '../files/platform';
 
 const OPEN_COMMANDS: Partial<Record<NodeJS.Platform, string>> = {
   darwin: 'open',
@@ -16,7 +23,7 @@ const OPEN_COMMANDS: Partial<Record<NodeJS.Platform, string>> = {
 
 function startBrowser(file: string, env: ProgramIo['env']): Promise<boolean> {
   const command = OPEN_COMMANDS[process.platform] ?? 'xdg-open';
-  const child = spawn(command, [file], { detached: true, stdio: 'ignore', env });
+  const child = spawn(command, [file], { detached: true, stdio: 'ignore', env: omitRunAsNode(env) });
   child.unref();
   return once(child, 'spawn').then(
     () => true,

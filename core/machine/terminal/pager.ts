@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { ProgramIo } from '../../base/program-io';
-import { findCommand, isWindows } from '../files/platform';
+import { findCommand, isWindows, omitRunAsNode } from '../files/platform';
 
 /** The shell's exit codes for a command that it can't run. */
 const NOT_RUN_CODES: readonly unknown[] = isWindows ? [1, 9009] : [126, 127];
@@ -24,7 +24,12 @@ export async function printPaged(text: string, io: ProgramIo): Promise<void> {
     return;
   }
   // `less` needs R to show colors. Otherwise cmd.exe would prefer a `less.bat` in the repository to the real pager.
-  const env = { LV: '-c', ...io.env, LESS: `${io.env['LESS'] ?? '-FX'} -R`, NoDefaultCurrentDirectoryInExePath: '1' };
+  const env = {
+    LV: '-c',
+    ...omitRunAsNode(io.env),
+    LESS: `${io.env['LESS'] ?? '-FX'} -R`,
+    NoDefaultCurrentDirectoryInExePath: '1',
+  };
   const pager = spawn(command, { env, cwd: io.cwd, shell: true, stdio: ['pipe', 'inherit', 'inherit'] });
   // The user may quit before the pager has read everything.
   pager.stdin.on('error', ignore).end(text);

@@ -5,7 +5,9 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import path from 'node:path';
 import { getErrorMessage, HubError } from '../../base/errors';
-import { type Env, findCommand, isWindows } from '../files/platform';
+import type { ProgramIo } from '../../base/program-io';
+import { type Env, findCommand, isWindows, omitRunAsNode } from '../files/platform';
+import { closeKeyboard, type InputFlags, openKeyboard } from './prompts';
 
 const DEFAULT_EDITORS = isWindows ? ['notepad'] : ['editor', 'nano', 'vi'];
 /** Editors with a window, which return before the user has typed anything unless they get one of these options. */
@@ -63,18 +65,19 @@ export async function findEditor(
 }
 
 /** @throws HubError `config` if the editor can't be started or fails */
-export async function runEditor(
-  command: string,
-  file: string,
-  { env, cwd, isAttended }: { readonly env: Env; readonly cwd: string; readonly isAttended: boolean },
-): Promise<void> {
+export async function runEditor(command: string, file: string, flags: InputFlags, io: ProgramIo): Promise<void> {
+  const { cwd } = io;
+  const env = omitRunAsNode(io.env);
+  const keyboard = openKeyboard(flags, io);
   // The editor draws on standard error, so that the command's own output can be redirected.
-  const stdio = [isAttended ? 'inherit' : 'ignore', 2, 2] as const;
+  const stdio = [keyboard ?? 'ignore', 2, 2] as const;
   // Otherwise cmd.exe would prefer a `notepad.bat` or `code.cmd` in the repository to the real editor.
   const windowsEnv = { ...env, NoDefaultCurrentDirectoryInExePath: '1' };
   const editor = isWindows
     ? spawn(`${command} "${file}"`, { env: windowsEnv, cwd, stdio: [...stdio], shell: true })
     : spawn('/bin/sh', ['-c', `${command} "$@"`, 'sh', file], { env, cwd, stdio: [...stdio] });
+  closeKeyboard(keyboard);
+
   const problem = await once(editor, 'exit').then(
     ([code, signal]) => (code === 0 ? undefined : `exited with ${String(signal ?? code)}`),
     (error: unknown) => `could not be started: ${getErrorMessage(error)}`,

@@ -121,6 +121,8 @@ describe('importing records', () => {
         }),
       ).stdout;
     assert.match(await show({ LINES: '5' }), /paged:.*slow/);
+    const electronEnv = { ELECTRON_RUN_AS_NODE: '1', PAGER: 'sed "s/^/paged[$ELECTRON_RUN_AS_NODE]/"' };
+    assert.match(await show({ LINES: '5', ...electronEnv }), /paged\[\].*slow/);
     for (const env of [{ LINES: '50' }, { LINES: '5', CTX_PAGER: '' }])
       assert.match(await show(env), /^(?!paged).*slow/m);
     assert.match(await show({ LINES: '5', PAGER: 'no-such-pager' }), /could not be started[^]*slow/);

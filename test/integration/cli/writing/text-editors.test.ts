@@ -7,6 +7,7 @@ import { git } from '../../../support/git';
 import { type Finished, removeTempDirs, tempDir } from '../../../support/processes';
 import { type CliProject, newProject, succeeded } from '../../../support/projects';
 import { runCommand } from '../../../support/run-command';
+import { hasTerminal, onTerminal } from '../../../support/terminal';
 import { scriptEditor } from '../../../support/text-editor';
 
 function writeProgram(name: string, script: string): string {
@@ -49,6 +50,24 @@ describe('text editors (needs a POSIX shell)', () => {
       succeeded(await run({ EDITOR: `"${program}" ${args}` }, 'edit', 'drift'));
       assert.ok(project.read('LEARNINGS.md').includes(`Got ${expected} /`), name);
     }
+  });
+
+  it("don't inherit ELECTRON_RUN_AS_NODE, which would start an Electron app as Node.js", async () => {
+    const editor = scriptEditor('echo "Got [$ELECTRON_RUN_AS_NODE]" >> "$1"');
+    succeeded(await run({ ...editor, ELECTRON_RUN_AS_NODE: '1' }, 'edit', 'drift'));
+    assert.match(project.read('LEARNINGS.md'), /Got \[\]/);
+  });
+
+  it('get the terminal as their input after redirected text, unless input is off (needs script)', async function () {
+    if (!hasTerminal) this.skip();
+    const note = path.join(tempDir(), 'note.md');
+    fs.writeFileSync(note, '# Warm the cache\n\nA rough note.\n');
+    const vim = writeProgram('vim', '[ -t 0 ] && echo Polished. >> "$file"');
+    const options = { cwd: project.dir, env: { ...project.env, VISUAL: vim } };
+    const args = ['add', 'learning', '-', '--edit'];
+    assert.equal((await onTerminal([...args, '--no-input'], options, `< "${note}"`)).code, 64);
+    succeeded(await onTerminal(args, options, `< "${note}"`));
+    assert.match(project.read('LEARNINGS.md'), /A rough note\.[^]*Polished\./);
   });
 
   it('keep a draft that may still be open', async () => {
