@@ -43,12 +43,25 @@ const ENTRY_ERROR_CODES: ReadonlySet<ErrorCode> = new Set([
 
 const ENVELOPE_BYTES = 1024;
 
+/**
+ * Ends a batch before a version whose base is in it. The hub judges each entry alone, so it could reject the base and
+ * accept that version, which readers would then get as a second entry.
+ */
+function takeIndependent(entries: readonly PublishedEntry[]): readonly PublishedEntry[] {
+  const ids = new Set<string>();
+  for (const [index, { id, supersedes }] of entries.entries()) {
+    if (supersedes !== undefined && ids.has(supersedes)) return entries.slice(0, index);
+    ids.add(id);
+  }
+  return entries;
+}
+
 /** Returns as many entries from the front of the queue as fit in one message. Always returns at least one entry. */
 export function selectNextBatch(
   pendingEntries: readonly PublishedEntry[],
   limits: Pick<HubLimits, 'batch_entries' | 'frame_bytes'>,
 ): readonly PublishedEntry[] {
-  const batch = pendingEntries.slice(0, limits.batch_entries);
+  const batch = takeIndependent(pendingEntries.slice(0, limits.batch_entries));
   // Each entry also takes a comma.
   const count = countFitting(
     batch,

@@ -27,6 +27,15 @@ describe('outbox batching', () => {
     assert.deepEqual(selectNextBatch([huge, entry('a')], { batch_entries: 64, frame_bytes: 1024 }), [huge]);
   });
 
+  it('ends before a version whose base is in the batch, because the hub may reject that base', () => {
+    const edit = { ...entry('edit'), supersedes: 'shared' };
+    const draft = { ...entry('draft'), supersedes: 'edit' };
+    assert.deepEqual(selectNextBatch([edit, entry('a'), draft, entry('b')], LIMITS), [edit, entry('a')]);
+    assert.deepEqual(selectNextBatch([draft, entry('b')], LIMITS), [draft, entry('b')]);
+    const ownBase = { ...entry('same'), supersedes: 'same' };
+    assert.deepEqual(selectNextBatch([ownBase], LIMITS), [ownBase]);
+  });
+
   it('never exceeds the frame limit with more than one entry', () => {
     const sizes = fc.array(fc.integer({ min: 1, max: 5_000 }), { minLength: 1, maxLength: 80 });
     fc.assert(
