@@ -6,6 +6,7 @@ import fs from 'node:fs/promises';
 import path from 'node:path';
 import { quoteForPosixShell } from '../../core/base/shell-quote';
 import { createPrivateDir, replaceFile } from '../../core/machine/files/platform';
+import { getEditorRecordPath } from './other-editors';
 import { findStandaloneNode } from './standalone-node';
 import { buildWindowsLauncher } from './windows-launcher';
 
@@ -88,6 +89,9 @@ export async function copyBundles(distDir: string, home: string, version: string
     await writeIfChanged(launcherPath, Buffer.from(shellLauncher), 0o755);
     await writeIfChanged(`${launcherPath}.cmd`, Buffer.from(windowsLauncher), 0o644);
   }
+  // Keep another editor's uninstall hook from removing the copies.
+  const extensionsDir = path.resolve(distDir, '..', '..');
+  await writeIfChanged(getEditorRecordPath(home, extensionsDir), Buffer.from(extensionsDir), 0o600);
   // Mark the folder as in use, so `removeOldCopies` skips it.
   await fs.utimes(binDir, new Date(), new Date());
   return { script, binDir };
