@@ -34,6 +34,7 @@ const ENVIRONMENT = `Environment variables
                        disables the cache (default: ~/.ctx/compiled)
   CTX_HUB_ENGINE_URL   PostgreSQL connection URL, instead of --engine-url-file
   CTX_WAIT_SECONDS     How long reads wait for the hub, up to 60 (default: 1)
+  CTX_GIT              Absolute path of Git (default: git on the PATH)
   CTX_PAGER, PAGER     The pager for a long entry (default: less)
   VISUAL, EDITOR       The editor for "ctx edit" and the option --edit
                        (default: core.editor in your global Git settings)

@@ -3,6 +3,7 @@
 import { shellCommand } from '../base/shell-quote';
 import { toSingleLine } from '../entry/untrusted-text';
 import { type DefaultBranch, findDefaultBranch, listFetchedBranches, readCurrentBranch } from './default-branch';
+import { findGitFailure } from './git-failure';
 import { PROJECT_FILE, readBranchSetting, readSavedBranchSetting } from './project-settings';
 import { readGitLines } from './stream';
 
@@ -34,12 +35,21 @@ async function findRenamedBranch(root: string, branch: DefaultBranch): Promise<B
   };
 }
 
+/** @param failure the result of {@link findGitFailure} */
+export const toGitProblem = (failure: string): BranchProblem => ({
+  problem: `${failure}, so ctx goes by the files in .git, and can't tell when a draft is merged`,
+  advice: 'Make sure that "git status" works here, or set CTX_GIT to the path of Git.',
+});
+
 export async function findBranchProblem(root: string): Promise<BranchProblem | undefined> {
   const [setting, savedSetting, branch] = await Promise.all([
     readBranchSetting(root),
     readSavedBranchSetting(root),
     findDefaultBranch(root),
   ]);
+  const failure = branch === undefined ? await findGitFailure(root) : undefined;
+  if (failure !== undefined) return toGitProblem(failure);
+
   if (setting !== savedSetting) {
     const problem = `the change to defaultBranch in ${PROJECT_FILE} isn't committed`;
     return { problem, advice: 'Commit it. Until then, ctx ignores it.' };

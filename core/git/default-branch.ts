@@ -2,8 +2,10 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { isOtherProject, readBranchSetting } from './project-settings';
+import { findGitFailure } from './git-failure';
+import { isOtherProject, readBranchSetting, readSavedBranchSetting } from './project-settings';
 import { PLAIN_LOG } from './query';
+import { type BranchFacts, readBranchFiles, readHeadFile } from './ref-files';
 import { isWorkingCopyUrl, normalizeRemoteUrl, parseRemoteUrl } from './remote-url';
 import { readGitLines, tryGit } from './stream';
 
@@ -59,7 +61,7 @@ async function readRemoteUrls(cwd: string): Promise<ReadonlyMap<string, string>>
 }
 
 /** Maps each branch to the ref that it stands for, and to the remote that it tracks. */
-async function readBranchRefs(cwd: string) {
+async function readBranchRefs(cwd: string): Promise<BranchFacts['refs']> {
   const format = '--format=%(refname) %(symref) %(upstream:remotename)';
   const lines = await readGitLines(cwd, ['for-each-ref', format, 'refs/heads', 'refs/remotes']);
   return new Map(
@@ -91,6 +93,14 @@ async function findBranch(
     tryGit(cwd, ['config', '--get', 'init.defaultBranch']),
     setting,
   ]);
+  return chooseBranch(cwd, { refs, remoteUrls, initialName }, settingName);
+}
+
+async function chooseBranch(
+  cwd: string,
+  { refs, remoteUrls, initialName }: BranchFacts,
+  settingName: string | undefined,
+): Promise<DefaultBranch | undefined> {
   const listWithoutRemote = (name: string): string[] =>
     [...remoteUrls.keys()].flatMap((remote) => (name.startsWith(`${remote}/`) ? name.slice(remote.length + 1) : []));
   const findAmong = (prefix: string, candidates: readonly string[]): DefaultBranch | undefined => {
@@ -131,19 +141,41 @@ export async function findCheckBase(cwd: string): Promise<string | undefined> {
   return (await tryGit(cwd, ['merge-base', '--is-ancestor', ref, otherRef])) === undefined ? ref : otherRef;
 }
 
-/** @returns undefined for a detached commit */
+const queryHead = (cwd: string): Promise<string | undefined> => tryGit(cwd, ['symbolic-ref', '--quiet', 'HEAD']);
+
+/** @returns undefined for a detached commit, or if neither Git nor its files can tell */
 export const readCurrentBranch = async (cwd: string): Promise<string | undefined> =>
-  (await tryGit(cwd, ['symbolic-ref', '--quiet', 'HEAD']))?.slice(LOCAL_PREFIX.length);
+  ((await queryHead(cwd)) ?? (await readHeadFile(cwd)))?.slice(LOCAL_PREFIX.length);
+
+/** Whether the files in `.git` leave no doubt that the default branch is checked out. */
+export async function isOnDefaultBranchByFiles(cwd: string): Promise<boolean> {
+  const [facts, head, setting] = await Promise.all([
+    readBranchFiles(cwd),
+    readHeadFile(cwd),
+    // Only Git can read the committed setting.
+    readSavedBranchSetting(cwd),
+  ]);
+  if (facts === undefined || head === undefined) return false;
+  const name = head.slice(LOCAL_PREFIX.length);
+  // Before the first commit, there is no other branch to merge into.
+  if (facts.refs.size === 0) return (setting ?? name) === name;
+
+  const branch = await chooseBranch(cwd, facts, setting);
+  if (branch?.name !== name) return false;
+  // Only Git can tell which of a fork's two remotes decides, so they must agree.
+  return branch.otherRef === undefined || branch.otherRef.replace(/^refs\/remotes\/[^/]+\//, '') === name;
+}
 
 export async function isOnDefaultBranch(cwd: string): Promise<boolean> {
   const defaultBranch = await findDefaultBranch(cwd);
-  return defaultBranch !== undefined && defaultBranch.name === (await readCurrentBranch(cwd));
+  if (defaultBranch !== undefined) return defaultBranch.name === (await readCurrentBranch(cwd));
+  return (await findGitFailure(cwd)) !== undefined && isOnDefaultBranchByFiles(cwd);
 }
 
 /** Whether the checkout is behind the default branch, or is a single-branch clone of a different branch. */
 export async function isBehindDefaultBranch(cwd: string): Promise<boolean> {
   const defaultBranch = await findDefaultBranch(cwd);
-  if (defaultBranch === undefined) return (await readCurrentBranch(cwd)) !== undefined;
+  if (defaultBranch === undefined) return (await queryHead(cwd)) !== undefined;
   return (await readGitLines(cwd, ['rev-list', '--max-count=1', `HEAD..${defaultBranch.ref}`, '--'])).length > 0;
 }
 

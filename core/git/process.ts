@@ -95,15 +95,23 @@ export function setGitCondition(condition: () => boolean): void {
 
 export const isGitEnabled = (): boolean => gitCondition();
 
-/**
- * Finds Git by searching only the PATH. By default, Windows searches the current folder first, and the repository
- * controls that folder.
- */
+/** Names the Git to use. The extension sets it to the one that VS Code has found. */
+export const GIT_VARIABLE = 'CTX_GIT';
+
+/** Whether a path can be used as Git. A relative one could lead into the repository. */
+export const isUsableGit = (file: string): boolean => path.isAbsolute(file) && isProgram(file);
+
+/** Searches only the PATH. By default, Windows searches the current folder first, and the repository controls that. */
+export function findGitOnPath(): string | undefined {
+  const folders = (process.env['PATH'] ?? '').split(path.delimiter);
+  return folders.map((dir) => path.join(dir, isWindows ? 'git.exe' : 'git')).find(isUsableGit);
+}
+
 export function findGit(): string | undefined {
   if (!isGitEnabled()) return undefined;
-  const folders = (process.env['PATH'] ?? '').split(path.delimiter).filter((dir) => path.isAbsolute(dir));
-  const files = folders.map((dir) => path.join(dir, isWindows ? 'git.exe' : 'git'));
-  return files.find(isProgram);
+  const chosenGit = process.env[GIT_VARIABLE] ?? '';
+  // A hub or a terminal can outlive the installation that its variable names.
+  return isUsableGit(chosenGit) ? chosenGit : findGitOnPath();
 }
 
 /** @throws HubError `config` with the message if Git isn't installed */

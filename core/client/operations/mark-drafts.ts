@@ -5,9 +5,15 @@ import { MAX_META_VALUE_BYTES } from '../../base/limits';
 import { shellCommand } from '../../base/shell-quote';
 import { type EntryType, type PublishedEntry, utf8Length } from '../../entry/entry';
 import { isRuleEntryId } from '../../entry/rule-id';
-import { findBranchProblem, formatBranchProblem } from '../../git/branch-problems';
+import { findBranchProblem, formatBranchProblem, toGitProblem } from '../../git/branch-problems';
 import { listFetchRefspecs } from '../../git/config';
-import { findDefaultBranch, findMainRemote, readCurrentBranch } from '../../git/default-branch';
+import {
+  findDefaultBranch,
+  findMainRemote,
+  isOnDefaultBranchByFiles,
+  readCurrentBranch,
+} from '../../git/default-branch';
+import { findGitFailure } from '../../git/git-failure';
 import { readBranchSetting } from '../../git/project-settings';
 import { findRepositoryRoot } from '../../git/repository';
 import { isFileIgnored } from '../../git/working-files';
@@ -36,6 +42,12 @@ async function describeSingleBranchClone(root: string): Promise<string | undefin
   return `This clone lacks the default branch, so what you share counts at once, even if it isn't merged. To have drafts here, run ${command}, and then fetch.`;
 }
 
+function toDraftName(branch: string | undefined): string {
+  const isUsable =
+    branch !== undefined && utf8Length(branch) <= MAX_META_VALUE_BYTES && findSecret(branch) === undefined;
+  return isUsable ? branch : '';
+}
+
 /** @returns no branch if what is shared from here counts, and an empty one for a detached commit or an unusable name */
 async function findDraftBranch({ paths: { root, contextDir } }: LoadedProject): Promise<{
   readonly branch?: string;
@@ -44,6 +56,13 @@ async function findDraftBranch({ paths: { root, contextDir } }: LoadedProject): 
   if (findRepositoryRoot(root) === undefined) return {};
   const [branch, defaultBranch] = await Promise.all([readCurrentBranch(root), findDefaultBranch(root)]);
   if (defaultBranch !== undefined && branch === defaultBranch.name) return {};
+
+  const failure = defaultBranch === undefined ? await findGitFailure(root) : undefined;
+  if (failure !== undefined) {
+    const warning = formatBranchProblem(toGitProblem(failure));
+    return (await isOnDefaultBranchByFiles(root)) ? { warning } : { branch: toDraftName(branch), warning };
+  }
+
   // What Git ignores is never merged.
   if (await isFileIgnored(contextDir, 'DECISIONS.md')) return {};
   const problem = await findBranchProblem(root);
@@ -51,9 +70,7 @@ async function findDraftBranch({ paths: { root, contextDir } }: LoadedProject): 
   // Without the default branch, its name is still enough to tell that this is another one.
   if (defaultBranch === undefined && (await readBranchSetting(root)) === undefined)
     return { warning: warning ?? (await describeSingleBranchClone(root)) };
-  const isUsable =
-    branch !== undefined && utf8Length(branch) <= MAX_META_VALUE_BYTES && findSecret(branch) === undefined;
-  return { branch: isUsable ? branch : '', warning };
+  return { branch: toDraftName(branch), warning };
 }
 
 /**

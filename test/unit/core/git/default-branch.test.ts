@@ -3,11 +3,21 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { checkGit } from '../../../../cli/doctor/local-checks';
 import { projectPaths } from '../../../../core/client/project/project-directory';
-import { findDefaultBranch } from '../../../../core/git/default-branch';
+import { findDefaultBranch, isOnDefaultBranch, readCurrentBranch } from '../../../../core/git/default-branch';
+import { setGitCondition } from '../../../../core/git/process';
 import { clone, commit, git } from '../../../support/git';
 import { hasGit, removeTempDirs, tempDir } from '../../../support/processes';
 import { projectAt } from '../../../support/projects';
 import { writeFiles } from '../../../support/rule-project';
+
+async function readWithoutGit(dir: string): Promise<[branch: string | undefined, isDefault: boolean]> {
+  setGitCondition(() => false);
+  try {
+    return [await readCurrentBranch(dir), await isOnDefaultBranch(dir)];
+  } finally {
+    setGitCondition(() => true);
+  }
+}
 
 describe('findDefaultBranch (needs Git)', () => {
   before(function () {
@@ -73,7 +83,32 @@ describe('findDefaultBranch (needs Git)', () => {
         branch && { ref: branch.ref, name: branch.name },
         expected && { ref: `refs/${expected}`, name: expected.replace(/^(?:heads|remotes\/\w+)\//, '') },
       );
+
+      // Git's files give the same answer, except that they can't choose between remotes that disagree.
+      const isCertain = title !== 'upstream before origin';
+      for (const command of ['version', 'pack-refs --all']) {
+        git(project, ...command.split(' '));
+        for (const name of ['topic', 'main', 'master', branch?.name ?? 'stable']) {
+          fs.writeFileSync(path.join(project.dir, '.git/HEAD'), `ref: refs/heads/${name}\n`);
+          assert.deepEqual(await readWithoutGit(project.dir), [name, isCertain && name === branch?.name]);
+        }
+      }
     });
+
+  it("reads each worktree's branch without Git, and is never on the default branch when unsure", async () => {
+    const project = createRepository({ '.context/project.yml': 'defaultBranch: next\n' });
+    const worktree = path.join(tempDir(), 'next');
+    git(project, 'worktree', 'add', '-qb', 'next', worktree);
+    assert.deepEqual(await readWithoutGit(project.dir), ['main', false]);
+    assert.deepEqual(await readWithoutGit(worktree), ['next', true]);
+
+    git(project, 'switch', '-q', '--detach', 'next');
+    assert.deepEqual(await readWithoutGit(project.dir), [undefined, false]);
+    fs.mkdirSync(path.join(project.dir, '.git/reftable'));
+    assert.deepEqual(await readWithoutGit(worktree), [undefined, false]);
+    fs.rmSync(path.join(project.dir, '.git'), { recursive: true });
+    assert.deepEqual(await readWithoutGit(worktree), [undefined, false]);
+  });
 
   function createRepository(files: Record<string, string>) {
     const project = projectAt(tempDir());

@@ -61,7 +61,14 @@ describe("a mirror's limits", () => {
   });
 
   it("passes none of the hub's secrets to Git", () => {
-    const needed = { PATH: '/bin', HOME: '/home', SSH_AUTH_SOCK: 's', https_proxy: 'p', ELECTRON_RUN_AS_NODE: '1' };
+    const needed = {
+      PATH: '/bin',
+      CTX_GIT: '/git',
+      HOME: '/home',
+      SSH_AUTH_SOCK: 's',
+      https_proxy: 'p',
+      ELECTRON_RUN_AS_NODE: '1',
+    };
     const others = { CTX_HUB_ENGINE_URL: 'u', PGPASSWORD: 'p', GIT_DIR: 'd', GIT_ASKPASS: 'a', NODE_OPTIONS: 'o' };
     assert.deepEqual(selectGitVariables({ ...needed, ...others }), needed);
   });
