@@ -16,6 +16,7 @@ import { openSentLink } from './commands/entry-links';
 import { offerFirstImport } from './commands/import-entries';
 import { watchImports } from './commands/stale-imports';
 import { completeWalkthroughStep } from './commands/walkthrough';
+import { EditorGit } from './common/editor-git';
 import { provideRowBadges } from './common/row-badges';
 import { registerCommands, setContext, showWarning } from './common/vscode-helpers';
 import { watchDocuments } from './feed/document-items';
@@ -126,6 +127,8 @@ function watchProxySettings(): vscode.Disposable {
 export async function activate(context: vscode.ExtensionContext): Promise<ExtensionParts> {
   const { subscriptions, workspaceState, extensionPath } = context;
   setGitCondition(() => vscode.workspace.isTrusted);
+  const editorGit = new EditorGit(context.environmentVariableCollection);
+  await editorGit.find();
   const log = vscode.window.createOutputChannel('ctx Hub', { log: true });
   const hub = new HubService(context, log, CTX_VERSION);
   const projects = new WorkspaceProjects(log, hub);
@@ -157,6 +160,10 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     documents,
   };
   const agentServers = new AgentServers(projects, hub, log);
+  editorGit.onDidChange(() => {
+    agentServers.refresh();
+    void languageService.restart();
+  });
   projects.onDidChange((project) => {
     updateContextKeys(projects);
     if (project === undefined) {
@@ -182,12 +189,14 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     else openSentLink(app, uri).catch((error: unknown) => showWarning(getErrorMessage(error)));
   };
   const onTrustGranted = async (): Promise<void> => {
+    await editorGit.find();
     await projects.refreshAll();
     repairMergeDrivers(projects);
     await startLocalHubIfUsed(app);
   };
   subscriptions.push(
     log,
+    editorGit,
     projects,
     view,
     feed,

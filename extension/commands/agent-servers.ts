@@ -6,12 +6,13 @@ import { findRepository } from '../../core/client/records/find-project';
 import { toProjectName } from '../../core/entry/entry';
 import { userHome } from '../../core/machine/files/platform';
 import { getEditorProxyVariables } from '../../core/machine/proxy-settings';
+import { getEditorGitVariables } from '../common/editor-git';
 import type { HubService } from '../hub/hub-service';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import { CursorServers } from './editor-forks';
 
-const getServerEnv = () => ({ ...getEditorProxyVariables(), ELECTRON_RUN_AS_NODE: '1' });
+const getServerEnv = () => ({ ...getEditorProxyVariables(), ...getEditorGitVariables(), ELECTRON_RUN_AS_NODE: '1' });
 
 /** Nearly every repository has a guide, and finding out would mean reading them all whenever a window opens. */
 const isSearchable = ({ hasContent, paths }: Project): boolean =>
@@ -46,6 +47,11 @@ export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.M
       this.logFailure(error);
       return vscode.Disposable.from(this.changeEmitter);
     }
+  }
+
+  /** Makes the editor ask for the servers again, because their environment has changed. */
+  refresh(): void {
+    this.changeEmitter.fire();
   }
 
   async provideMcpServerDefinitions(): Promise<vscode.McpStdioServerDefinition[]> {

@@ -225,6 +225,15 @@ export class LanguageService implements vscode.Disposable {
     }
   }
 
+  /** Gives a running server this process's current environment. */
+  async restart(): Promise<void> {
+    if (this.startPromise === undefined) return;
+    this.startPromise = this.startPromise
+      .then(() => (this.isClosed || !this.client.isRunning() ? undefined : this.client.restart()))
+      .catch((error: unknown) => this.log.error(`the language server did not restart: ${getErrorMessage(error)}`));
+    await this.startPromise;
+  }
+
   async close(): Promise<void> {
     this.isClosed = true;
     await this.startPromise;
