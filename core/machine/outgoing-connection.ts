@@ -10,7 +10,7 @@ import type { HubAddress } from '../protocol/hub-address';
 import { raceAbort } from './deadline';
 import { getErrno } from './files/file-errors';
 import type { ProxySetting } from './proxy-settings';
-import { openCertifiedTls } from './tls-pinning';
+import { isPlainTextError, openCertifiedTls } from './tls-pinning';
 
 /** How long to wait for a direct connection before also trying the proxy. */
 const PROXY_DELAY_MS = 300;
@@ -25,10 +25,6 @@ const ERRNO_DESCRIPTIONS: Readonly<Record<string, string>> = {
   ENETUNREACH: 'no route to host',
   ETIMEDOUT: 'no response',
 };
-
-/** Whether the server answered the TLS handshake in plain text. OpenSSL's own message is a line of its source code. */
-const isPlainTextError = (error: unknown): boolean =>
-  error instanceof Error && /wrong version number|packet length too long/.test(error.message);
 
 export function describeSocketError(error: unknown): string {
   if (isPlainTextError(error)) return "the server doesn't support TLS";

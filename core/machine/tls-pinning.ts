@@ -79,9 +79,15 @@ function createWrongHubError(
 
 const SOCKET_ERRORS: ReadonlySet<string | undefined> = new Set(['ECONNRESET', 'EPIPE', 'ETIMEDOUT', 'ECONNREFUSED']);
 
+/** OpenSSL writes these reasons as words. BoringSSL, which Electron uses, writes `WRONG_VERSION_NUMBER`. */
+const PLAIN_TEXT_REASON = /wrong[ _]version[ _]number|packet[ _]length[ _]too[ _]long|:http[ _]request\b/i;
+
+/** Whether the server answered the TLS handshake in plain text. The library's own message is a line of its source code. */
+export const isPlainTextError = (error: unknown): boolean =>
+  error instanceof Error && PLAIN_TEXT_REASON.test(error.message);
+
 function describeTlsError(error: NodeJS.ErrnoException): string {
-  // The response wasn't TLS, and was most likely plain HTTP.
-  if (/wrong version number|packet length too long|http request/i.test(error.message)) return 'it does not use TLS';
+  if (isPlainTextError(error)) return 'it does not use TLS';
   return `its certificate or response is not valid (${error.code ?? error.message})`;
 }
 

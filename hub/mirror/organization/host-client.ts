@@ -3,6 +3,7 @@
 import { HubError, onHubError } from '../../../core/base/errors';
 import { shellCommand } from '../../../core/base/shell-quote';
 import { ApiClient } from '../../../core/machine/api-client';
+import { isPlainTextError } from '../../../core/machine/tls-pinning';
 import type { Organization } from '../../data-dir/organization-list';
 import { isBelow, isSameAddress } from './address';
 import { type HostedRepository, HOSTS, isGitHubCloud } from './hosts';
@@ -171,7 +172,7 @@ function listLocations(url: string): readonly Location[] {
 }
 
 function suggestHttp(error: HubError): never {
-  if (!error.problem.includes('wrong version number')) throw error;
+  if (!isPlainTextError(error)) throw error;
   throw new HubError(error.code, "The server doesn't use HTTPS.", {
     advice: 'If that is intended, start the address with http://.',
   });
