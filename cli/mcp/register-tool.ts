@@ -2,7 +2,7 @@
 
 import type { McpServer, StandardSchemaWithJSON, ToolAnnotations } from '@modelcontextprotocol/server';
 import * as z from 'zod';
-import { toInputSchema } from '../../core/agent/tool-definitions';
+import { toInputSchema, type ToolInput } from '../../core/agent/tool-definitions';
 import { toToolResult } from '../../core/agent/tool-results';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
@@ -39,10 +39,11 @@ export function createToolRegistrar(
   ): void => {
     // Add a `folder` argument if the server was started outside a project, for example by a plugin.
     const fields = knowledgeBase.isInProject ? shape : { ...shape, folder: folderSchema };
-    const inputSchema: StandardSchemaWithJSON<unknown, ToolArgs<Shape>> = toInputSchema(fields);
+    const inputSchema: StandardSchemaWithJSON<unknown, ToolInput<ToolArgs<Shape>>> = toInputSchema(fields);
     server.registerTool(name, { ...definition, inputSchema }, (args) =>
-      toToolResult(async () =>
-        runTool({ ...args, folder: args.folder ?? (await findDefaultFolder()) }, knowledgeBase, io),
+      toToolResult(
+        async () => runTool({ ...args, folder: args.folder ?? (await findDefaultFolder()) }, knowledgeBase, io),
+        args.warning,
       ),
     );
   };

@@ -2,6 +2,7 @@
 
 import * as z from 'zod';
 import { ENTRY_TYPES } from '../entry/entry';
+import { toSingleLine } from '../entry/untrusted-text';
 
 export const READ_ONLY = { readOnlyHint: true, openWorldHint: false };
 
@@ -33,13 +34,43 @@ export const READ_TOOL = {
 };
 export const READ_INPUT = { ids: z.array(z.string().min(1).max(200)).min(1).max(20) };
 
+const MAX_LISTED_NAMES = 20;
+const MAX_NAME_LENGTH = 60;
+
+export type ToolInput<Args> = Args & {
+  /** Names the arguments that the tool lacks. Rejecting them would break calls that have always worked. */
+  readonly warning: string | undefined;
+};
+
+function describeUnknownArguments(input: unknown, knownNames: readonly string[]): string | undefined {
+  if (typeof input !== 'object' || input === null) return undefined;
+  const unknownNames = Object.keys(input).filter((name) => !knownNames.includes(name));
+  if (unknownNames.length === 0) return undefined;
+
+  const listed = unknownNames.slice(0, MAX_LISTED_NAMES).map((name) => `"${toSingleLine(name, MAX_NAME_LENGTH)}"`);
+  if (unknownNames.length > listed.length) listed.push(`and ${unknownNames.length - listed.length} more`);
+  const noun = unknownNames.length === 1 ? 'argument' : 'arguments';
+  return `Ignored unknown ${noun}: ${listed.join(', ')}. This tool takes ${knownNames.join(', ')}.`;
+}
+
 /**
  * Builds a tool's input schema. Omits `$schema`, because VS Code 1.103 fetches the schema's URL and drops the tool if
  * the request fails.
  */
-export function toInputSchema<Shape extends z.ZodRawShape>(shape: Shape): Pick<z.ZodObject<Shape>, '~standard'> {
-  const { jsonSchema, validate, vendor } = z.object(shape)['~standard'];
+export function toInputSchema<Shape extends z.ZodRawShape>(
+  shape: Shape,
+): Pick<z.ZodType<ToolInput<z.infer<z.ZodObject<Shape>>>>, '~standard'> {
+  const schema = z.object(shape);
+  const { jsonSchema, vendor } = schema['~standard'];
   const buildInputSchema: typeof jsonSchema.input = (options) =>
     Object.fromEntries(Object.entries(jsonSchema.input(options)).filter(([name]) => name !== '$schema'));
+
+  const validate = (input: unknown) => {
+    const warning = describeUnknownArguments(input, Object.keys(shape));
+    const result = schema.safeParse(input);
+    if (result.success) return { value: { ...result.data, warning } };
+    // A required argument is often missing because it was passed under another name.
+    return { issues: warning === undefined ? result.error.issues : [...result.error.issues, { message: warning }] };
+  };
   return { '~standard': { version: 1, vendor, validate, jsonSchema: { ...jsonSchema, input: buildInputSchema } } };
 }

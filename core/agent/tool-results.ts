@@ -66,13 +66,17 @@ export const NO_SUCH_ENTRY = 'No entries match these IDs. Use search_team_knowle
 /**
  * Runs a tool and returns operational errors as results, so the agent can act on them. Error messages must never
  * suggest a destructive command.
+ * @param warning follows the result or the error
  */
-export async function toToolResult(runTool: () => Promise<string>) {
+export async function toToolResult(runTool: () => Promise<string>, warning?: string) {
+  const toContent = (text: string) => [
+    { type: 'text' as const, text: warning === undefined ? text : `${text.trimEnd()}\n\n${warning}` },
+  ];
   try {
-    return { content: [{ type: 'text' as const, text: await runTool() }] };
+    return { content: toContent(await runTool()) };
   } catch (error) {
     if (!(error instanceof HubError)) throw error;
-    return { content: [{ type: 'text' as const, text: error.message }], isError: true };
+    return { content: toContent(error.message), isError: true };
   }
 }
 

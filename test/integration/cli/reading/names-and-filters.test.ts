@@ -113,6 +113,19 @@ describe('identifiers and filters on every surface', () => {
       }
     });
 
+  it("names an agent's unknown arguments in the answer of every tool, also if the call fails", async () => {
+    for (const [name, agent] of [...agents].slice(0, 1)) {
+      const found = await agent.call('search_team_knowledge', { query: 'parcels', author: 'ada', 'a\nb': 1 });
+      assert.notDeepEqual(listWords(found), [], name);
+      assert.match(found, /^Ignored unknown arguments: "author", "a b"\. This tool takes query, /m, name);
+      assert.doesNotMatch(await agent.call('search_team_knowledge', { query: 'parcels' }), /unknown argument/, name);
+      for (const tool of await agent.tools()) {
+        const { text } = await agent.attempt(tool.name, { description: 'Lost?' });
+        assert.match(text, /Ignored unknown argument: "description"/, `${name}: ${tool.name}`);
+      }
+    }
+  });
+
   for (const [filter, words, webWords = words] of FILTERS)
     it(`filters by ${JSON.stringify(filter)}`, async () => {
       const toWords = (text: string): string => listWords(text).sort().join(' ');
