@@ -27,6 +27,18 @@ export const mutants = [
   ...mirrorPassMutants,
   ...teamMutants,
   {
+    name: 'outbox: a version is sent in one batch with its base',
+    tests: ['test/unit/core/sync/outbox-batches.test.ts'],
+    grep: 'whose base is in the batch',
+    edits: [['takeIndependent', 'ids.has(supersedes)', 'false']],
+  },
+  {
+    name: "drafts: a branch's decision counts if Git can't run",
+    tests: ['test/integration/cli/branches/without-git.test.ts'],
+    grep: 'counts only on the default branch',
+    edits: [['findDraftBranch', 'failure !== undefined', 'false']],
+  },
+  {
     name: "host: the reader token has a joined machine's permissions",
     tests: ['test/integration/cli/setup/first-hour.test.ts'],
     grep: 'nothing else',
