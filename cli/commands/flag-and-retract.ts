@@ -58,6 +58,8 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
     copies: quotingEntries,
     repeats,
     restored: restoredEntries,
+    notes: noteCount,
+    remaining_notes: remainingNotes,
     warning,
   } = await checkout.retract(id).catch(
     onHubError(
@@ -73,10 +75,11 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
   if (warning !== undefined) io.stderr(`ctx: warning: ${sanitizeLine(warning)}\n`);
   const retractedIds = [id, ...entries.map((entry) => entry.id)];
   const localLocations = listLocations(retractedIds);
+  const noteLabel = noteCount === undefined ? '' : ` and ${pluralize(noteCount, 'note')}`;
   const lines = [
     wasQueued && versionCount === 0
       ? `Entry ${sanitizeLine(id)} was never sent, and is no longer queued.`
-      : `Retracted entry ${sanitizeLine(id)} (${pluralize(versionCount, 'version')}).`,
+      : `Retracted entry ${sanitizeLine(id)} (${pluralize(versionCount, 'version')}${noteLabel}).`,
     ...otherAuthorsVersions.map(
       ({ sequence, client }) =>
         `Not retracted: #${sequence} by ${toSafeName(client)}. Ask its author or an operator to remove it.`,
@@ -103,6 +106,8 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
     copies: quotingEntries,
     repeats,
     restored: restoredEntries,
+    notes: noteCount,
+    remaining_notes: remainingNotes,
     warning,
   };
   printResult(flags, io, 'retracted', fields, lines.join('\n'));
@@ -165,9 +170,10 @@ async function runFlag(
 }
 
 const RETRACT_HELP = `
-Erases every version of the entry from the hub. Other projects delete their
-copies immediately, or when they next connect. The entry stays in your .context
-file. Any entry that it superseded becomes current again.
+Erases every version of the entry from the hub, with the notes of its flags.
+Other projects delete their copies immediately, or when they next connect. The
+entry stays in your .context file. Any entry that it superseded becomes current
+again.
 
 If the entry contained a secret, rotate the secret first. It may already have
 been read.

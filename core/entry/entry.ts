@@ -68,6 +68,16 @@ export interface Flag {
 
 export type LineType = EntryType | 'mark';
 
+/** The line of a flag or an answer whose text was erased. */
+export interface ErasedNote {
+  readonly origin: string;
+  readonly id: string;
+  /** What it did, and to which version. Absent if that version was erased too. */
+  readonly was?:
+    | { readonly kind: FlagChange; readonly version: string; readonly client: string; readonly at: string }
+    | undefined;
+}
+
 /**
  * A mark applied to entries of a single project and type. The mark is sent only to clients that may read those entries.
  */
@@ -79,18 +89,26 @@ export interface Mark {
   /** The sequence numbers of the entries, or of the notes, in the same order. Set by the hub. */
   readonly sequences?: readonly number[];
   /** The lines of the notes that a `redacted` mark erases. Its `ids` are empty, or older clients would delete entries. */
-  readonly notes?: readonly Pick<StoredEntry, 'origin' | 'id'>[];
-  /** Set on a mark without text that takes the place of an erased note. */
+  readonly notes?: readonly ErasedNote[];
+  /** Set on a mark without text that repeats the effect of an erased note. */
   readonly restates?: { readonly sequence: number; readonly at: string };
 }
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null;
 
+function isErasedNote(value: unknown): value is ErasedNote {
+  if (!isObject(value) || typeof value['id'] !== 'string') return false;
+  const { was } = value;
+  if (was === undefined) return true;
+  if (!isObject(was) || !changesFlag(was['kind'] as MarkKind)) return false;
+  return ['version', 'client', 'at'].every((field) => typeof was[field] === 'string');
+}
+
 /** Whether a value is a valid mark. Ignores unknown fields, but rejects unknown kinds. */
 export function isMark(value: unknown): value is Mark {
   if (typeof value !== 'object' || value === null) return false;
   const { kind, origin, type, ids, notes = [], restates } = value as Readonly<Record<string, unknown>>;
-  const hasValidNotes = Array.isArray(notes) && notes.every((note) => isObject(note) && typeof note['id'] === 'string');
+  const hasValidNotes = Array.isArray(notes) && notes.every(isErasedNote);
   const isValidRestatement =
     isObject(restates) && Number.isSafeInteger(restates['sequence']) && typeof restates['at'] === 'string';
   return (

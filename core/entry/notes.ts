@@ -50,7 +50,10 @@ export const getNoteDay = ({ at }: Pick<Note, 'at'>): string => /^\d{4}-\d{2}-\d
 export const formatUndatedNote = (note: Note): string =>
   note.text === '' ? describeNote(note) : `${describeNote(note)}: ${formatNoteText(note.text)}`;
 
-export const formatNote = (note: Note): string => `${getNoteDay(note)}  ${formatUndatedNote(note)}`.trimStart();
+export const formatNote = (note: Note): string =>
+  note.sequence === 0
+    ? formatUndatedNote(note)
+    : `Note ${note.sequence}  ${getNoteDay(note)}  ${formatUndatedNote(note)}`;
 
 export const describeOmittedNotes = (count: number): string =>
   `${pluralize(count, 'earlier note is', 'earlier notes are')} not shown.`;

@@ -8,7 +8,7 @@ import {
   MAX_SUBSCRIBED_PROJECTS,
   MAX_SYNC_IDS,
 } from '../base/limits';
-import { ENTRY_TYPES, isTimestamp, MARK_KINDS, type META_KEYS } from '../entry/entry';
+import { ENTRY_TYPES, isTimestamp, FLAG_KINDS, MARK_KINDS, type META_KEYS } from '../entry/entry';
 import { linkSchema } from './repository-link';
 import { envelopeFields, type DeepReadonly } from './responses';
 import { ROLES } from './roles';
@@ -47,6 +47,14 @@ export const joiningMachineSchema = z.object({
   token_digest: z.string().regex(/^[0-9a-f]{64}$/),
 });
 
+const erasedNoteSchema = z.object({
+  origin: stampSchema,
+  id: z.string(),
+  was: z
+    .object({ kind: z.enum([...FLAG_KINDS, 'unflagged']), version: z.string(), client: z.string(), at: z.string() })
+    .optional(),
+});
+
 /** A mark that already has an origin and client, in the form used to forward it between nodes. */
 export const stampedMarkSchema = z.object({
   id: stampedFields.id,
@@ -54,18 +62,22 @@ export const stampedMarkSchema = z.object({
   origin: stampSchema,
   client: stampSchema,
   timestamp: z.string(),
-  mark: z.object({
-    kind: z.enum(MARK_KINDS),
-    origin: stampSchema,
-    type: z.enum(ENTRY_TYPES),
-    ids: z.array(z.string()).min(1).max(MAX_MARK_IDS),
-  }),
+  mark: z
+    .object({
+      kind: z.enum(MARK_KINDS),
+      origin: stampSchema,
+      type: z.enum(ENTRY_TYPES),
+      ids: z.array(z.string()).max(MAX_MARK_IDS),
+      notes: z.array(erasedNoteSchema).min(1).max(MAX_MARK_IDS).exactOptional(),
+      restates: z.object({ sequence: z.int().min(1), at: z.string() }).exactOptional(),
+    })
+    .refine(({ ids, notes }) => (ids.length === 0) === (notes !== undefined), 'must have either entries or notes'),
 });
 
 /** The fields of a mark request. Each field of `of` narrows the selection, and absent fields match everything. */
 export const markRequestFields = {
   mark: z.enum(MARK_KINDS),
-  /** A one-line, human-readable reason. */
+  /** A reason for people. That of a flag or a clearing is its note. */
   reason: z.string().max(MAX_REASON_LENGTH),
   of: z.strictObject({
     origin: z.string().optional(),

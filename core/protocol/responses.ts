@@ -206,7 +206,10 @@ const markReportSchema = () =>
     copies: z.array(markedEntrySchema()).optional(),
     /** The project's readable entries and guides that have lines of the redacted or hidden text. */
     repeats: z.array(repeatSchema()).optional(),
-    /** After a redaction, why the hub won't recognize its lines in another text. */
+    /** After a redaction, how many notes were erased, and the sequence numbers of those that couldn't be. */
+    notes: z.int().min(0).optional(),
+    remaining_notes: z.array(z.int()).optional(),
+    /** After a redaction, why notes remain, or why the hub won't recognize its lines in another text. */
     warning: z.string().optional(),
     /** What happened to a mirrored guide or, without `path`, to all of a project's. */
     guides: z

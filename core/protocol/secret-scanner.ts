@@ -489,7 +489,7 @@ export function checkForSecrets(entry: Pick<PublishedEntry, 'content' | 'allow_s
 }
 
 /**
- * Checks a mark's reason for secrets. The reason can't be retracted and is visible to everyone who can read the entry.
+ * Checks a mark's reason for secrets. Its writer can't retract it, and it is visible to everyone who can read the entry.
  * @throws HubError `secret_found`
  */
 export function checkReason(reason: string): void {

@@ -8,8 +8,11 @@ const TIMEOUT_MS = 60_000;
 
 const HELP = `
 Run this on any node before you roll a cluster, or hubs on PostgreSQL, back to
-0.9.0. Each mirror then stays on its node, and only that node has its guides.
-It ends by itself once every node has been upgraded again.
+0.11.0, 0.10.0 or 0.9.0. No note can be erased from then on. Each mirror stays
+on its node, and only that node has its guides.
+
+It ends by itself once every node has been upgraded again. To stay on 0.10.0
+or 0.11.0, cancel it after the last node is rolled back.
 
 Examples:
   $ ctx hub prepare-rollback
@@ -24,9 +27,11 @@ interface Preparation {
   readonly unattended: readonly string[];
 }
 
+const STAYING_ADVICE = 'Once every node runs 0.10.0 or 0.11.0, run "ctx hub prepare-rollback --cancel".\n';
+
 function describe({ isNeeded, silent, unattended }: Preparation, isCanceled: boolean): string {
   if (!isNeeded) return 'A single hub needs no preparation. Nothing was changed.\n';
-  if (isCanceled) return 'The nodes share their mirrors again.\n';
+  if (isCanceled) return 'The nodes share their mirrors and erase notes again.\n';
   const warning =
     silent.length === 0 ? '' : `First start ${silent.join(', ')} with this version, so that it catches up.\n`;
   const mirrorWarning =
@@ -34,7 +39,7 @@ function describe({ isNeeded, silent, unattended }: Preparation, isCanceled: boo
       ? ''
       : `No running node has the mirrors of ${unattended.join(', ')}. First start their node with this version. ` +
         'If it is gone, run "ctx hub prepare-rollback --cancel" and "ctx hub mirror --now", and prepare again.\n';
-  return `Prepared. ${warning}${mirrorWarning}Wait until "ctx hub status" is healthy, then roll back one node at a time.\n`;
+  return `Prepared. ${warning}${mirrorWarning}Wait until "ctx hub status" is healthy, then roll back one node at a time.\n${STAYING_ADVICE}`;
 }
 
 async function prepareRollback(run: CommandRun<CommandFlags<never, 'cancel'>>): Promise<void> {

@@ -94,6 +94,10 @@ async function redactInFolder(engine: LogEngine, dataDir: string, request: MarkR
 const GUIDE_COPIES_NOTICE =
   "The repository and the hub's clone of it still have the text. If it is a secret, rotate it.\n";
 
+const NOTE_COPIES_NOTICE = `If it contained a secret, rotate it. Copies may remain in backups, journals, PostgreSQL's old rows,
+and on machines that haven't synced yet or run a ctx before 0.12.0.
+`;
+
 const PAST_TENSE = { redacted: 'Redacted', hidden: 'Hid', shown: 'Unhid' } as const;
 
 const createMarkAction =
@@ -102,7 +106,7 @@ const createMarkAction =
     const { flags } = run;
     const request = { mark, reason: flags.reason ?? '', of: parseSelection(entryRef, flags) };
     const clusterAdvice = 'Start the node and run the command without --in.';
-    const { count, entries, copies, repeats, guides, warning } =
+    const { count, entries, copies, repeats, guides, warning, notes, remaining_notes } =
       flags.in === undefined
         ? await requestMark(run, request)
         : await new CommandRun(run, { dataDir: flags.in }).withStoppedHub(clusterAdvice, (engine) =>
@@ -117,13 +121,22 @@ const createMarkAction =
     if (warning !== undefined) run.io.stderr(`ctx: warning: ${escapeLine(warning)}\n`);
     if (guides?.notice !== undefined) run.io.stderr(`ctx: ${escapeLine(guides.notice)}\n`);
     if (guides?.unchanged === true && mark === 'hidden') run.exit.code = ERROR_CODE_INFO.config.exit;
-    const json = { mark, count, entries, copies, repeats, guides, warning };
+    const json = { mark, count, entries, copies, repeats, guides, warning, notes, remaining_notes };
     const repeatNotice = describeRepeats(repeats, mark === 'hidden' ? 'hide' : 'redact');
     if (guides?.path !== undefined) {
       const text = `${PAST_TENSE[mark]} the guide ${escapeLine(`${request.of.origin}/${guides.path}`)}.\n${repeatNotice}`;
       run.printResult('hub_marked', json, mark === 'redacted' ? text + GUIDE_COPIES_NOTICE : text);
       return;
     }
+    if (count === 0 && notes !== undefined) {
+      run.printResult(
+        'hub_marked',
+        json,
+        `Redacted the note ${escapeLine(request.of.id ?? '')}.\n${NOTE_COPIES_NOTICE}`,
+      );
+      return;
+    }
+    const noteLabel = notes === undefined ? '' : ` and ${pluralize(notes, 'note')}`;
     const guideLabel = guides === undefined || guides.unchanged === true ? '' : " and the project's guides";
     const notices = mark === 'redacted' ? describeQuotingEntries(copies ?? []) + REMAINING_COPIES_NOTICE : '';
     // A mistyped number still selects an entry, so show which one it was.
@@ -132,7 +145,7 @@ const createMarkAction =
     run.printResult(
       'hub_marked',
       json,
-      `${PAST_TENSE[mark]} ${pluralize(count, 'entry', 'entries')}${entryLabel}${guideLabel}.\n${repeatNotice}${notices}`,
+      `${PAST_TENSE[mark]} ${pluralize(count, 'entry', 'entries')}${entryLabel}${noteLabel}${guideLabel}.\n${repeatNotice}${notices}`,
     );
   };
 
@@ -156,9 +169,13 @@ can't be undone. Clients delete their copies immediately, or when they next
 connect. A mirrored guide stays unpublished until it is cleaned, and you release
 it with "ctx hub mirror --allow <project>/<path>".
 
+The notes of an entry's flags and answers are erased with it. To erase only one
+note, pass its number, which "ctx show" lists.
+
 Examples:
   $ ctx hub redact shop/0198a2c4
   $ ctx hub redact shop/docs/deploy.md
+  $ ctx hub redact 14
   $ ctx hub redact shop/0198a2c4 --in /backups/monday`;
 
 export function addMarkCommands(hub: Command, context: HubCommandContext): void {

@@ -1,11 +1,11 @@
 /**
- * Tracks the entries that are withheld from readers because they were hidden or redacted. Without this filter, an entry
- * that was read from disk just before being hidden or redacted could still be sent to a reader afterward.
+ * Tracks the entries that are withheld from readers because they were hidden or redacted, their notes, and erased notes.
+ * Without this filter, a line that was read from disk just before that could still be sent to a reader afterward.
  */
 
 import { HubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
-import { entryKey, type StampedEntry } from '../../core/entry/entry';
+import { changesFlag, entryKey, type StampedEntry } from '../../core/entry/entry';
 import { type LogLine, parseMark, parseLineTail } from '../store/log-reader';
 import type { LogEngine } from './log-engine';
 
@@ -19,10 +19,12 @@ export class HiddenEntries {
   private readonly hiddenSequences = new Set<number>();
   readonly sequences: ReadonlySet<number> = this.hiddenSequences;
   private readonly hiddenKeys = new Set<string>();
-  /** The same entries as {@link sequences}, by entry key. */
+  /** The entries among {@link sequences}, by entry key. */
   readonly keys: ReadonlySet<string> = this.hiddenKeys;
-  /** The sequence numbers of redacted entries. Redacted entries can never be unhidden. */
+  /** The sequence numbers of redacted entries and notes, which can never be unhidden. */
   private readonly redactedSequences = new Set<number>();
+  /** The sequence numbers of each version's flags and clearings, by entry key. */
+  private readonly noteSequences = new Map<string, number[]>();
   /** Redaction times in milliseconds, by entry key. */
   private readonly redactedAt = new Map<string, number>();
   /**
@@ -75,13 +77,28 @@ export class HiddenEntries {
     return this.recentRedactions;
   }
 
+  private addNote(key: string, sequence: number): void {
+    const sequences = this.noteSequences.get(key) ?? [];
+    sequences.push(sequence);
+    this.noteSequences.set(key, sequences);
+    // An older hub took flags on such an entry, and one may be under way when the entry is marked.
+    if (this.hiddenKeys.has(key)) this.hiddenSequences.add(sequence);
+    if (this.redactedAt.has(key)) this.redactedSequences.add(sequence);
+  }
+
   private applyMarks(lines: readonly LogLine[]): void {
     for (const line of lines) {
       if (line.type !== 'mark') continue;
-      const { kind, origin, ids, sequences = [] } = parseMark(line);
+      const { kind, origin, ids, notes, sequences = [] } = parseMark(line);
+      const keys = ids.map((id) => entryKey({ origin, id }));
+      if (changesFlag(kind)) {
+        for (const key of keys) this.addNote(key, line.sequence);
+        continue;
+      }
+
       const { client, received_at } = parseLineTail(line);
       const redactedAtMs = Date.parse(received_at);
-      if (kind === 'redacted') {
+      if (kind === 'redacted' && notes === undefined) {
         for (const id of ids) this.redactedAt.set(entryKey({ origin, id }), redactedAtMs);
         if (redactedAtMs > Date.now() - HOUR_MS)
           this.recentRedactions.push({ client, redactedAtMs, entryCount: ids.length });
@@ -90,7 +107,7 @@ export class HiddenEntries {
         if (kind === 'hidden' || kind === 'redacted') this.hiddenKeys.add(entryKey({ origin, id }));
         if (kind === 'shown' && !this.isRedacted({ origin, id })) this.hiddenKeys.delete(entryKey({ origin, id }));
       }
-      for (const sequence of sequences) {
+      for (const sequence of [...sequences, ...keys.flatMap((key) => this.noteSequences.get(key) ?? [])]) {
         if (kind === 'redacted') this.redactedSequences.add(sequence);
         if (kind === 'hidden' || kind === 'redacted') this.hiddenSequences.add(sequence);
         if (kind === 'shown' && !this.redactedSequences.has(sequence)) this.hiddenSequences.delete(sequence);

@@ -1,11 +1,19 @@
 /**
- * An in-memory summary of the log: which entries are versions of each other, how each was last marked, and which clients
- * have published entries for each project. The summary scans the log on first use and then reads only new lines, so no
- * request triggers a full rescan.
+ * An in-memory summary of the log: which entries are versions of each other, how each was last marked, which notes it
+ * has, and which clients have published entries for each project. The summary scans the log on first use and then reads
+ * only new lines, so no request triggers a full rescan.
  */
 
 import { SerialQueue } from '../../core/base/serial-queue';
-import { entryKey, isEntryType, type StoredEntry } from '../../core/entry/entry';
+import {
+  changesFlag,
+  entryKey,
+  type EntryName,
+  type FlagChange,
+  isEntryType,
+  type Mark,
+  type StoredEntry,
+} from '../../core/entry/entry';
 import { QUOTE_MARKERS, findQuotedKeys } from '../../core/lifecycle/references';
 import { type LogLine, type LogReader, readPages, parseLineTail, parseStoredEntry } from '../store/log-reader';
 
@@ -13,6 +21,16 @@ import { type LogLine, type LogReader, readPages, parseLineTail, parseStoredEntr
 const MAX_QUOTES = 100;
 
 type MarkLine = Pick<StoredEntry, 'client' | 'content' | 'mark'>;
+
+/** The line of a flag or a clearing, without its text. */
+export interface NoteLine extends Pick<StoredEntry, 'origin' | 'id' | 'sequence' | 'client'> {
+  readonly kind: FlagChange;
+  readonly at: string;
+  /** The version that it marks. */
+  readonly entry: EntryName;
+  /** False if it never had any, or it was erased. */
+  hasText: boolean;
+}
 
 export class LogSummary {
   /** The keys of each entry's previous and next versions, by entry key. */
@@ -22,6 +40,8 @@ export class LogSummary {
   private readonly copiesByKey = new Map<string, Pick<LogLine, 'origin' | 'id'>[]>();
   /** The last mark on each entry, by key. A new version counts as a change too, but has no mark. */
   private readonly lastChanges = new Map<string, { readonly sequence: number; readonly mark?: MarkLine }>();
+  private readonly notesByVersion = new Map<string, NoteLine[]>();
+  private readonly notesBySequence = new Map<number, NoteLine>();
   private lastSequence = 0;
   private readonly readQueue = new SerialQueue();
 
@@ -47,6 +67,22 @@ export class LogSummary {
   async findLastMark(key: string): Promise<MarkLine | undefined> {
     const changes = [...(await this.findVersions(key))].flatMap((version) => this.lastChanges.get(version) ?? []);
     return changes.sort((a, b) => a.sequence - b.sequence).at(-1)?.mark;
+  }
+
+  /**
+   * Returns the notes on some versions, or on all, oldest first.
+   * @throws HubError if the log cannot be read
+   */
+  async findNotes(keys?: readonly string[]): Promise<readonly NoteLine[]> {
+    await this.catchUp();
+    const notes = keys?.flatMap((key) => this.notesByVersion.get(key) ?? []) ?? [...this.notesBySequence.values()];
+    return notes.sort((a, b) => a.sequence - b.sequence);
+  }
+
+  /** @throws HubError if the log cannot be read */
+  async findNote(sequence: number): Promise<NoteLine | undefined> {
+    await this.catchUp();
+    return this.notesBySequence.get(sequence);
   }
 
   /**
@@ -90,10 +126,29 @@ export class LogSummary {
   }
 
   private indexMark({ bytes, sequence }: LogLine): void {
-    const { client, content, mark } = parseStoredEntry({ bytes });
+    const line = parseStoredEntry({ bytes });
+    const { client, content, mark } = line;
     if (mark === undefined) return;
+    this.indexNote(line, mark);
     const change = { sequence, mark: { client, content, mark } };
     for (const id of mark.ids) this.lastChanges.set(entryKey({ origin: mark.origin, id }), change);
+  }
+
+  private indexNote({ origin, id, sequence, client, content, received_at: at }: StoredEntry, mark: Mark): void {
+    const { kind, type, ids, notes, sequences = [] } = mark;
+    for (const erasedSequence of notes === undefined ? [] : sequences) {
+      const erased = this.notesBySequence.get(erasedSequence);
+      if (erased !== undefined) erased.hasText = false;
+    }
+    if (!changesFlag(kind)) return;
+
+    const entry = { origin: mark.origin, type, id: ids[0] ?? '' };
+    const hasText = content !== kind && content.trim() !== '';
+    const note = { origin, id, sequence, client, kind, at, entry, hasText };
+    this.notesBySequence.set(sequence, note);
+    const versionNotes = this.notesByVersion.get(entryKey(entry)) ?? [];
+    versionNotes.push(note);
+    this.notesByVersion.set(entryKey(entry), versionNotes);
   }
 
   private indexCopies({ bytes, origin, id }: LogLine): void {

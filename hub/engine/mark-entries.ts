@@ -28,8 +28,9 @@ import { parseRecordContent } from '../../core/text/record-content';
 import { createUnknownEntryError } from '../state/hub-state';
 import type { WithheldEntries } from '../store/import';
 import { type LogLine, readPages, StoredLine, parseLineTail, parseStoredEntry } from '../store/log-reader';
+import { eraseNote, eraseNotesOf } from './erase-notes';
 import { executeCommand, type LogEngine } from './log-engine';
-import { LogSummary } from './log-summary';
+import { LogSummary, type NoteLine } from './log-summary';
 import { rememberLines } from './remember-lines';
 
 type Selection = MarkRequest['of'];
@@ -159,6 +160,19 @@ async function findEntryBySequence({ engine, author }: MarkContext, origin: stri
   return undefined;
 }
 
+/** An operator selects a note by its number, as an entry. */
+async function findSelectedNote(
+  { engine, summary, author }: MarkContext,
+  { origin, id = '' }: Selection,
+): Promise<NoteLine | undefined> {
+  const [, digits] = ENTRY_NUMBER.exec(id) ?? [];
+  if (digits === undefined || author.ownership !== undefined) return undefined;
+  await engine.catchUp();
+  const note = await summary.findNote(Number(digits));
+  if (note === undefined || !canRead(author.readFilter, note.entry)) return undefined;
+  return origin === undefined || origin === note.entry.origin ? note : undefined;
+}
+
 const readLabel = (line: LogLine): string | undefined =>
   parseRecordContent(parseStoredEntry(line).content)?.fields.get('Record');
 
@@ -242,7 +256,11 @@ async function proposeMark(
   await executeCommand(engine, { kind: 'mark', mark }, 'marked');
 }
 
-async function flagEntry({ engine, summary, author }: MarkContext, request: MarkRequest): Promise<MarkReport> {
+async function flagEntry(
+  { engine, summary, author }: MarkContext,
+  hiddenSequences: ReadonlySet<number>,
+  request: MarkRequest,
+): Promise<MarkReport> {
   const { origin, type, id } = request.of;
   if (origin === undefined || type === undefined || id === undefined) {
     throw new HubError('invalid', `To mark an entry as ${request.mark}, specify its project, type and ID.`);
@@ -250,6 +268,14 @@ async function flagEntry({ engine, summary, author }: MarkContext, request: Mark
   // Respond as if the ID didn't exist, to avoid revealing the entry.
   if (!canRead(author.readFilter, { origin, type })) throw createUnknownEntryError(origin, id);
   await engine.catchUp();
+
+  // This isn't up to the state machine, because the flags that older versions stored must replay unchanged.
+  const line = await engine.find({ origin, id });
+  if (line?.type === type && hiddenSequences.has(line.sequence)) {
+    const message = `Entry ${origin}/${id} was hidden or retracted, so it takes no flags or answers.`;
+    throw new HubError('invalid', message, { subcode: 'unknown_entry' });
+  }
+
   const { client, content, mark } = (await summary.findLastMark(entryKey({ origin, id }))) ?? {};
   const isSameMark = mark?.kind === request.mark && mark.type === type && mark.ids.includes(id);
   const isRepeated = isSameMark && client === author.client && content === getMarkContent(request);
@@ -290,7 +316,15 @@ export async function markEntries(
   checkAuthorPermission(author, request);
   const { mark } = request;
   let selection = request.of;
-  if (changesFlag(mark)) return flagEntry({ engine, summary, author }, request);
+  if (changesFlag(mark)) return flagEntry({ engine, summary, author }, hiddenSequences, request);
+
+  const eraser = { engine, summary, client: author.client, content: getMarkContent(request) };
+  const note = mark === 'redacted' ? await findSelectedNote({ engine, summary, author }, selection) : undefined;
+  if (note !== undefined) {
+    await eraseNote(eraser, note);
+    return { count: 0, entries: [], others: [], notes: 1 };
+  }
+
   const markedSequences = new Set<number>();
   const isMarked = ({ sequence, isRedacted }: SelectedEntry): boolean =>
     isRedacted ||
@@ -322,7 +356,9 @@ export async function markEntries(
       };
       if (mark !== 'redacted') return report;
       const copies = toMarkedEntries(await findCopiesOnHub({ engine, summary, author }, entries));
-      return { ...report, copies, ...(warning !== undefined && { warning }) };
+      const { warning: noteWarning, ...noteReport } = await eraseNotesOf(eraser, permittedEntries);
+      const warnings = [noteWarning, warning].filter((text) => text !== undefined);
+      return { ...report, copies, ...noteReport, ...(warnings.length > 0 && { warning: warnings.join(' ') }) };
     }
     if (mark === 'redacted') {
       author.beforeRedact?.(unmarkedEntries.length);
@@ -353,14 +389,23 @@ function createNoEntriesError({ origin, id, person }: Selection): HubError {
  */
 export async function withholdAgain(engine: LogEngine, withheld: WithheldEntries): Promise<number> {
   const entries = (await scanEntries(engine, {})).filter(({ isRedacted }) => !isRedacted);
+  const eraser = {
+    engine,
+    summary: new LogSummary(engine),
+    client: OPERATOR.client,
+    content: 'Reapplied after a restore',
+  };
   let count = 0;
   for (const mark of ['redacted', 'hidden'] as const) {
     const unmarkedEntries = entries.filter((entry) => withheld.get(entryKey(entry)) === mark);
-    const request = { mark, reason: 'Reapplied after a restore', of: {} };
+    const request = { mark, reason: eraser.content, of: {} };
     // A writer may have erased them, so these lines don't hold back rules.
     if (mark === 'redacted') await rememberLines(engine, unmarkedEntries, 'writer');
     for (const target of groupIntoMarks(unmarkedEntries)) await proposeMark(engine, request, OPERATOR, target);
+    if (mark === 'redacted') await eraseNotesOf(eraser, unmarkedEntries);
     count += unmarkedEntries.length;
   }
+  for (const note of await eraser.summary.findNotes())
+    if (withheld.get(entryKey(note)) === 'erased_note') await eraseNote(eraser, note);
   return count;
 }

@@ -1,4 +1,4 @@
-/** After a restore, redacts or hides any entries that were redacted or hidden after the backup was made. */
+/** After a restore, redacts or hides any entries that were redacted or hidden after the backup was made, and erases notes again. */
 
 import * as z from 'zod';
 import { onHubError } from '../../core/base/errors';
@@ -22,7 +22,7 @@ const recordSchema = z.object({
   id: z.string(),
   received_at: z.string(),
   sequence: z.int(),
-  kind: z.enum(['redacted', 'hidden', 'shown']),
+  kind: z.enum(['redacted', 'hidden', 'shown', 'erased_note']),
   origin: z.string(),
   ids: z.string().transform((ids) => ids.split(' ')),
 });
@@ -33,9 +33,9 @@ function foldMarks(marks: readonly MarkRecord[]): WithheldEntries {
   const uniqueMarks = [...new Map(marks.map((mark) => [mark.id, mark])).values()];
   // Sort by time. Sequence numbers are reused after a restore, so they serve only as a tiebreaker.
   uniqueMarks.sort((a, b) => Date.parse(a.received_at) - Date.parse(b.received_at) || a.sequence - b.sequence);
-  const withheld = new Map<string, 'redacted' | 'hidden'>();
+  const withheld = new Map<string, 'redacted' | 'hidden' | 'erased_note'>();
   for (const { kind, origin, ids } of uniqueMarks) {
-    for (const key of ids.map((id) => entryKey({ origin, id }))) {
+    for (const key of kind === 'erased_note' ? ids : ids.map((id) => entryKey({ origin, id }))) {
       if (withheld.get(key) === 'redacted') continue;
       if (kind === 'shown') withheld.delete(key);
       else withheld.set(key, kind);
@@ -111,6 +111,8 @@ export async function replayMarks(
 
   const redoItems: RedoItem[] = [];
   for (const [key, mark] of withheld) {
+    // No client resends a note.
+    if (mark === 'erased_note') continue;
     const [origin = '', id = ''] = key.split('/');
     if ((await engine.find({ origin, id })) === undefined) redoItems.push(createRedoItem(mark, key));
   }

@@ -1,7 +1,7 @@
 /** Reads and changes the items that a hub's nodes share. */
 
 import { HubError } from '../../core/base/errors';
-import { COMMAND_VERSION } from '../state/commands';
+import { SHARING_VERSION } from '../state/commands';
 import { findSharedItem, getSharingMode, type SharedItem } from '../state/shared-items';
 import { executeCommand, type LogEngine } from './log-engine';
 import { assumeVersions, type RunningNode } from './node-versions';
@@ -11,8 +11,12 @@ const MAX_ATTEMPTS = 8;
 
 export type SharingEngine = Pick<LogEngine, 'nodeId' | 'clients' | 'listRunningNodes' | 'propose' | 'catchUp'>;
 
-export const listOlderNodes = ({ listRunningNodes, clients }: SharingEngine): readonly RunningNode[] =>
-  assumeVersions(listRunningNodes?.() ?? [], clients.table).filter((node) => node.commandVersion < COMMAND_VERSION);
+/** Lists the nodes that lack a command version: by default, the one that sharing needs. */
+export const listOlderNodes = (
+  { listRunningNodes, clients }: SharingEngine,
+  version = SHARING_VERSION,
+): readonly RunningNode[] =>
+  assumeVersions(listRunningNodes?.() ?? [], clients.table).filter((node) => node.commandVersion < version);
 
 /** A single hub has nobody to share with. */
 export const canShare = (engine: SharingEngine): boolean =>

@@ -171,9 +171,10 @@ export type CommandFields<Kind extends Command['kind']> = Omit<Extract<Command, 
  * The newest command version that this build supports. Version 2 adds the `unflagged` mark; agent, repository and guest
  * tokens; and grants that leave a user's other clients pending. Version 3 adds `maxNewProjects`, version 4 adds
  * sign-in, version 5 adds drafts, version 6 adds mirrors, version 7 archives them, version 8 remembers erased
- * lines and adds browser sign-in, and version 9 ends web UI sessions and shares mirrors between nodes.
+ * lines and adds browser sign-in, version 9 ends web UI sessions and shares mirrors between nodes, and version 10 erases
+ * notes.
  */
-export const COMMAND_VERSION = 9;
+export const COMMAND_VERSION = 10;
 
 /** Version 1 accepts agent, repository and guest tokens, but ignores their restrictions. */
 export const RESTRICTED_TOKEN_VERSION = 2;
@@ -195,6 +196,8 @@ export const BROWSER_VERSION = 8;
 const SIGN_OUT_VERSION = 9;
 /** Likewise. */
 export const SHARING_VERSION = 9;
+/** Earlier versions would drop the mark's new fields, and so write another line. They can read a log that has it. */
+const NOTES_VERSION = 10;
 
 /** Names the features that make a cluster require this version. */
 export function describeRestrictions(version: number): string {
@@ -215,6 +218,11 @@ function getClientMinVersion(record: ClientRecord): number {
 const getMachineMinVersion = ({ is_agent }: MachineRecord): number =>
   is_agent === true ? RESTRICTED_TOKEN_VERSION : 1;
 
+function getMarkVersion({ mark: { kind, notes, restates } }: StampedMark): number {
+  if ((notes ?? restates) !== undefined) return NOTES_VERSION;
+  return kind === 'unflagged' ? 2 : 1;
+}
+
 /**
  * Returns the oldest version that applies a command correctly. The command is proposed only if all nodes support that
  * version.
@@ -222,7 +230,7 @@ const getMachineMinVersion = ({ is_agent }: MachineRecord): number =>
 export function getCommandVersion(command: Command): number {
   switch (command.kind) {
     case 'mark':
-      return command.mark.mark.kind === 'unflagged' ? 2 : 1;
+      return getMarkVersion(command.mark);
     case 'register':
       return command.maxNewProjects === undefined ? getClientMinVersion(command.record) : 3;
     case 'join':
@@ -293,8 +301,8 @@ export function getEntryKeys(commands: readonly Command[]): readonly string[] {
   for (const command of commands) {
     if (command.kind === 'publish') for (const entry of command.entries) keys.push(entryKey(entry));
     if (command.kind !== 'mark') continue;
-    const { origin, ids } = command.mark.mark;
-    keys.push(entryKey(command.mark), ...ids.map((id) => entryKey({ origin, id })));
+    const { origin, ids, notes = [] } = command.mark.mark;
+    keys.push(entryKey(command.mark), ...ids.map((id) => entryKey({ origin, id })), ...notes.map(entryKey));
   }
   return keys;
 }

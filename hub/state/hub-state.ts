@@ -246,17 +246,24 @@ class BatchPlanner {
   private mark(stampedMark: StampedMark): CommandResult {
     const existingMark = this.find(stampedMark);
     if (existingMark instanceof HubError) return { kind: 'refused', error: existingMark };
-    if (existingMark !== undefined) return { kind: 'marked', sequence: existingMark.sequence };
-    const { kind, origin, type, ids } = stampedMark.mark;
-    const sequences: number[] = [];
-    for (const id of ids) {
-      const entry = this.find({ origin, id });
-      if (entry instanceof HubError) return { kind: 'refused', error: entry };
-      if (entry?.type !== type) return { kind: 'refused', error: createUnknownEntryError(origin, id) };
-      sequences.push(entry.sequence);
+    if (existingMark !== undefined) {
+      // Like a repeated entry, a repeated note may have put its erased text back in the Raft log.
+      if (existingMark.isBlank === true) this.redactedSequences.push(existingMark.sequence);
+      return { kind: 'marked', sequence: existingMark.sequence };
     }
+
+    const { kind, origin, type, ids, notes, restates } = stampedMark.mark;
+    const targetType = notes === undefined ? type : 'mark';
+    const sequences: number[] = [];
+    for (const name of notes ?? ids.map((id) => ({ origin, id }))) {
+      const target = this.find(name);
+      if (target instanceof HubError) return { kind: 'refused', error: target };
+      if (target?.type !== targetType) return { kind: 'refused', error: createUnknownEntryError(name.origin, name.id) };
+      sequences.push(target.sequence);
+    }
+
     if (kind === 'redacted') this.redactedSequences.push(...sequences);
-    const mark = { kind, origin, type, ids, sequences };
+    const mark = { kind, origin, type, ids, sequences, ...(notes && { notes }), ...(restates && { restates }) };
     const content = encodeJsonString(stampedMark.content);
     const sequence = this.append({ ...stampedMark, content, type: 'mark', mark });
     return { kind: 'marked', sequence };

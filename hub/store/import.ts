@@ -87,7 +87,8 @@ export async function* readImport(
   }
 }
 
-export type WithheldEntries = ReadonlyMap<string, 'redacted' | 'hidden'>;
+/** By the key of an entry's or a note's line. */
+export type WithheldEntries = ReadonlyMap<string, 'redacted' | 'hidden' | 'erased_note'>;
 
 /**
  * Finds the entries that a log or journal marks as redacted or hidden. The file may still contain their content.
@@ -99,7 +100,8 @@ export async function readWithheldEntries(
 ): Promise<WithheldEntries> {
   const withheld = new Map(previousWithheldEntries);
   for await (const { bytes } of readFileChunks(nodeDisk, await fs.realpath(file))) {
-    for (const { kind, origin, ids } of parseMarks(bytes)) {
+    for (const { kind, origin, ids, notes = [] } of parseMarks(bytes)) {
+      for (const note of notes) withheld.set(entryKey(note), 'erased_note');
       for (const key of ids.map((id) => entryKey({ origin, id }))) {
         // Redaction is permanent, even if the entry is later hidden or unhidden.
         if (kind === 'redacted' || (kind === 'hidden' && withheld.get(key) !== 'redacted')) withheld.set(key, kind);

@@ -3,18 +3,21 @@
  * contains no entry content.
  */
 
-import type { Mark } from '../../core/entry/entry';
+import { entryKey, type Mark } from '../../core/entry/entry';
 import { type LogLine, parseMark, parseLineTail } from './log-reader';
 
 export interface MarkRecord extends Pick<Mark, 'origin' | 'ids'>, Pick<LogLine, 'id' | 'sequence'> {
-  readonly kind: 'redacted' | 'hidden' | 'shown';
+  /** For `erased_note`, `ids` has the key of each note's line, which may be of any project. */
+  readonly kind: 'redacted' | 'hidden' | 'shown' | 'erased_note';
   readonly received_at: string;
 }
 
 /** @returns undefined for an entry or a flag */
 export function toMarkRecord(line: LogLine): MarkRecord | undefined {
   if (line.type !== 'mark') return undefined;
-  const { kind, origin, ids } = parseMark(line);
+  const { kind, origin, ids, notes } = parseMark(line);
   if (kind !== 'redacted' && kind !== 'hidden' && kind !== 'shown') return undefined;
-  return { id: line.id, sequence: line.sequence, received_at: parseLineTail(line).received_at, kind, origin, ids };
+  const stamp = { id: line.id, sequence: line.sequence, received_at: parseLineTail(line).received_at };
+  if (notes !== undefined) return { ...stamp, kind: 'erased_note', origin, ids: notes.map(entryKey) };
+  return { ...stamp, kind, origin, ids };
 }

@@ -557,21 +557,23 @@ export function rightsTable(layout: () => Layout): void {
     const flagged = ['alpha.learning', 'beta.task'];
     const syncs = READING['session: sync'];
     const wordOn = (id: string): string => `A word on ${id}`;
+    const noteOn = (id: string): string => `A note that goes with ${id}`;
     const inAgent = async <T>({ person, token }: Folder, work: (agent: AgentClient) => Promise<T>): Promise<T> => {
       const agent = await connectAgent(person.hub.address, token);
       return work(agent).finally(() => agent.close());
     };
 
     before(async () => {
-      const mark = (kind: string, id: string): Promise<unknown> => {
+      const mark = (kind: string, id: string, reason = wordOn(id)): Promise<unknown> => {
         const [origin, type] = id.split('.');
         return requestLocalHub(layout().hubs[0].dataDir, 'mark', {
           mark: kind,
-          reason: wordOn(id),
+          reason,
           of: { origin, type, id },
         });
       };
       for (const id of flagged) await mark('wrong', id);
+      for (const id of [hidden, takenBack]) await mark('wrong', id, noteOn(id));
       await mark('hidden', hidden);
       await mark('redacted', takenBack);
       const everywhere = people.flatMap((person) => (person.name.endsWith('-none') ? (own.get(person) ?? []) : []));
@@ -590,6 +592,48 @@ export function rightsTable(layout: () => Layout): void {
         });
       it(`reads via ${route}`, () => table(inTurn, left, find));
     }
+
+    it("sessions and entry pages have only the notes of the entries that they're allowed to read", async () => {
+      for (const folder of inTurn()) {
+        const opened = await session(folder);
+        const { entries } = await opened.syncPage({}).finally(() => opened.close());
+        const page = await browser(folder);
+        const pages = await Promise.all(ENTRIES.map((_, index) => page.get(`/v1/entries/${index + 1}`)));
+        const pageNotes = pages.map(({ body }) => (body as { notes?: unknown }).notes);
+        for (const served of [JSON.stringify(entries), JSON.stringify(pageNotes)]) {
+          assert.deepEqual(
+            flagged.filter((id) => served.includes(wordOn(id))),
+            flagged.filter((id) => readable(folder).includes(id)),
+          );
+          for (const id of [hidden, takenBack]) assert.ok(!served.includes(noteOn(id)), id);
+        }
+      }
+    });
+
+    it('only an operator can erase a note, and only one on an entry that they can read', async () => {
+      const entryId = 'alpha.convention';
+      const request = {
+        mark: 'outdated',
+        reason: 'To be erased',
+        of: { origin: 'alpha', type: 'convention', id: entryId },
+      };
+      await requestLocalHub(layout().hubs[0].dataDir, 'mark', request);
+      const folders = [...own.values()];
+      const unlimited = folders.find((folder) => readable(folder).includes(entryId));
+      assert.ok(unlimited);
+      const sequence = await until('the note has arrived', async () => {
+        const opened = await session(unlimited);
+        const { entries } = await opened.syncPage({}).finally(() => opened.close());
+        return entries.find(({ content }) => content === request.reason)?.sequence;
+      });
+      for (const folder of folders) {
+        const opened = await session(folder);
+        const erasing = opened.mark({ mark: 'redacted', reason: '', of: { id: `#${sequence}` } });
+        const { notes } = await erasing.catch(() => ({ notes: undefined })).finally(() => opened.close());
+        const isAllowed = folder.person.role === 'operator' && readable(folder).includes(entryId);
+        assert.equal(notes, isAllowed ? 1 : undefined, folder.person.name);
+      }
+    });
 
     it('every hub tool shows agents only the marks they are allowed to read', async () => {
       const tools = ['search_team_knowledge', 'get_team_entries'];

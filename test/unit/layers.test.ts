@@ -348,6 +348,7 @@ describe('layers', () => {
     assert.deepEqual(listUsers(/ resolveFlag\(/), [
       'core/lifecycle/note-thread.ts',
       'core/machine/cache-db/flag-queries.ts',
+      'hub/engine/erase-notes.ts',
     ]);
     // The cache also copies flags to another cache.
     assert.deepEqual(listUsers(/import .*\bselectFlags\b/), [

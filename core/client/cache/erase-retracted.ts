@@ -10,6 +10,7 @@ import readline from 'node:readline';
 import { tryParseJson } from '../../base/try-parse-json';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { EntryCache, type Retraction, selectRetractions, selectSyncProgress } from '../../machine/cache-db/entry-cache';
+import { NOTES_ORIGIN } from '../../machine/cache-db/note-table';
 import { splitCompleteLines } from '../../machine/files/append-file';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { asHubError } from '../../machine/files/file-errors';
@@ -25,7 +26,7 @@ import { removeIndexFiles } from '../state/index-folder';
 import { pruneCaches } from './cache-lifecycle';
 import { listJournals } from './journal-list';
 import { listLegacyMirrorFiles, removeLegacyMirror } from './legacy-mirror';
-import { getExportPath, writeExport } from './markdown-export';
+import { getExportPath, getMarkdownPath, writeExport } from './markdown-export';
 import { isSameHub, getCachePath, createProjectCache, type ProjectCache } from './project-cache';
 
 type RetractedIds = Pick<Retraction, 'origin' | 'ids'>;
@@ -80,10 +81,22 @@ async function eraseFromLegacyMirror(folder: HubFolder, retractions: readonly Re
   if (affectedFiles.length > 0) await removeLegacyMirror(folder);
 }
 
-async function eraseFromExport(folder: HubFolder, env: Env, connection: Connection, isRetracted: LinePredicate) {
+/** The Markdown files have each entry's current flag. See `formatFlag`. */
+const isFlagLine = (line: string): boolean => line.includes(' marked this ');
+
+async function eraseFromExport(
+  folder: HubFolder,
+  env: Env,
+  connection: Connection,
+  retractions: readonly Retraction[],
+) {
+  const isRetracted = createRetractedLineMatcher(retractions);
+  const hasErasedNotes = retractions.some(({ origin }) => origin === NOTES_ORIGIN);
   const types: EntryType[] = [];
   for (const type of ENTRY_TYPES) {
-    if ((await findFilesWithMatch([getExportPath(folder.project, type)], isRetracted)).length > 0) types.push(type);
+    const files = await findFilesWithMatch([getExportPath(folder.project, type)], isRetracted);
+    if (hasErasedNotes) files.push(...(await findFilesWithMatch([getMarkdownPath(folder.project, type)], isFlagLine)));
+    if (files.length > 0) types.push(type);
   }
   if (types.length === 0) return;
   await assertNotTracked(folder.project);
@@ -140,12 +153,11 @@ export async function eraseRetracted(
   for (const file of new Set(connections.map((connection) => getCachePath(env, connection)))) {
     await collectFailure(file, new EntryCache(file).erase(retractions));
   }
-  const isRetracted = createRetractedLineMatcher(retractions);
   for (const project of projects) {
     const { folder, connection, backup } = project;
     await collectFailure((folder ?? backup).dir, eraseFromLedger(project, retractions));
     if (folder === undefined) continue;
-    await collectFailure(folder.project.hubDir, eraseFromExport(folder, env, connection, isRetracted));
+    await collectFailure(folder.project.hubDir, eraseFromExport(folder, env, connection, retractions));
     await collectFailure(folder.dir, eraseFromLegacyMirror(folder, retractions));
   }
   // An index that is built from now on finds the retraction in its ledger, and leaves the text out.

@@ -78,7 +78,7 @@ export function readExportedSequence(paths: ProjectPaths, epoch: string | undefi
 export const getExportPath = (paths: ProjectPaths, type: EntryType): string =>
   joinNormalized(getExportDir(paths), `${getTypeInfo(type).plural.toLowerCase()}.jsonl`);
 
-const getMarkdownPath = (paths: ProjectPaths, type: EntryType): string =>
+export const getMarkdownPath = (paths: ProjectPaths, type: EntryType): string =>
   getExportPath(paths, type).replace(/jsonl$/, 'md');
 
 /** Returns a fingerprint that changes whenever an exported file or the recorded state changes. */

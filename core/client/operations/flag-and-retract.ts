@@ -52,7 +52,7 @@ export async function flagEntry(
   const { project } = await requireConnection(paths, options.env);
   // Readers see the newest version, but the file may still have the first version's ID.
   const versions = origin === project ? (await readVersions(ensureHubFolder(paths, options.env))).get(id) : undefined;
-  const newestVersion = versions?.findLast(({ sequence }) => sequence !== undefined);
+  const newestVersion = versions?.findLast(({ sequence, redacted }) => sequence !== undefined && redacted !== true);
   await sendMark(projectDir, { mark: flag, reason, of: { origin, type, id: newestVersion?.id ?? id } }, options).catch(
     onHubError((cause) => {
       // An older hub rejects unknown marks with this validation message.
@@ -97,6 +97,8 @@ export async function retractVersions(projectDir: string, id: string, options: M
         entries: [],
         others: [],
         repeats: undefined,
+        notes: undefined,
+        remaining_notes: undefined,
         waited: true,
         files,
         copies: await findQuotingEntries(projectDir, id, options.env),

@@ -46,13 +46,13 @@ export function insertNotes(sql: Sqlite, notes: readonly CachedNote[]): void {
   }
 }
 
-/** Deletes notes by the IDs of their lines, and their copies in the current flags. */
+/** Erases the text of notes, by the IDs of their lines, and its copies in the current flags. */
 export function eraseNotes(sql: Sqlite, ids: readonly string[]): void {
   if (!hasTable(sql)) return;
   const condition = 'id in (select value from json_each(?))';
   for (const row of sql.all(`select origin, sequence from notes where ${condition}`, JSON.stringify(ids)))
     eraseFlagReason(sql, String(row['origin']), Number(row['sequence']));
-  sql.run(`delete from notes where ${condition}`, JSON.stringify(ids));
+  sql.run(`update notes set text = '' where ${condition}`, JSON.stringify(ids));
 }
 
 export function deleteVersionNotes(sql: Sqlite, origin: string, versionIds: readonly string[]): void {
@@ -60,20 +60,25 @@ export function deleteVersionNotes(sql: Sqlite, origin: string, versionIds: read
   if (hasTable(sql)) sql.run(statement, origin, JSON.stringify(versionIds));
 }
 
+function applyErasure(sql: Sqlite, { origin, type, at, notes = [], sequences = [] }: SequencedMark): void {
+  for (const [index, { id, was }] of notes.entries()) {
+    const sequence = sequences[index];
+    if (sequence === undefined) continue;
+    // The hub no longer sends the note, but an older version of ctx may have stored it as the current flag.
+    eraseFlagReason(sql, origin, sequence);
+    if (was !== undefined) insertNotes(sql, [{ ...was, sequence, id, origin, versionId: was.version, type, text: '' }]);
+  }
+  const noteIds = notes.map(({ id }) => id);
+  sql.run('insert into taken_back values (?, ?, ?)', NOTES_ORIGIN, at, JSON.stringify(noteIds));
+}
+
 function applyMark(sql: Sqlite, mark: SequencedMark): void {
-  const { kind, origin, type, ids, client, restates, notes, sequences = [] } = mark;
-  if (changesFlag(kind)) {
-    // A mark that restates an erased note takes its place.
-    const { sequence, at } = restates ?? mark;
-    const [versionId = ''] = ids;
-    insertNotes(sql, [{ sequence, id: mark.id, origin, versionId, type, kind, client, at, text: getNoteText(mark) }]);
-  } else if (notes !== undefined) {
-    // The hub no longer sends these notes, but an older version may have stored one as the current flag.
-    for (const sequence of sequences) eraseFlagReason(sql, origin, sequence);
-    const noteIds = notes.map(({ id }) => id);
-    eraseNotes(sql, noteIds);
-    sql.run('insert into taken_back values (?, ?, ?)', NOTES_ORIGIN, mark.at, JSON.stringify(noteIds));
-  } else if (kind === 'redacted') deleteVersionNotes(sql, origin, ids);
+  const { sequence, id, kind, origin, type, ids, client, at, restates, notes } = mark;
+  const [versionId = ''] = ids;
+  if (notes !== undefined) applyErasure(sql, mark);
+  else if (kind === 'redacted') deleteVersionNotes(sql, origin, ids);
+  else if (changesFlag(kind) && restates === undefined)
+    insertNotes(sql, [{ sequence, id, origin, versionId, type, kind, client, at, text: getNoteText(mark) }]);
 }
 
 /** Stores a batch's notes, unless that would leave a gap. Skips those that are already stored. */

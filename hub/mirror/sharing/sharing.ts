@@ -10,6 +10,7 @@ import { SerialQueue } from '../../../core/base/serial-queue';
 import { tryParseJson } from '../../../core/base/try-parse-json';
 import { canShare, listOlderNodes, retryOnConflict } from '../../engine/shared-store';
 import { listAuditFiles } from '../../monitoring/audit-log';
+import { COMMAND_VERSION } from '../../state/commands';
 import { MODE_KEY, type SharingMode } from '../../state/shared-items';
 import type { RestoreWatch } from './restore-watch';
 import type { SharedState } from './shared-state';
@@ -20,9 +21,13 @@ const CHECK_MS = 2_000;
 
 type List = Pick<StoredList<unknown>, 'isCopy' | 'load' | 'adopt' | 'refresh'>;
 
-const startSchema = z.object({ at: z.string(), event: z.literal('hub_start'), version: z.string().regex(/^0\.\d\./) });
+const startSchema = z.object({
+  at: z.string(),
+  event: z.literal('hub_start'),
+  version: z.string().regex(/^0\.(?:\d|1[01])\./),
+});
 
-/** Whether the audit log shows that this node was rolled back to a version before 0.10.0 since that time. */
+/** Whether the audit log shows that this node was rolled back to a version before 0.12.0 since that time. */
 async function hasRunOlderVersion(dataDir: string, sinceMs: number): Promise<boolean> {
   for (const file of listAuditFiles(dataDir)) {
     const lines = (await fs.readFile(file, 'utf8').catch(() => '')).split('\n');
@@ -159,7 +164,7 @@ export class ListReplication {
   /** A rollback is over once this node has run the older version, and every node has been upgraded again. */
   private async endFinishedRollback(): Promise<void> {
     const mode = this.state.listItems().get(MODE_KEY);
-    if (mode?.value !== 'rollback' || listOlderNodes(this.state.engine).length > 0) return;
+    if (mode?.value !== 'rollback' || listOlderNodes(this.state.engine, COMMAND_VERSION).length > 0) return;
     const check = this.checkedModes.get(mode) ?? hasRunOlderVersion(this.state.dataDir, mode.revision);
     this.checkedModes.set(mode, check);
     if (await check) await this.setMode('shared');

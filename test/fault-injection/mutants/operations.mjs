@@ -2,6 +2,24 @@
 
 const MUTANTS = [
   {
+    name: 'notes: an older client on the same cache makes this one miss them',
+    tests: ['test/compat/notes-with-0.11.0.test.ts'],
+    grep: 'are all there',
+    edits: [['CacheWriter.fetchMissingNotes', 'endCursor === undefined', 'true']],
+  },
+  {
+    name: 'notes: they outlive their entry',
+    tests: ['test/security/erased-notes.test.ts'],
+    grep: 'go with their entry',
+    edits: [['eraseNotesOf', 'notes.length === 0', 'true']],
+  },
+  {
+    name: 'notes: an erased answer revives its flag',
+    tests: ['test/security/erased-notes.test.ts'],
+    grep: 'leave the flag or the answer standing',
+    edits: [['eraseNote', 'await isDeciding(eraser, note)', 'false']],
+  },
+  {
     name: 'a backup is enough to forge a session',
     tests: ['test/security/restore-access.test.ts'],
     grep: 'nothing in a backup',

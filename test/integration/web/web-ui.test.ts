@@ -587,9 +587,12 @@ describe('the web UI', () => {
     await article.getByText(text).waitFor();
     await article.getByRole('link', { name: 'Previous version' }).waitFor();
     assert.doesNotMatch(await article.innerText(), /Replaces/);
-    await session.mark({ mark: 'unflagged', reason: '', of });
+    await session.mark({ mark: 'unflagged', reason: 'Only the <i>old</i> ones', of });
     await session.close();
     await article.getByText(text).waitFor({ state: 'detached' });
+    const notes = article.getByRole('region', { name: 'Flags and answers' }).getByRole('listitem');
+    // One's own clearing replaces one's flag.
+    assert.match(await notes.innerText(), /^ada@laptop answered · .* · note \d+\s+Only the <i>old<\/i> ones$/);
   });
 
   it("says an entry's number, stage and successor once", async () => {

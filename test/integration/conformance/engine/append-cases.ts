@@ -9,6 +9,7 @@ import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { markEntries, OPERATOR } from '../../../../hub/engine/mark-entries';
 import { proposeEntries } from '../../../../hub/engine/propose-entries';
 import { ChainChecker } from '../../../../hub/store/integrity/hash-chain';
+import { parseMark } from '../../../../hub/store/log-reader';
 import { accepted, entry, publish } from '../../../support/entries';
 import type { InLab } from './engine-conformance';
 import { Recorder } from './recorder';
@@ -81,6 +82,31 @@ export function appendCases(inLab: InLab): void {
       assert.deepEqual([await flag(), await flag()], [2, 2]);
       await told(opened, entry('e-2', { supersedes: 'e-1' }));
       assert.deepEqual([await flag(), await flag()], [4, 4]);
+    }),
+  );
+
+  it(
+    'blanks a note with its entry or by itself, and keeps the flag of an entry that stays',
+    inLab(async (lab, opened) => {
+      const { origin, type } = entry('');
+      const send = (kind: Mark['kind'], id: string, reason = '') =>
+        markEntries(opened, new Set(), { mark: kind, reason, of: { origin, type, id } }, OPERATOR);
+      await told(opened, entry('e-1'), entry('e-2'));
+      for (const id of ['e-1', 'e-2']) await send('wrong', id, `Secret "quoted" \u{1F600} on ${id}`);
+      assert.equal((await send('redacted', 'e-1')).notes, 1);
+      assert.equal((await send('redacted', '#4')).notes, 1);
+      const marks = (await opened.marks()).map(parseMark).slice(-2);
+      assert.deepEqual(
+        marks.map(({ kind, ids, sequences, restates }) => [kind, ids, sequences, restates?.sequence]),
+        [
+          ['wrong', ['e-2'], [2], 4],
+          ['redacted', [], [4], undefined],
+        ],
+      );
+      await opened.close();
+      const logs = await lab.logs();
+      assert.notEqual(logs.length, 0);
+      for (const { lines } of logs) assert.doesNotMatch(lines.map(({ text }) => text).join(), /Secret/);
     }),
   );
 

@@ -1,0 +1,113 @@
+/** Erases the text of flags and answers (docs/reference/protocol/entries.md#erased-notes). */
+
+import { randomUUID } from 'node:crypto';
+import { HubError } from '../../core/base/errors';
+import { groupBy } from '../../core/base/group-by';
+import { MAX_MARK_IDS } from '../../core/base/limits';
+import { pluralize } from '../../core/base/units';
+import { entryKey, type ErasedNote, isFlagKind, type StoredEntry } from '../../core/entry/entry';
+import { type FlagMark, resolveFlag } from '../../core/lifecycle/flags';
+import type { MarkReport } from '../../core/protocol/responses';
+import type { StampedMark } from '../state/commands';
+import { parseStoredEntry } from '../store/log-reader';
+import { executeCommand, type LogEngine } from './log-engine';
+import type { LogSummary, NoteLine } from './log-summary';
+
+export interface NoteEraser {
+  readonly engine: LogEngine;
+  readonly summary: LogSummary;
+  /** The client that the log records for the erasure, and its reason. */
+  readonly client: string;
+  readonly content: string;
+}
+
+async function propose(engine: LogEngine, mark: Omit<StampedMark, 'id' | 'timestamp'>): Promise<void> {
+  const stamp = { id: randomUUID(), timestamp: new Date().toISOString() };
+  await executeCommand(engine, { kind: 'mark', mark: { ...stamp, ...mark } }, 'marked');
+}
+
+/** @param describe returns what readers still learn about a note */
+async function proposeErasure(
+  { engine, client, content }: NoteEraser,
+  notes: readonly NoteLine[],
+  describe: (note: NoteLine) => ErasedNote,
+): Promise<void> {
+  for (const group of groupBy(notes, ({ entry }) => `${entry.origin} ${entry.type}`).values()) {
+    const [first] = group;
+    if (first === undefined) continue;
+    const { origin, type } = first.entry;
+    for (let start = 0; start < group.length; start += MAX_MARK_IDS) {
+      const erased = group.slice(start, start + MAX_MARK_IDS).map(describe);
+      await propose(engine, {
+        origin,
+        client,
+        content,
+        mark: { kind: 'redacted', origin, type, ids: [], notes: erased },
+      });
+    }
+  }
+}
+
+/** Loads the versions that share their flag with the one that a note marks, oldest first. */
+async function loadVersions({ engine, summary }: NoteEraser, { entry }: NoteLine): Promise<StoredEntry[]> {
+  const { origin, type } = entry;
+  const versions: StoredEntry[] = [];
+  for (const key of await summary.findVersions(entryKey(entry))) {
+    const line = await engine.find({ origin, id: key.slice(origin.length + 1) });
+    const version = line?.type === type ? parseStoredEntry(line) : undefined;
+    if (version !== undefined && version.content.trim() !== '') versions.push(version);
+  }
+  return versions.sort((a, b) => a.sequence - b.sequence);
+}
+
+function toFlagMark({ entry, sequence, kind, client }: NoteLine): FlagMark {
+  // The reason tells the flags apart.
+  return { id: entry.id, sequence, flag: isFlagKind(kind) ? { kind, client, reason: String(sequence) } : undefined };
+}
+
+/** Whether a note is its entry's current flag, or the clearing without which the entry would have one. */
+async function isDeciding(eraser: NoteEraser, note: NoteLine): Promise<boolean> {
+  const versions = await loadVersions(eraser, note);
+  const marks = (await eraser.summary.findNotes(versions.map(entryKey))).map(toFlagMark);
+  const flag = resolveFlag(versions, marks);
+  if (isFlagKind(note.kind)) return flag?.reason === String(note.sequence);
+  const isLastOfVersion = marks.findLast(({ id }) => id === note.entry.id)?.sequence === note.sequence;
+  return flag === undefined && isLastOfVersion;
+}
+
+/**
+ * Erases a note on an entry that stays. Readers no longer get its line, so a mark without text first takes its place:
+ * otherwise, an erased answer would revive its flag, and older clients would go on showing an erased flag's text.
+ * @throws HubError `unsupported_version` if a node is older
+ */
+export async function eraseNote(eraser: NoteEraser, note: NoteLine): Promise<void> {
+  if (!note.hasText) return;
+  const { origin, id, sequence, kind, client, at, entry } = note;
+  if (await isDeciding(eraser, note)) {
+    const mark = { kind, origin: entry.origin, type: entry.type, ids: [entry.id], restates: { sequence, at } };
+    await propose(eraser.engine, { origin, client, content: kind, mark });
+  }
+  await proposeErasure(eraser, [note], () => ({ origin, id, was: { kind, version: entry.id, client, at } }));
+}
+
+/** Erases the notes on redacted versions. A failure doesn't undo their redaction, so the result reports it. */
+export async function eraseNotesOf(
+  eraser: NoteEraser,
+  versions: readonly Pick<StoredEntry, 'origin' | 'id'>[],
+): Promise<Pick<MarkReport, 'notes' | 'remaining_notes' | 'warning'>> {
+  const listNotes = async (): Promise<readonly NoteLine[]> =>
+    (await eraser.summary.findNotes(versions.map(entryKey))).filter(({ hasText }) => hasText);
+  const notes = await listNotes();
+  if (notes.length === 0) return {};
+
+  try {
+    await proposeErasure(eraser, notes, ({ origin, id }) => ({ origin, id }));
+    return { notes: notes.length };
+  } catch (error) {
+    if (!(error instanceof HubError) || error.code !== 'unsupported_version') throw error;
+    const sequences = (await listNotes()).map(({ sequence }) => sequence);
+    const count = pluralize(sequences.length, 'note on it remains', 'notes on it remain');
+    const warning = `${count} in the hub's log: ${sequences.map((sequence) => `#${sequence}`).join(', ')}. ${error.message}`;
+    return { remaining_notes: sequences, warning };
+  }
+}
