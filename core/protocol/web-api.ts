@@ -230,7 +230,7 @@ export interface TextTargets {
 }
 
 /** A flag or an answer. */
-export interface NoteRow {
+interface NoteRow {
   readonly sequence: number;
   readonly kind: 'outdated' | 'wrong' | 'unflagged';
   readonly client: string;
