@@ -2,6 +2,7 @@
 
 import fsp from 'node:fs/promises';
 import path from 'node:path';
+import type { ParsedDocument } from '../../core/authoring/entry-document';
 import { HubError, getErrorMessage } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { NewEntry } from '../../core/client/operations/change';
@@ -9,9 +10,9 @@ import type { EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { toFileError } from '../../core/machine/files/file-errors';
 import type { InputFlags } from '../../core/machine/terminal/prompts';
-import { parseNewBody, parseNewDocument } from '../../core/markdown/entry-document';
 import type { Draft } from '../../core/markdown/model';
-import { sanitizeLine } from '../common/output';
+import { detectBomEncoding } from '../../core/rules/base/decode';
+import { createNoticePrinter, sanitizeLine } from '../common/output';
 
 /**
  * The options as parsed by Commander, which turns `--json-file` into `jsonFile`. Each entry type adds options for its
@@ -35,14 +36,13 @@ export interface AddFlags extends InputFlags {
   readonly allowSecret?: boolean;
 }
 
-interface EntryInput extends Omit<Draft, 'type' | 'date'>, Pick<NewEntry, 'source'> {
+interface EntryInput
+  extends Omit<Draft, 'type' | 'date'>, Pick<NewEntry, 'source'>, Pick<ParsedDocument, 'titleGuess'> {
   readonly questions: readonly string[];
   readonly about: readonly string[];
   /** The IDs of the entries that this one replaces. */
   readonly replaces: readonly string[];
 }
-
-const utf8Decoder = new TextDecoder('utf-8', { fatal: true });
 
 export async function readFileOrStdin(source: string, io: ProgramIo): Promise<string> {
   if (source === '-') {
@@ -52,9 +52,11 @@ export async function readFileOrStdin(source: string, io: ProgramIo): Promise<st
   }
   const file = path.resolve(io.cwd, source);
   try {
-    return utf8Decoder.decode(await fsp.readFile(file));
+    const bytes = await fsp.readFile(file);
+    return new TextDecoder(detectBomEncoding(bytes), { fatal: true }).decode(bytes);
   } catch (error) {
-    if (error instanceof TypeError) throw new HubError('bad_data', `${file} is not UTF-8 text.`, { cause: error });
+    if (error instanceof TypeError)
+      throw new HubError('bad_data', `${file} is not UTF-8 text.`, { cause: error, advice: 'Save it as UTF-8.' });
     throw toFileError(error, 'read', file);
   }
 }
@@ -114,8 +116,27 @@ async function readInputFile(
   const markdownSource = title === '-' ? '-' : file;
   if (markdownSource === undefined) return {};
   const text = await readFileOrStdin(markdownSource, io);
-  if (title === undefined || title === '-') return parseNewDocument(type, text);
-  return parseNewBody(type, text);
+  // The readers of documents are slow to load.
+  const { parseNewBody, parseNewDocument } = await import('../../core/authoring/entry-document');
+  if (title !== undefined && title !== '-') return parseNewBody(type, text);
+  const documentFile = findDocumentFile({ file }, io) ?? '';
+  return parseNewDocument(type, text, documentFile.replaceAll(path.sep, '/'));
+}
+
+/** @returns the path of the `--file` document, or undefined for a pipe, which has no name or folder of its own */
+export function findDocumentFile({ file }: { readonly file?: string | undefined }, io: ProgramIo): string | undefined {
+  if (file === undefined || file === '-' || /^\/(?:dev\/(?:stdin$|fd\/)|proc\/)/.test(file)) return undefined;
+  return path.resolve(io.cwd, file);
+}
+
+/** Other programs read standard input for such a value. A script may leave its input open, so ctx doesn't wait for it. */
+function warnAboutDashes(type: EntryType, options: AddFlags, io: ProgramIo): void {
+  const names = getTypeInfo(type)
+    .fields.filter((name) => options[name] === '-')
+    .map((name) => `--${name}`);
+  if (options.message?.includes('-') === true) names.push('-m');
+  const warn = createNoticePrinter(io);
+  for (const name of names) warn(`"${name} -" doesn't read standard input. To pipe the text in, use "--file -".`);
 }
 
 export async function readEntryInput(
@@ -124,6 +145,7 @@ export async function readEntryInput(
   options: AddFlags,
   io: ProgramIo,
 ) {
+  warnAboutDashes(type, options, io);
   const fileInput = await readInputFile(type, titleArgument, options, io);
   const title = titleArgument === undefined || titleArgument === '-' ? fileInput.title : titleArgument;
   if (title === undefined && options.edit !== true)
@@ -139,6 +161,7 @@ export async function readEntryInput(
   return {
     type,
     title: title ?? '',
+    titleGuess: fileInput.titleGuess,
     fields,
     body: options.message === undefined ? fileInput.body : [...options.message, fileInput.body ?? ''].join('\n\n'),
     isWholeText: fileInput.isWholeText,

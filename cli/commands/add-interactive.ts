@@ -1,18 +1,20 @@
 /** Gets the text of a new entry from the user: with questions, or in their editor. */
 
+import { type NewText, parseNewDocument, renderTemplate } from '../../core/authoring/entry-document';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellQuote } from '../../core/base/shell-quote';
 import type { NewEntry } from '../../core/client/operations/change';
+import type { Checkout } from '../../core/client/operations/checkout';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { hasExplanation } from '../../core/markdown/completeness';
 import { readDraftParts } from '../../core/markdown/draft';
-import { type NewText, parseNewDocument, renderTemplate } from '../../core/markdown/entry-document';
 import { isPlaceholder } from '../../core/markdown/fields';
+import { isWholeDocument } from '../../core/records/writing/whole-document';
 import { capitalize } from '../../core/text/labels';
 import { editText, writeDraftFile } from '../common/draft-file';
-import { sanitizeLine } from '../common/output';
+import { createNoticePrinter, sanitizeLine } from '../common/output';
 import type { AddFlags } from './add-input';
 
 export type EditableEntry = NewText & Pick<NewEntry, 'source'>;
@@ -37,16 +39,21 @@ function renderWithHelp(entry: EditableEntry): string {
 const describeDraft = ({ type }: EditableEntry, file: string): string =>
   `Your text is in ${file}. To continue: ctx add ${type} --edit --file ${shellQuote(file)}`;
 
+interface Target<T> {
+  readonly checkout: Checkout;
+  readonly adrFolder: string | undefined;
+  readonly save: (entry: EditableEntry) => Promise<T>;
+}
+
 /** @throws HubError `invalid` if the user cancels */
 export async function addInEditor<T>(
   entry: EditableEntry,
-  save: (entry: EditableEntry) => Promise<T>,
+  { checkout, adrFolder, save }: Target<T>,
   flags: AddFlags,
   io: ProgramIo,
   prompter: Prompter | undefined,
 ): Promise<T> {
   const { type, fields, source } = entry;
-  const { isWholeDocument } = await import('../../core/records/writing/whole-document');
   // A whole ADR is edited as it is, and the options apply afterward.
   const document = isWholeDocument(source) ? source : undefined;
   const parse = (text: string): EditableEntry => ({
@@ -63,7 +70,11 @@ export async function addInEditor<T>(
       acceptsUnchanged: isComplete,
       alternative: 'Pass the text with -m or --file instead.',
       describeDraft: (file) => describeDraft(entry, file),
-      save: (text) => save(parse(text)),
+      save: (text, file) =>
+        checkout.writeWithPastedFiles({ file, text, adrFolder }, (moved) => {
+          for (const warning of moved.warnings) createNoticePrinter(io)(warning);
+          return save(parse(moved.text));
+        }),
     },
     flags,
     io,

@@ -1,6 +1,7 @@
 /** `ctx add`: writes an entry to its file and optionally shares it. The local write is never rolled back. */
 
 import { Option, type Command } from 'commander';
+import type { ParsedDocument } from '../../core/authoring/entry-document';
 import { ERROR_CODE_INFO, getErrorMessage, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellCommand } from '../../core/base/shell-quote';
@@ -27,9 +28,10 @@ import { openCommandCheckout } from '../common/open-checkout';
 import { addCommand, collectValues, createNoticePrinter, sanitizeLine } from '../common/output';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 import { resolveAboutPaths } from './about-paths';
+import { moveDocumentLinks, reportDocumentFacts, requireDocumentTitle } from './add-document';
 import { formatAddHelp, TYPE_HELP } from './add-help';
 import { type AddFlags, readEntryInput } from './add-input';
-import { addInEditor, addWithPrompts, type EditableEntry } from './add-interactive';
+import type { EditableEntry } from './add-interactive';
 import { asksForAdr, choosePlace } from './add-place';
 import { formatAddition, formatAdditionJson, formatSimilarEntries, reportRecordChanges } from './add-report';
 import { type CommandContext, requireCurrentProject } from './command-context';
@@ -37,7 +39,9 @@ import { requireReference } from './own-item';
 import { reportHeld, reportRejections, reportShares, shareOutcomeToJson } from './share-report';
 import { SUMMARIES } from './summaries';
 
-type EntryInput = NewEntry & EditableEntry & { readonly replaces: readonly EntryReference[] };
+type EntryInput = NewEntry &
+  EditableEntry &
+  Pick<ParsedDocument, 'titleGuess'> & { readonly replaces: readonly EntryReference[] };
 
 interface WrittenEntry {
   readonly result: ChangeResult;
@@ -66,6 +70,7 @@ async function runAdd(
   const addition = requireAddedEntry(result);
   if (!isJson) io.stdout(formatAddition(type, addition, io.cwd));
   reportRecordChanges(addition, result, io);
+  reportDocumentFacts(input, addition, options, io);
   await warnIfIgnored(paths, [addition.file], io);
 
   const similarEntries = await findSimilarEntries(addition, input.replaces, checkout);
@@ -117,15 +122,17 @@ const hasOnlyTitle = (input: EntryInput): boolean =>
 
 /** Writes the entry to its file. Opens the editor with `--edit`, and prompts if there is only a title. */
 async function writeEntry(
-  input: EntryInput,
+  givenInput: EntryInput,
   checkout: Checkout,
   options: AddFlags,
   io: ProgramIo,
 ): Promise<WrittenEntry> {
   const prompter = createPrompter(options, io);
-  const place = await choosePlace(input, checkout, options, io, prompter);
+  const place = await choosePlace(givenInput, checkout, options, io, prompter);
   const adrFolder = place.folder;
   if (adrFolder === undefined) requireCurrentProject({ io }, options.share);
+  if (adrFolder === undefined && options.edit !== true) requireDocumentTitle(givenInput, options);
+  const input = await moveDocumentLinks(givenInput, checkout, adrFolder, options, io);
   // An error names a missing field the way that the user would enter it.
   const formatLabel = options.edit === true ? formatTemplateField : formatOption;
 
@@ -145,10 +152,12 @@ async function writeEntry(
   if (options.edit === true) {
     // Only an ADR keeps the Markdown that it was read from.
     const draft = adrFolder === undefined ? { ...input, source: undefined } : input;
-    const result = await addInEditor(draft, save, options, io, prompter);
+    const { addInEditor } = await import('./add-interactive');
+    const result = await addInEditor(draft, { checkout, adrFolder, save }, options, io, prompter);
     return { result, prompter };
   }
   if (prompter !== undefined && hasOnlyTitle(input)) {
+    const { addWithPrompts } = await import('./add-interactive');
     const result = await addWithPrompts(input, save, io, prompter);
     return { result, prompter };
   }

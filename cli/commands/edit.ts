@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import type { Command } from 'commander';
+import { fromEntryDocument, toEntryDocument } from '../../core/authoring/entry-document';
 import { HubError, onHubError } from '../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
 import type { ProgramIo } from '../../core/base/program-io';
@@ -14,7 +15,6 @@ import { formatRetractionAdvice } from '../../core/entry/shared-versions';
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
-import { fromEntryDocument, toEntryDocument } from '../../core/markdown/entry-document';
 import { toLf } from '../../core/markdown/fields';
 import { editFile, editText } from '../common/draft-file';
 import { offerToClearFlags } from '../common/flag-offer';
@@ -143,9 +143,14 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
   const { file, line, text: oldText } = item.location;
   const location = sanitizeLine(`${path.relative(io.cwd, file)}:${line}`);
   const prompter = createPrompter(flags, io);
-  const save = async (document: string): Promise<ChangeResult | undefined> => {
-    const text = kind === 'rule' ? document : fromEntryDocument(kind, oldText, document);
-    return text === toLf(oldText) ? undefined : checkout.change({ kind: 'edit', item, text });
+  const write = async (text: string): Promise<ChangeResult | undefined> =>
+    text === toLf(oldText) ? undefined : checkout.change({ kind: 'edit', item, text });
+  const save = (document: string, draftFile: string): Promise<ChangeResult | undefined> => {
+    if (kind === 'rule') return write(document);
+    return checkout.writeWithPastedFiles({ file: draftFile, text: document, oldText }, (moved) => {
+      for (const warning of moved.warnings) createNoticePrinter(io)(warning);
+      return write(fromEntryDocument(kind, oldText, moved.text));
+    });
   };
   const result = await editText(
     {

@@ -60,6 +60,7 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
     restored: restoredEntries,
     notes: noteCount,
     remaining_notes: remainingNotes,
+    images,
     warning,
   } = await checkout.retract(id).catch(
     onHubError(
@@ -89,6 +90,9 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
         `Current again: ${sanitizeLine(title)}${isUnshared ? SHARE_RESTORED_HINT : ''}`,
     ),
     ...localLocations.map((location) => `Still in your file: ${sanitizeLine(location)}`),
+    ...images.map(
+      (image) => `Its image is still in the project, and in Git if you committed it: ${sanitizeLine(image)}`,
+    ),
     ...unerasedFiles.map(
       (file) => `Still in ${sanitizeLine(path.relative(io.cwd, file))}, which ctx didn't erase. Remove it manually.`,
     ),
@@ -103,6 +107,7 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
     waited: wasQueued,
     local: localLocations,
     files: unerasedFiles,
+    images,
     copies: quotingEntries,
     repeats,
     restored: restoredEntries,

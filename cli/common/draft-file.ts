@@ -45,9 +45,10 @@ interface EditorSession<T> {
   readonly describeDraft: (file: string) => string;
   /**
    * Validates and saves the text, which has LF line endings.
+   * @param file is deleted afterward, with anything that the editor has put beside it
    * @throws HubError
    */
-  readonly save: (text: string) => Promise<T>;
+  readonly save: (text: string, file: string) => Promise<T>;
 }
 
 /** Nobody opens, reads and closes a file faster than this. */
@@ -115,7 +116,7 @@ export async function editText<T>(
       try {
         const newText = readDraftFile(file);
         const isCanceled = newText.trim() === '' || (isUnchanged(newText) && !(acceptsUnchanged && wasSaved()));
-        const result = isCanceled ? undefined : await save(newText);
+        const result = isCanceled ? undefined : await save(newText, file);
         isDraftNeeded = mayBeOpen;
         return result;
       } catch (error) {

@@ -45,7 +45,8 @@ function toMarkdown(path: string, text: string): string {
 
 const CURRENT_READING: Reading = { toMarkdown, splitPage, toTitle, readFacts };
 
-function toFallbackTitle(path: string): string {
+/** Names a page after its file, or a README after its folder. */
+export function toFallbackTitle(path: string): string {
   const name = getName(path).replace(/\.erb$/i, '');
   const isIndex = /^(?:readme|_?index)\./i.test(name) && path.includes('/');
   return convertFileNameToTitle((isIndex ? getName(getParent(path)) : name).replace('.html.', '.')).replaceAll(

@@ -29,7 +29,10 @@ export function hasExplanation({
   if (!hasHeadingEntries(type) || isSentence(body ?? '')) return true;
   return Object.entries(fields).some(([name, value]) => {
     const key = toFieldKey(name);
+    // A field runs up to the next label, so a document's sections may follow its date or status.
+    if (isBookkeepingField(key))
+      return key !== 'questions' && isSentence(value.slice(value.search(/\n[ \t]*\n|\n#|$/)));
     // Version 0.4.0 and earlier copied the title to this field.
-    return !isBookkeepingField(key) && !(key === 'decision' && value === title) && isSentence(value);
+    return !(key === 'decision' && value === title) && isSentence(value);
   });
 }

@@ -1,5 +1,6 @@
 /** Parses, cleans and validates user or agent input to produce a {@link Draft}. */
 
+import { stripVTControlCharacters } from 'node:util';
 import { findLineSpans, scanBlocks } from '../base/blocks';
 import { HubError } from '../base/errors';
 import { groupBy } from '../base/group-by';
@@ -27,8 +28,12 @@ import { separateTags } from './tags';
  */
 const CONTROL_CHARACTERS = /[\u0000-\u0008\u000B\u000C\u000E-\u001F\u007F-\u009F\u2028\u2029]/g;
 
+/** Removing only the control character would leave the rest of a code, such as `[31m`, in the text. */
+export const removeColorCodes = (text: string): string =>
+  text.includes('\u001B') ? stripVTControlCharacters(text) : text;
+
 export const cleanText = (text: string): string =>
-  normalizeContent(toLf(text.toWellFormed()).replaceAll(CONTROL_CHARACTERS, ''));
+  normalizeContent(toLf(removeColorCodes(text).toWellFormed()).replaceAll(CONTROL_CHARACTERS, ''));
 
 const collapseWhitespace = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();
 

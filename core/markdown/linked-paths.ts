@@ -40,6 +40,8 @@ export const LINK_DESTINATION = String.raw`(?:[^\s()<>\\]|\\.|\([^\s()<>]{0,200}
 export const HTML_LINK =
   /(<(?:a|img|source|video)\s(?:[^<>]{0,400}?\s)?(?:href|src|srcset)=)(["']?)((?<=["'])[^"'<>\n]{1,400}|[^\s"'<>]{1,400})\2/gi;
 
+export const IMAGE_LINK = /\.(?:png|svg|jpe?g|gif|webp|avif)(?:$|[?#\]])/i;
+
 export const unescapeDestination = (text: string): string => text.replaceAll(/\\([()_*[\]#])/g, '$1');
 
 /** @returns `undefined` if the link leaves the project */

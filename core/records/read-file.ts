@@ -62,7 +62,7 @@ type Exists = (file: string) => boolean;
 type Location = Pick<Candidate, 'path' | 'name' | 'mayBeLog'>;
 
 /** Front matter that isn't valid YAML is still text with labels. */
-function splitSettings(text: string): ReturnType<typeof readFrontMatter> {
+export function splitSettings(text: string): ReturnType<typeof readFrontMatter> {
   try {
     return readFrontMatter(text);
   } catch (error) {

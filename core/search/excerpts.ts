@@ -1,8 +1,10 @@
 /** Extracts fields and short plain-text excerpts from an entry's text, in linear time. */
 
-import { scanBlocks } from '../base/blocks';
 import { getTitle } from '../entry/entry';
 import { toSingleLine } from '../entry/untrusted-text';
+import { splitRecord } from '../records/formats/decision-record';
+import { findHeadings } from '../records/formats/section-tree';
+import { summarize } from '../records/summary';
 import { isBookkeepingField } from '../text/labels';
 import { parseEntryText } from '../text/parse';
 import { toPlainText, MAX_CONVERTED_CHARS, toPlainLine } from '../text/plain';
@@ -37,23 +39,23 @@ export function parseEntryFields(content: string) {
 }
 
 /** The fields that best summarize an entry. */
-const SUMMARY_FIELDS = ['decision', 'lesson', 'context'];
+const CONCLUSION_FIELDS = ['decision', 'lesson'];
+const HEADING = /^#{1,6} /m;
 
 const MAX_PASSAGE_CHARS = 200;
 const MAX_SUMMARY_CHARS = 400;
 
-/** Returns the part of a text with sections that sums it up: its decision, or else its first words up to a heading. */
+/** Returns the first words of a text with sections, up to a heading. */
 function selectLead(text: string): string {
-  if (!/^#/m.test(text)) return text;
-  const headings = scanBlocks(text).flatMap((block) => (block.kind === 'heading' && block.depth === 0 ? block : []));
-  const sections = headings.map(({ textStart, textEnd, end }, index) => ({
-    name: text.slice(textStart, textEnd).trim().toLowerCase(),
-    body: text.slice(end, headings[index + 1]?.start),
-  }));
-  const decision = sections.find(({ name }) => name === 'decision')?.body ?? '';
-  const leads = [decision, text.slice(0, headings[0]?.start), ...sections.map(({ body }) => body)];
-  return leads.find((lead) => lead.trim() !== '') ?? text;
+  if (!HEADING.test(text)) return text;
+  const headings = findHeadings(text);
+  const sections = headings.map(({ end }, index) => text.slice(end, headings[index + 1]?.start));
+  return [text.slice(0, headings[0]?.start), ...sections].find((lead) => lead.trim() !== '') ?? text;
 }
+
+/** Sums up a text with sections as an ADR. */
+const summarizeDocument = (title: string, body: string): string =>
+  HEADING.test(body) ? summarize(title, splitRecord(`# Title\n${body}`)) : '';
 
 /** Returns a one-line summary that doesn't repeat the entry's title. */
 export function extractSummary(content: string): string {
@@ -66,8 +68,11 @@ export function extractSummary(content: string): string {
   const { raw, fields } = parseEntryText(content.slice(0, MAX_CONVERTED_CHARS));
   const title = getTitle(raw);
   const ownFields = fields.filter(({ key, span }) => span.start > 0 && !isBookkeepingField(key));
+  const listValues = (name: string): string[] => ownFields.filter(({ key }) => key === name).map(({ value }) => value);
   const texts = [
-    ...SUMMARY_FIELDS.flatMap((name) => ownFields.filter(({ key }) => key === name)).map(({ value }) => value),
+    ...CONCLUSION_FIELDS.flatMap(listValues),
+    summarizeDocument(title, raw.slice(title.length)),
+    ...listValues('context'),
     raw.slice(title.length, fields.find(({ span }) => span.start > 0)?.span.start),
     // An author's own label, such as "Supersedes", is part of what the field says.
     ...ownFields.map(({ value, span }) => value && removeLineLabel(raw.slice(span.start, span.end))),

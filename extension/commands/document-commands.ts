@@ -1,15 +1,17 @@
 /** Share, Keep Without Sharing and Discard for an entry's own document. Only the first two write to the project. */
 
 import * as vscode from 'vscode';
-import { HubError, onHubError } from '../../core/base/errors';
+import { fromEntryDocument, parseNewDocument, toEntryDocument } from '../../core/authoring/entry-document';
+import { getErrorMessage, HubError, onHubError } from '../../core/base/errors';
 import type { ShareOutcome } from '../../core/client/operations/change';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { readDraftParts } from '../../core/markdown/draft';
-import { fromEntryDocument, parseNewDocument, toEntryDocument } from '../../core/markdown/entry-document';
 import { toLf } from '../../core/markdown/fields';
 import { showUntilEdited } from '../common/passing-notice';
+import { toMessageText } from '../common/safe-text';
 import { saveDocument } from '../common/save-document';
 import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
+import { showIgnoredWarning } from '../project/ignored-warning';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import { confirmOverwritingFile } from '../share/changed-entry';
@@ -43,7 +45,7 @@ async function writeNewEntry(project: Project, document: EntryDocument, text: st
   const entry = { ...parseNewDocument(type, text), type, section, priority, replaces: predecessors };
   await ensureContextFolder(project);
   const id = await addLocally(project, entry);
-  return { id, type, title: entry.title };
+  return { id, type, title: entry.title, isAddition: true };
 }
 
 /** @returns undefined if the user has left the file as it is */
@@ -70,20 +72,49 @@ async function writeEdit(
   return { id: item.id, type, title: parseNewDocument(type, text).title, originalText: item.content };
 }
 
-/** Keeps a document that the user has typed into while it was being written, as an edit of the new entry. */
-async function keepLaterText(
-  app: App,
+/** Writes the entry, with copies of the files that were pasted into its document. */
+async function writeWithFiles(
   project: Project,
   document: EntryDocument,
-  id: string,
+  text: string,
+): Promise<WrittenEntry | undefined> {
+  const { file, original } = document;
+  const checkout = await openEditorCheckout(project.paths);
+  return checkout.writeWithPastedFiles({ file, text, oldText: original?.text }, async (moved) => {
+    const entry = await (original === undefined
+      ? writeNewEntry(project, document, moved.text)
+      : writeEdit(project, document, original, moved.text));
+    if (entry === undefined) return undefined;
+
+    if (moved.warnings.length > 0) void showWarning(toMessageText(moved.warnings.join(' ')), DISMISS_ACTION);
+    if (moved.createdFiles.length > 0) void showIgnoredWarning(project.paths, moved.createdFiles);
+    return entry;
+  });
+}
+
+/** Turns a document whose text has been written into an edit of its entry, so that it can't add the entry again. */
+async function keepAsEdit(
+  app: App,
+  { project, entry }: WrittenDocument,
+  document: EntryDocument,
   text: string,
 ): Promise<void> {
   const checkout = await openEditorCheckout(project.paths);
-  const item = await checkout.findItem(id);
+  const item = await checkout.findItem(entry.id);
   const { file, root, type } = document;
-  const original = { id, text: item?.location?.text ?? '' };
+  const original = { id: entry.id, text: item?.location?.text ?? '' };
   await app.documents.store.update({ file, root, type, untouchedText: text, original });
-  void showInfo('What you typed since is only in this document. Share or keep it again when you are done.');
+}
+
+/** The entry is already written, so it is shared even if its document is locked, as by a virus scanner on Windows. */
+async function closeDocument(app: App, written: WrittenDocument, document: EntryDocument, text: string): Promise<void> {
+  try {
+    await app.documents.remove(document);
+  } catch (error) {
+    await keepAsEdit(app, written, document, text).catch(() => undefined);
+    const problem = `The entry is saved, but its document couldn't be deleted. ${getErrorMessage(error)}`;
+    void showWarning(toMessageText(problem), DISMISS_ACTION);
+  }
 }
 
 /** The shortcut can be pressed again before the document has closed, which would add the entry twice. */
@@ -118,15 +149,20 @@ async function writeDocument(
       showUntilEdited(textDocument, `${failure} ${gap}`);
       return undefined;
     }
-    const writing = original ? writeEdit(project, document, original, text) : writeNewEntry(project, document, text);
-    const entry = await writing.catch(
+    const entry = await writeWithFiles(project, document, text).catch(
       onHubError(({ message }) => void showWarning(`${failure} ${message} Your text is kept.`, DISMISS_ACTION)),
     );
     if (entry === undefined) return undefined;
+
+    const written = { project, entry };
     const isUnchanged = toLf(textDocument.getText()) === text;
-    if (isUnchanged) await app.documents.remove(document);
-    else await keepLaterText(app, project, document, entry.id, text);
-    return { project, entry };
+    if (isUnchanged) {
+      await closeDocument(app, written, document, text);
+    } else {
+      await keepAsEdit(app, written, document, text);
+      void showInfo('What you typed since is only in this document. Share or keep it again when you are done.');
+    }
+    return written;
   } finally {
     filesInProgress.delete(file);
   }

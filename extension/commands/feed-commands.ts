@@ -163,6 +163,7 @@ function describeRetraction({
   copies,
   repeats = [],
   restored,
+  images,
   warning,
 }: Awaited<ReturnType<Checkout['retract']>>): string {
   const copyLocations = copies.map(
@@ -179,6 +180,7 @@ function describeRetraction({
         `"${toPlainTitle(title, 60)}" is current again${unshared ? ', but that change is not shared yet' : ''}.`,
     ),
     files.length > 0 && `The text is still in ${files.join(', ')}.`,
+    images.length > 0 && `Its images are still in the project, and in Git if you committed them: ${images.join(', ')}.`,
     copyLocations.length > 0 &&
       `These entries contain a copy of its title or text: ${copyLocations.join(', ')}. Remove the copied text, then retract and share each of them again.`,
     repeats.length > 0 &&

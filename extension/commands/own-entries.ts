@@ -2,10 +2,10 @@
 
 import fs from 'node:fs';
 import * as vscode from 'vscode';
+import { toEntryDocument } from '../../core/authoring/entry-document';
 import type { Change, ChangeResult } from '../../core/client/operations/change';
 import { ACCEPTANCE_LABELS, formatDraftName, WITHDRAWAL_NOTE } from '../../core/entry/stage-notes';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { toEntryDocument } from '../../core/markdown/entry-document';
 import { hasHeadingEntries } from '../../core/markdown/parse';
 import { toMessageText } from '../common/safe-text';
 import { askText, SavedText } from '../common/text-prompt';

@@ -64,7 +64,7 @@ export async function newEntry(
   if (!isComplete) return startDocument(app, project, type, { values, code });
   const id = await saveNewEntry(project, type, values);
   if (id === undefined) return undefined;
-  return shareLocalEntry(app.sharing, project, id);
+  return shareLocalEntry(app.sharing, project, id, { isAddition: true });
 }
 
 export const newEntryOfAnyType = (app: App): Promise<unknown> =>
@@ -173,7 +173,9 @@ const TYPE_DESCRIPTIONS: Readonly<Record<EntryType, string>> = {
 export const listTypeItems = (): (vscode.QuickPickItem & { readonly type: EntryType })[] =>
   ENTRY_TYPES.map((type) => {
     const { name, icon } = getTypeInfo(type);
-    return { label: name, description: TYPE_DESCRIPTIONS[type], iconPath: new vscode.ThemeIcon(icon), type };
+    const iconPath = new vscode.ThemeIcon(icon);
+    // People also answer "What do you want to share?" with a title, which then needs a type.
+    return { label: name, description: TYPE_DESCRIPTIONS[type], iconPath, type, alwaysShow: true };
   });
 
 export const PICKER_LABELS = { title: 'Share', placeholder: 'What do you want to share?' };

@@ -11,7 +11,6 @@ import type { TakeEarlyText } from '../common/early-text';
 import { FIELD_STEPS, getQuestion } from '../common/field-prompts';
 import { askText, canBindShiftEnter, type PromptAnswer } from '../common/text-prompt';
 import { showSuccess } from '../common/vscode-helpers';
-import type { HubService } from '../hub/hub-service';
 import type { Project } from '../project/project';
 import { describeNewAudience } from '../share/audience';
 import { addCodeSelection, type CodeSelection, describeCodeSelection } from '../share/code-selection';
@@ -53,7 +52,7 @@ export async function shareFromPrompts(
   options: PromptOptions,
 ): Promise<ShareOutcome | undefined> {
   const saved = new SavedEntry(app.context.workspaceState, type);
-  const prompts = new EntryPrompts(app.hub, project, type, options, saved);
+  const prompts = new EntryPrompts(app, project, type, options, saved);
   const typed = await prompts.ask();
   if (typed === undefined) {
     if (saved.title.value !== '') showSuccess('Not shared. Your text is kept for next time');
@@ -76,7 +75,7 @@ export async function shareFromPrompts(
   // The prompt has said who is on this hub, so the hub needs no confirmation.
   if (connection !== undefined) await app.sharing.trustHub(project, connection);
   const title = typed.values['title'] ?? '';
-  return shareWrittenEntry(app, project, { id, type, title });
+  return shareWrittenEntry(app, project, { id, type, title, isAddition: true });
 }
 
 function addCode(type: EntryType, { values, code }: TypedEntry): FieldValues {
@@ -93,7 +92,7 @@ class EntryPrompts {
   private code: CodeSelection | undefined;
 
   constructor(
-    private readonly hub: HubService,
+    private readonly app: App,
     private readonly project: Project,
     private readonly type: EntryType,
     private readonly options: PromptOptions,
@@ -109,7 +108,8 @@ class EntryPrompts {
   }
 
   private get heading(): string {
-    return `Share a ${getTypeInfo(this.type).name}`;
+    const heading = `Share a ${getTypeInfo(this.type).name}`;
+    return this.app.projects.all.length > 1 ? `${heading} from ${this.project.name}` : heading;
   }
 
   private async askOneLine(): Promise<TypedEntry | undefined> {
@@ -172,7 +172,7 @@ class EntryPrompts {
     typing: EarlyTyping,
     options: Omit<Parameters<typeof askText>[0], 'prompt'>,
   ): Promise<PromptAnswer | undefined> {
-    const audience = await describeNewAudience(this.hub, this.project, this.type);
+    const audience = await describeNewAudience(this.app.hub, this.project, this.type);
     const hasShiftEnter = await canBindShiftEnter();
     const moreNote = hasShiftEnter ? ' To write more, press Shift+Enter.' : '';
     if (typing.isCanceled) {

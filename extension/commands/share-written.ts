@@ -18,6 +18,8 @@ export interface WrittenEntry {
   readonly title: string;
   /** The entry's content before an edit. Absent for a new entry. */
   readonly originalText?: string | undefined;
+  /** Whether ctx has just added the entry to its file. */
+  readonly isAddition?: boolean;
 }
 
 /** Nothing on the screen shows the entry, so every result needs a message. `Sharing` reports rejections and outages. */
@@ -41,9 +43,9 @@ function reportOutcome(selected: SelectedEntry, outcome: ShareOutcome | undefine
 export async function shareWrittenEntry(
   app: App,
   project: Project,
-  { id, type, title, originalText }: WrittenEntry,
+  { id, type, title, originalText, isAddition = false }: WrittenEntry,
 ): Promise<ShareOutcome | undefined> {
-  const options = { originalText, isSuccessReported: true };
+  const options = { originalText, isAddition, isSuccessReported: true };
   const isConnected = await ensureConnected(app, project);
   const outcome = isConnected ? await shareLocalEntry(app.sharing, project, id, options) : undefined;
   const selected = { source: project.id, entry: { origin: project.origin, type, id, title } };

@@ -1,8 +1,8 @@
 /** Starts an entry that the user finishes in the editor: in its own document, or as the project's next ADR. */
 
+import { renderNewDocument } from '../../core/authoring/entry-document';
 import type { EntryType } from '../../core/entry/entry';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { renderNewDocument } from '../../core/markdown/entry-document';
 import type { Draft } from '../../core/markdown/model';
 import type { EntryView } from '../../core/view/entry-view';
 import { getQuestion } from '../common/field-prompts';

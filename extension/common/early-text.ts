@@ -59,15 +59,23 @@ export class EarlyText {
   }
 }
 
+/** Whether a text is no filter, but the answer to the list's question. */
+function matchesNoItem(text: string, items: readonly vscode.QuickPickItem[]): boolean {
+  const filter = text.trim().toLowerCase();
+  const choices = items.filter(({ kind }) => kind !== vscode.QuickPickItemKind.Separator);
+  return !choices.some(({ label }) => label.toLowerCase().includes(filter));
+}
+
 /**
  * Shows a list that stays open until the next prompt replaces it. If it closed first, the next keys would go to the
  * editor, and overwrite the code that is selected.
+ * @param items those with `alwaysShow` can be chosen for a text that matches none, which then is part of the early text
  * @param next gets the item. It either opens a prompt and takes the early text, or takes that at once to close the list.
  * @returns undefined if the user canceled
  */
 export async function pickAndContinue<Item extends vscode.QuickPickItem>(
   items: readonly Item[],
-  labels: Pick<vscode.QuickPick<Item>, 'title' | 'placeholder'>,
+  labels: Readonly<Record<'title' | 'placeholder', string>>,
   next: (item: Item, takeEarlyText: TakeEarlyText) => unknown,
 ): Promise<unknown> {
   const quickPick = vscode.window.createQuickPick<Item>();
@@ -78,9 +86,14 @@ export async function pickAndContinue<Item extends vscode.QuickPickItem>(
   const accepted = new Promise<{ readonly item: Item; readonly filter: string }>((resolve) =>
     quickPick.onDidAccept(() => {
       const [item] = quickPick.selectedItems;
-      if (item !== undefined) resolve({ item, filter: quickPick.value });
+      if (item === undefined) return;
+      const isAnswer = item.alwaysShow === true && matchesNoItem(quickPick.value, items);
+      resolve({ item, filter: isAnswer ? '' : quickPick.value });
     }),
   );
+  quickPick.onDidChangeValue((text) => {
+    quickPick.title = matchesNoItem(text, items) ? `${labels.title}: Choose a Type for This Title` : labels.title;
+  });
   quickPick.show();
   try {
     const answer = await Promise.race([accepted, closed]);

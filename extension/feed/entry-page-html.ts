@@ -15,6 +15,8 @@ import type { PageParts } from './page-markdown';
 export interface PageLinks extends EntryLinks, TextLinks {}
 
 export interface PageContent {
+  /** An entry's title as it is written, for its tab. */
+  readonly title?: string;
   readonly parts: PageParts;
   readonly links: PageLinks;
 }

@@ -233,7 +233,8 @@ async function describePage(entry: ReadEntry, slow: SlowParts): Promise<PageCont
       },
     },
   };
-  return { parts: layOutEntry({ ...shown, forgotten: related?.forgotten }, links, extras), links };
+  const parts = layOutEntry({ ...shown, forgotten: related?.forgotten }, links, extras);
+  return { title: getTitle(content), parts, links };
 }
 
 const withoutImage = ({ readImage: _readImage, ...target }: LinkTarget): LinkTarget => target;

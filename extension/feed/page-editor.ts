@@ -6,6 +6,7 @@ import { escapeHtml } from '../../core/page/print-html';
 import { findSection, listSections } from '../../core/page/sections';
 import { toAnchorId } from '../../core/page/tree';
 import { coalesce } from '../common/coalesce';
+import { toTabName } from '../common/safe-text';
 import { throttle } from '../common/throttle';
 import type { WorkspaceProjects } from '../project/projects';
 import { hasDiagram, type PageContent, renderPageHtml } from './entry-page-html';
@@ -82,12 +83,12 @@ function showPage(projects: WorkspaceProjects, uri: vscode.Uri, panel: vscode.We
     place = getPlace(uri);
     const describeError = (error: unknown): string =>
       `<p>Couldn't show the ${isGuide ? 'guide' : 'entry'}. ${textToHtml(getErrorMessage(error))}</p>`;
-    show(
-      await loader
-        .load(place)
-        .then((page) => renderPage(page, isGuide ? (place ?? NO_PLACE) : place))
-        .catch(describeError),
-    );
+    const render = (page: PageContent | string): Promise<string> => {
+      // The tab starts out with the title in the URI, which an edit can't change.
+      if (typeof page !== 'string' && page.title !== undefined) panel.title = toTabName(page.title);
+      return renderPage(page, isGuide ? (place ?? NO_PLACE) : place);
+    };
+    show(await loader.load(place).then(render).catch(describeError));
   });
   const drawThrottle = throttle(REFRESH_MS, draws.request);
   let wasVisible = panel.visible;

@@ -1,11 +1,11 @@
 /** Shows the prompts' questions on the empty lines of a new entry's document, until the user has answered them. */
 
 import * as vscode from 'vscode';
+import { parseNewDocument } from '../../core/authoring/entry-document';
 import { getErrorMessage } from '../../core/base/errors';
 import type { EntryType } from '../../core/entry/entry';
 import { hasExplanation } from '../../core/markdown/completeness';
 import { readDraftParts } from '../../core/markdown/draft';
-import { parseNewDocument } from '../../core/markdown/entry-document';
 import { toLf } from '../../core/markdown/fields';
 import { getQuestion } from '../common/field-prompts';
 import type { EntryDocuments } from './entry-documents';

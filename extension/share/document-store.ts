@@ -7,6 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { v7 as uuid } from 'uuid';
 import * as z from 'zod';
+import { parseNewDocument } from '../../core/authoring/entry-document';
 import { tryParseJson } from '../../core/base/try-parse-json';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
@@ -14,7 +15,6 @@ import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { writeFileAtomic } from '../../core/machine/files/atomic-file';
 import { withFileErrors } from '../../core/machine/files/file-errors';
 import { listDirectory, readRegularFile } from '../../core/machine/files/regular-file';
-import { parseNewDocument } from '../../core/markdown/entry-document';
 import { toLf } from '../../core/markdown/fields';
 
 const FORMAT = 1;

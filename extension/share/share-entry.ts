@@ -8,6 +8,8 @@ import type { Sharing } from './sharing';
 interface ShareOptions {
   /** The entry's content before an edit that ctx has just made. */
   readonly originalText?: string | undefined;
+  /** Whether ctx has just added the entry. */
+  readonly isAddition?: boolean;
   /** Whether the caller has a message of its own for success. */
   readonly isSuccessReported?: boolean;
 }
@@ -19,8 +21,8 @@ export async function shareLocalEntry(
   id: string,
   options: ShareOptions = {},
 ): Promise<ShareOutcome | undefined> {
-  const { originalText, isSuccessReported = false } = options;
+  const { originalText, isAddition = false, isSuccessReported = false } = options;
   const checkout = await openEditorCheckout(project.paths);
-  const plan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true, originalText });
+  const plan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true, isAddition, originalText });
   return sharing.share(project, plan, { isSuccessReported });
 }

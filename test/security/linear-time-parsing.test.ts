@@ -7,6 +7,8 @@ import assert from 'node:assert/strict';
 import { buildAgentPacket, rankSharedEntries } from '../../core/agent/context-packet';
 import { formatFullGuide } from '../../core/agent/guide-results';
 import { formatSearchAnswer } from '../../core/agent/tool-results';
+import { fromEntryDocument, parseNewDocument, toEntryDocument } from '../../core/authoring/entry-document';
+import { replaceRelativeLinks } from '../../core/authoring/relative-links';
 import { HubError } from '../../core/base/errors';
 import { checkContent, type EntryType, normalizeContent, getTitle } from '../../core/entry/entry';
 import { renderUntrustedEntry, toSingleLine } from '../../core/entry/untrusted-text';
@@ -20,7 +22,6 @@ import { describeGuideText, resolvePathTargets } from '../../core/machine/cache-
 import { overrideBodyFields } from '../../core/markdown/body-fields';
 import { diagnose } from '../../core/markdown/diagnose';
 import { checkDraft, cleanDraft, parseContent } from '../../core/markdown/draft';
-import { fromEntryDocument, parseNewDocument, toEntryDocument } from '../../core/markdown/entry-document';
 import { isPlaceholder } from '../../core/markdown/fields';
 import type { Draft } from '../../core/markdown/model';
 import { nestDraft } from '../../core/markdown/nest-body';
@@ -129,6 +130,7 @@ const FUNCTIONS: Readonly<Record<string, (text: string) => unknown>> = {
     const parsed = parseNewDocument('decision', `---\na: ${text.slice(0, text.length / 4)}\n---\n${text}`);
     nestDraft(overrideBodyFields(draft('decision', { ...parsed, fields: { status: '' } })));
   },
+  "moving a document's links": (text) => replaceRelativeLinks(text.slice(0, text.length / 4), () => '/a'),
   "editing an entry's document": (text) => {
     const entryText = `## [2026-01-01] ${text}`;
     fromEntryDocument('decision', entryText, `${toEntryDocument('decision', entryText)}\n## a`);

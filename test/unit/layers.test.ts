@@ -35,7 +35,7 @@ const RULES: readonly Rule[] = [
     packages: /^(yaml|get-east-asian-width|csv-parse\/sync|node:(path|querystring|util))$/,
     forbidden: IMPURE,
   },
-  { folder: 'core/markdown', packages: /^(yaml|smol-toml|zod)$/, forbidden: IMPURE },
+  { folder: 'core/markdown', packages: /^(yaml|smol-toml|zod|node:util)$/, forbidden: IMPURE },
   { folder: 'core/import', packages: /^(yaml|csv-parse\/sync|node:(path|querystring|util))$/, forbidden: IMPURE },
   { folder: 'core/rules', packages: /^(yaml|re2js|picomatch|node:buffer)$/, forbidden: IMPURE },
   { folder: 'core/ci', packages: /^(yaml|zod)$/, forbidden: IMPURE },

@@ -19,7 +19,9 @@ import type { EntryReference } from '../../lifecycle/references';
 import type { LeftOutSections } from '../../markdown/section-notes';
 import type { EntryView } from '../../view/entry-view';
 import type { Catalog } from '../catalog/catalog';
+import type { LinkMove, MovedText } from '../project/document-links';
 import type { LocalEntry } from '../project/local-entries';
+import type { TextWithFiles, WrittenDocument } from '../project/pasted-files';
 import type { ProjectPaths } from '../project/project-directory';
 import type { ProjectItem } from '../share-states/project-item';
 import { readProjectName } from '../state/connection-file';
@@ -243,6 +245,18 @@ export class Checkout {
     return predictDraft(this.loaded, type);
   }
 
+  /** Gives a document's relative links the destinations that they need in this project. */
+  async moveLinks(text: string, move: LinkMove): Promise<MovedText> {
+    const { moveLinks } = await import('../project/document-links');
+    return moveLinks(this.paths, text, move);
+  }
+
+  /** Copies the files that were pasted into a temporary document, and has `write` save the text that links to them. */
+  async writeWithPastedFiles<T>(document: WrittenDocument, write: (moved: TextWithFiles) => Promise<T>): Promise<T> {
+    const { writeWithPastedFiles } = await import('../project/pasted-files');
+    return writeWithPastedFiles(this.paths, document, write);
+  }
+
   /** Decides what a change would do. Changes no entry, and sends nothing. */
   async plan<K extends ChangeKind>(change: Change<K>): Promise<PlanOf<K>> {
     await this.receiveIfUnknown(change as Change);
@@ -425,13 +439,15 @@ export class Checkout {
 
   /**
    * Erases the versions of an entry that this user shared, and makes the entries that it superseded current again.
-   * @returns the hub's report, and the entries that are current again
+   * @returns the hub's report, the entries that are current again, and the images that remain in the project
    */
   async retract(id: string) {
     const versionIndex = await this.loaded.readVersions();
     const versions = versionIndex.get(id) ?? [];
     const ids = [id, ...versions.map((version) => version.id)];
     const { retractVersions } = await import('./flag-and-retract');
+    const { listRemainingImages } = await import('./remaining-images');
+    const images = await listRemainingImages(this.loaded, id, versions);
     const report = await retractVersions(this.paths.root, id, this.loaded.options).finally(() => this.reload());
     let restored: RestoredEntry[] = [];
     // Readers still have the entry if another user shared a version of it.
@@ -442,7 +458,7 @@ export class Checkout {
     // Restoring an entry removes the retracted title from its status.
     const restoredIds = new Set(restored.map((entry) => entry.id));
     const copies = report.copies.filter((copy) => copy.place === undefined || !restoredIds.has(copy.id));
-    return { ...report, copies, restored };
+    return { ...report, copies, restored, images };
   }
 
   /** Makes the entries that another one superseded current again. */

@@ -6,14 +6,37 @@ import { isRuleEntryId } from '../../entry/rule-id';
 import { getDeclaredStage } from '../../entry/status';
 import { type EntryReference, formatReference } from '../../lifecycle/references';
 import { overrideBodyFields } from '../../markdown/body-fields';
-import { checkDraft, cleanDraft, copyEntryToDraft, formatLocalDate, getParsedTitle } from '../../markdown/draft';
+import {
+  checkDraft,
+  cleanDraft,
+  cleanText,
+  copyEntryToDraft,
+  formatLocalDate,
+  getParsedTitle,
+} from '../../markdown/draft';
 import { addMetadataFields } from '../../markdown/metadata-fields';
 import type { Draft } from '../../markdown/model';
 import { nestDraft } from '../../markdown/nest-body';
+import { hasHeadingEntries } from '../../markdown/parse';
 import { renderDraft } from '../../markdown/render';
+import { classifyStatusText } from '../../text/status';
 import { getLayout } from '../project/context-file';
 import type { Change, EntryUpdate, NewEntry, Plan, Policy, Step } from './change';
 import type { LoadedProject } from './loaded-project';
+
+/** Returns the body, with its status in the field that readers use. */
+async function settleBody({ type, title, body = '', fields = {}, source }: NewEntry): Promise<string> {
+  // The ADR reader is slow to load, and one sentence needs no conversion.
+  if (!hasHeadingEntries(type) || (source === undefined && !body.trim().includes('\n'))) return body;
+  const { readStatedStatus, removeStatements, settleStatus } = await import('../../authoring/document-status');
+  const text = cleanText(body);
+  if (fields['status'] !== undefined) return removeStatements(text);
+
+  const stated = readStatedStatus(type, cleanText(source?.text ?? `# ${title}\n\n${text}`), source?.file);
+  // A reason may only mention a status, as in "State: kept in Redis".
+  if (source === undefined && classifyStatusText(stated?.status ?? '') === undefined) return body;
+  return settleStatus({ type, title, body: text }, stated);
+}
 
 /** Cleans the input, fits it below an entry's heading, and gives it an ID and a date. */
 function buildDraft(input: NewEntry): Draft {
@@ -34,7 +57,7 @@ export async function planAddition(
   policy: Policy,
 ): Promise<Plan> {
   const replaces = await Promise.all((entry.replaces ?? []).map((reference) => loaded.addTitle(reference)));
-  const draft = buildDraft({ ...entry, replaces });
+  const draft = buildDraft({ ...entry, body: await settleBody(entry), replaces });
   checkDraft(draft, formatLabel);
   const { id, type, title } = draft;
   const addition: Step = { id, type, title, edit: { kind: 'add', draft } };

@@ -12,6 +12,7 @@ import { isBlankRecord } from '../../records/writing/outline';
 import { VIA_NO_FILE } from '../history/provenance';
 import { buildVersion } from '../outbox/build-version';
 import { viewOutbox } from '../outbox/outbox-view';
+import { listLocalImages } from '../project/link-folder';
 import type { ProjectItem } from '../share-states/project-item';
 import { isNewAndCurrent, type ProjectStates } from '../share-states/project-states';
 import { toBulkStep } from './bulk-step';
@@ -49,10 +50,19 @@ async function planById(loaded: LoadedProject, id: string, change: Change<'share
   if (item?.content !== undefined) {
     const itemWithText = await addText(item);
     const step = await planWholeText(loaded, itemWithText, change);
-    return requireWholeEntry(item, step);
+    return noteImages(loaded, item, requireWholeEntry(item, step));
   }
   if (isRuleEntryId(id)) return planMissingRule(loaded, id, item, change);
   return planStoredCopy(loaded, id, item);
+}
+
+const IMAGE_NOTICE = 'The hub stores only text. Readers get the images from the code host, once you have pushed them.';
+
+/** A mirror serves the images of a record itself. */
+function noteImages({ paths }: LoadedProject, { record, location }: ProjectItem, step: Step): Step {
+  if (step.version === undefined || record !== undefined || location === undefined) return step;
+  if (listLocalImages(paths, step.version.content, location.file).length === 0) return step;
+  return { ...step, warning: [step.warning, IMAGE_NOTICE].filter(Boolean).join(' ') };
 }
 
 /** Plans sending the deletion of a rule that has no file. */

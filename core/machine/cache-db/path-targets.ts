@@ -12,6 +12,7 @@ import {
   findDocumentLinks,
   findGuidePaths,
   findLinkedPaths,
+  IMAGE_LINK,
   type LinkedPath,
   type PageDocument,
   toCodeHostUrl,
@@ -99,15 +100,13 @@ function selectRecord(sql: Sqlite, file: string, rows: readonly { sequence: numb
   return other === undefined ? record : undefined;
 }
 
-const IMAGE = /\.(?:png|svg|jpe?g|gif|webp|avif)(?:$|[?#\]])/i;
-
 const listPageLinks = ({ page }: LinkingText): (readonly [href: string, literal: LinkedPath | undefined])[] =>
   page === undefined ? [] : [...findDocumentLinks(page)];
 
 /** A quick test that saves looking up the project's guides for most entries. */
 export const mayLinkToPage = (text: LinkingText): boolean =>
   [...text.paths.values()].some(({ path }) => isPage(path) && path !== text.page?.path) ||
-  listPageLinks(text).some(([href]) => !IMAGE.test(href));
+  listPageLinks(text).some(([href]) => !IMAGE_LINK.test(href));
 
 /**
  * @param sql `undefined` if the reader has no cache, or may not read decisions
@@ -127,7 +126,7 @@ export function resolvePathTargets(
   });
   const getFolderFinder = lazy(() => createFolderFinder(guides));
   const findPlace = (href: string, literal: LinkedPath | undefined): LinkedPlace | undefined => {
-    if (IMAGE.test(href)) return literal;
+    if (IMAGE_LINK.test(href)) return literal;
     const from = page?.path ?? '';
     const pagePath = getFinder().find(href, from);
     const guideFolder = pagePath === undefined ? getFolderFinder()(href, from) : undefined;

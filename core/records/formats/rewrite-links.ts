@@ -22,21 +22,27 @@ export interface LinkResolver {
   readonly exists: (file: string) => boolean;
 }
 
-const LINK_DEFINITION = /^ {0,3}\[(?!\^)([^[\]\n]+)\]:[ \t]*(?:<([^<>\n]+)>|([^\s<>]+))(?:[ \t]+["'(].*)?$/gm;
+export const LINK_DEFINITION = /^ {0,3}\[(?!\^)([^[\]\n]+)\]:[ \t]*(?:<([^<>\n]+)>|([^\s<>]+))(?:[ \t]+["'(].*)?$/gm;
 const LINK_TITLE = String.raw`(?:\s+(?:"[^"\n]{0,400}"|'[^'\n]{0,400}'))?`;
 /** People also write spaces in a destination, although Markdown doesn't allow them. */
-const LINK = new RegExp(
+export const LINK = new RegExp(
   String.raw`!?\[((?:[^[\]]|\[[^[\]]{0,1000}\]){0,1000})\](?:\( ?(?:<([^<>\n]{0,400})>|(${LINK_DESTINATION}|[^()<>"'\n]{0,400}))${LINK_TITLE} ?\)|\[([^[\]]*)\])?`,
   'g',
 );
 
-const encodePath = (file: string): string => file.replaceAll(/[\s%#?]/g, encodeURIComponent);
+export const encodePath = (file: string): string => file.replaceAll(/[\s%#?]/g, encodeURIComponent);
 
 /** Returns a function that tells whether an offset is in a code block or a code span. */
-function createCodeTest(text: string): (offset: number) => boolean {
+export function createCodeTest(text: string): (offset: number) => boolean {
   const spanLists = [scanBlocks(text).filter(({ kind }) => kind === 'code'), findCodeSpans(blankFencedCode(text))];
   return (offset) => spanLists.some((spans) => isInside(offset, spans));
 }
+
+export const URL_START = /^(?:[a-z][a-z\d+.-]*:|\/\/|[^?#]*:\/\/)/i;
+
+/** Returns a destination's path, without its escapes, its query and its anchor. */
+export const decodePath = (destination: string): string =>
+  unescape(unescapeDestination(destination.trim()).split(/[?#]/, 1)[0] ?? '');
 
 /**
  * Rewrites `[Use Go](0003-go.md)` as `Use Go (doc/adr/0003-go.md)`.
@@ -58,8 +64,8 @@ export function createLinkResolver(source: string, fileText: string, exists: (fi
 
   /** Returns '' for an anchor and `undefined` for a URL. */
   function resolve(target: string): string | undefined {
-    if (target === '' || /^(?:[a-z][a-z\d+.-]*:|\/\/|[^?#]*:\/\/)/i.test(target)) return undefined;
-    const targetPath = unescape(unescapeDestination(target.trim()).split(/[?#]/, 1)[0] ?? '');
+    if (target === '' || URL_START.test(target)) return undefined;
+    const targetPath = decodePath(target);
     const folder = targetPath.startsWith('/') ? '/' : path.posix.dirname(source);
     const candidates = [folder, ...antoraFolders].map((base) => path.posix.join(base, targetPath).replace(/^\//, ''));
     const file = targetPath === '' ? '' : (candidates.find(exists) ?? candidates[0] ?? '');

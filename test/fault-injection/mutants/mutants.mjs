@@ -84,18 +84,24 @@ export const mutants = [
   },
   {
     name: "ends an entry at its document's first section",
-    tests: ['test/unit/core/markdown/entry-document.test.ts'],
+    tests: ['test/unit/core/authoring/entry-document.test.ts'],
     edits: [['moveHeadingsDown', 'endingHeadings.length === 0', 'endingHeadings.length >= 0']],
   },
   {
     name: 'drops the section below a field that an option replaces',
-    tests: ['test/unit/core/markdown/entry-document.test.ts'],
+    tests: ['test/unit/core/authoring/entry-document.test.ts'],
     edits: [['endAtHeadings', 'heading === undefined', 'heading === undefined || maxLevel > 2']],
   },
   {
     name: 'rewrites an entry whose document is unchanged',
-    tests: ['test/unit/core/markdown/entry-document.test.ts'],
-    edits: [['fromEntryDocument', 'text === normalizeContent(toEntryDocument(type, entryText))', "text === ''"]],
+    tests: ['test/unit/core/authoring/entry-document.test.ts'],
+    edits: [
+      [
+        'fromEntryDocument',
+        'normalizeContent(documentText) === normalizeContent(toEntryDocument(type, entryText))',
+        "text === ''",
+      ],
+    ],
   },
   {
     name: 'commits an entry from an older term by counting replicas',

@@ -259,6 +259,63 @@ story("Share and an entry's own document", function () {
     await ada.palette('Close All Editors', 'View');
   });
 
+  it('takes a typed title, and keeps a pasted image through a share and an edit, for a second clone', async () => {
+    const pasteImage = async (color: string, name: string): Promise<void> => {
+      await ada.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+      await ada.page.evaluate(`(async () => {
+        const canvas = new OffscreenCanvas(160, 60);
+        Object.assign(canvas.getContext('2d'), { fillStyle: '${color}' }).fillRect(0, 0, 160, 60);
+        await navigator.clipboard.write([new ClipboardItem({ 'image/png': await canvas.convertToBlob() })]);
+      })()`);
+      for (const key of ['Control+End', 'Enter', 'Enter', 'Control+V']) await ada.page.keyboard.press(key);
+      await line(new RegExp(`\\(${name}\\)`)).waitFor();
+    };
+    const listImages = (): string[] =>
+      logOf(hub)
+        .at(-1)
+        ?.content.match(/\/\.context\/images\/[\w-]+\.png/g) ?? [];
+
+    await ada.page.keyboard.press('Shift+Alt+S');
+    await ada.page.locator('.quick-input-widget input[placeholder^="What do you want to share"]').waitFor();
+    await ada.page.keyboard.insertText('Keep the sorted array');
+    await ada.page.getByText('Choose a Type for This Title').waitFor();
+    await ada.screenshot('share-typed-title');
+    await ada.page.keyboard.press('Enter');
+    await ada.page.getByText('Enter a title').waitFor();
+    await ada.page.keyboard.press('Enter');
+    await lastPrompt(ada).waitFor();
+    await continueInEditor(ada);
+    await ada.page.keyboard.insertText('It is faster.');
+    await pasteImage('teal', 'image.png');
+    await ada.page.keyboard.press('Shift+Alt+S');
+    await ada.toasts('Readers get the images from the code host').waitFor();
+    assert.equal(listImages().length, 1);
+
+    await ada.clickRow('Keep the sorted array');
+    await ada.webview.locator('img').waitFor();
+    await ada.page.keyboard.press('Control+K');
+    await ada.page.keyboard.press('Enter');
+    await openEdit('Keep the sorted array');
+    await ada.page.keyboard.insertText(' for now');
+    await pasteImage('orange', 'image.png');
+    await ada.page.keyboard.press('Shift+Alt+S');
+    await until('the edit is shared', () => new Set(listImages()).size === 2, 60_000);
+    // Earlier versions ignore the title that an extension gives to a page.
+    if (!setup.install.main.includes('4.103')) await tab('Keep the sorted array for now').waitFor();
+
+    commit(team.ada);
+    git(team.ada, 'push', '-q');
+    git(team.bob, 'pull', '-q');
+    const bob = new Driver(await bench.openWindow({ open: team.bob.dir }), shots);
+    await bob.ready();
+    await bob.openFeed();
+    await bob.clickRow('Keep the sorted array for now');
+    await until('both images show', async () => (await bob.webview.locator('img[src^="data:"]').count()) === 2, 60_000);
+    await bob.screenshot('share-images-in-second-clone');
+    await bob.page.close();
+    await ada.palette('Close All Editors', 'View');
+  });
+
   it('only offers the entry at the cursor, also from a section that was typed into it, and starts an entry about selected code', async () => {
     const count = logOf(hub).length;
     await output(team.ada, 'add', 'learning', 'Bounces arrive late', '-m', 'Some take a day.');

@@ -1,10 +1,5 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { HubError } from '../../../../core/base/errors';
-import { getDeclaredStage } from '../../../../core/entry/status';
-import { addDrafts, parseText } from '../../../../core/markdown/add-drafts';
-import { overrideBodyFields } from '../../../../core/markdown/body-fields';
-import { checkDraft, cleanDraft, copyEntryToDraft } from '../../../../core/markdown/draft';
 import {
   fromEntryDocument,
   parseNewBody,
@@ -12,7 +7,12 @@ import {
   renderNewDocument,
   renderTemplate,
   toEntryDocument,
-} from '../../../../core/markdown/entry-document';
+} from '../../../../core/authoring/entry-document';
+import { HubError } from '../../../../core/base/errors';
+import { getDeclaredStage } from '../../../../core/entry/status';
+import { addDrafts, parseText } from '../../../../core/markdown/add-drafts';
+import { overrideBodyFields } from '../../../../core/markdown/body-fields';
+import { checkDraft, cleanDraft, copyEntryToDraft } from '../../../../core/markdown/draft';
 import type { ContextEntry } from '../../../../core/markdown/model';
 import { nestDraft } from '../../../../core/markdown/nest-body';
 import { replaceEntry } from '../../../../core/markdown/replace-entry';
@@ -106,8 +106,8 @@ describe("an entry's document", () => {
   });
 
   it('keeps front matter as code, and takes its title and status', () => {
-    const settings = '# Optional\ntitle: "Title"\nstatus: proposed';
-    const document = `---\n${settings}\n---\n\n## Why\n\nIt is cheap.`;
+    const settings = '# Optional\ntitle: "Title"';
+    const document = `---\n${settings}\nstatus: proposed\n---\n\n## Why\n\nIt is cheap.`;
     const appendix = `\`\`\`yaml\n${settings}\n\`\`\`\n\n**Status**: proposed`;
     const content = readAdded(document);
     assert.equal(content, `Title\n\n### Why\n\nIt is cheap.\n\n${appendix}`);

@@ -3,29 +3,25 @@
  * move only when it is added to a `.context` file, because the same text may become an ADR.
  */
 
+import { findFencedCode, splitFence } from '../base/code-fence';
 import { HubError } from '../base/errors';
 import { type EntryType, normalizeContent } from '../entry/entry';
 import { getTypeInfo } from '../entry/entry-types';
-import { capitalize, readLabelKey, renderField } from '../text/labels';
-import { overrideBodyFields, readBodyFields, removeEmptyFields } from './body-fields';
-import { renderIdComment } from './comments';
-import {
-  type DocumentParts,
-  type EntryParts,
-  joinParagraphs,
-  splitDocument,
-  splitEntry,
-  unwrapFrontMatter,
-} from './document-parts';
-import { cleanText, splitContent } from './draft';
-import { hasBracketedDate, removeHeadingDate } from './entry-headings';
-import { toLf } from './fields';
-import { splitFrontMatter } from './front-matter';
-import type { Draft } from './model';
-import { nestBody } from './nest-body';
-import { hasHeadingEntries } from './parse';
-import { escapeTitle, unescapeTitle } from './render';
-import { separateStatus } from './separate-status';
+import { overrideBodyFields, readBodyFields, removeEmptyFields } from '../markdown/body-fields';
+import { renderIdComment } from '../markdown/comments';
+import { cleanText, removeColorCodes } from '../markdown/draft';
+import { hasBracketedDate, removeHeadingDate } from '../markdown/entry-headings';
+import { toLf } from '../markdown/fields';
+import type { Draft } from '../markdown/model';
+import { nestBody } from '../markdown/nest-body';
+import { hasHeadingEntries } from '../markdown/parse';
+import { escapeTitle } from '../markdown/render';
+import { separateStatus } from '../markdown/separate-status';
+import { capitalize, renderField } from '../text/labels';
+import { settleEditedStatus } from './document-status';
+import { findOpening, type Opening, readStatedTitle, splitTitle, type TitledText } from './document-title';
+import { type EntryParts, joinParagraphs, splitEntry } from './entry-parts';
+import { unwrapFrontMatter } from './front-matter-appendix';
 
 /** The text of an entry that is being started. */
 export type NewText = Pick<Draft, 'type' | 'title' | 'fields' | 'body' | 'isWholeText'>;
@@ -33,11 +29,17 @@ export type NewText = Pick<Draft, 'type' | 'title' | 'fields' | 'body' | 'isWhol
 export interface ParsedDocument extends Omit<NewText, 'type'> {
   /** The Markdown as it was written, for an ADR. */
   readonly source?: { readonly text: string; readonly hasTitle: boolean } | undefined;
+  readonly titleGuess?: TitledText['guess'];
 }
+
+/** An edited document. It has no heading if its title comes from front matter. */
+type EditedParts = Pick<Opening, 'title' | 'body'> & Partial<Opening>;
 
 /** Starts the instructions in a template. */
 const HELP_COMMENT_START = '<!-- ctx:help';
 const HELP_COMMENT = new RegExp(`^${HELP_COMMENT_START}[^<>]*-->(?:\\r?\\n){0,2}`, 'm');
+/** The empty heading of a new document, with a whole document pasted into it or below it. */
+const UNUSED_HEADING = /^#\s+(?=#{1,2} |---\r?\n)/;
 
 const renderDocument = (title: string, body: string): string => `# ${title}\n\n${body === '' ? '' : `${body}\n`}`;
 
@@ -68,32 +70,35 @@ export function renderTemplate(entry: NewText, instructions: string): string {
   return body === '' ? `${text}\n` : text;
 }
 
-function readNewText(markdown: string): Pick<DocumentParts, 'title' | 'body'> {
-  const parts = splitDocument(markdown);
-  if (parts !== undefined) {
-    // The copy of an entry gets an ID and a date of its own.
-    const title = parts.id === undefined ? parts.title : removeHeadingDate(parts.title);
-    return { title: unescapeTitle(title), body: parts.body };
-  }
-  // Don't take the first field for a title that was left out.
-  if (['context', 'rationale', 'lesson'].includes(readLabelKey(markdown))) return { title: '', body: markdown };
-  const { title, body = '' } = splitContent(markdown);
-  return { title, body };
+/** A file's last code block may end with the file, but in `.context` it would swallow the next entry. */
+function closeLastFence(text: string): string {
+  const block = findFencedCode(text).at(-1);
+  if (block?.isClosed !== false || block.depth > 0) return text;
+  return `${text}\n${splitFence(text.slice(block.start).trimStart())?.fence ?? ''}`;
 }
 
-/** Parses a title, which is usually a heading, and keeps the text below it as written. The title may be empty. */
-export function parseNewDocument(type: EntryType, text: string): ParsedDocument {
-  const markdown = text.replace(HELP_COMMENT, '').trimStart();
+/**
+ * Parses a title, which is usually a heading, and keeps all other text as written. The title may be empty.
+ * @param file the document's path with `/` separators, whose name may be its title
+ */
+export function parseNewDocument(type: EntryType, text: string, file = ''): ParsedDocument {
+  const markdown = text.replace(HELP_COMMENT, '').trimStart().replace(UNUSED_HEADING, '');
   const isTemplate = HELP_COMMENT.test(text);
   const templateLabels = isTemplate ? getTypeInfo(type).requiredFields.map(capitalize) : [];
-  const { title, body } = readNewText(cleanText(markdown));
+  const unwrapped = unwrapFrontMatter(type, file === '' ? cleanText(markdown) : closeLastFence(cleanText(markdown)));
+
+  // A task or convention may be only one line, so that line is its title whatever its file is called.
+  const ownTitle = hasHeadingEntries(type) ? undefined : splitTitle(unwrapped, '');
+  const { title, body, guess } = ownTitle?.title ? { ...ownTitle, guess: undefined } : splitTitle(unwrapped, file);
+
   const sourceText = isTemplate ? removeEmptyFields(type, markdown, templateLabels) : markdown;
   // An ADR knows more names for a title in front matter.
-  const mayBeRecord = title !== '' || splitFrontMatter(toLf(markdown)) !== undefined;
+  const mayBeRecord = title !== '' || unwrapped.appendix !== '';
   return {
     title,
+    titleGuess: guess,
     fields: {},
-    body: removeEmptyFields(type, body, templateLabels),
+    body: removeEmptyFields(type, joinParagraphs(body, unwrapped.appendix), templateLabels),
     isWholeText: true,
     source: mayBeRecord ? { text: sourceText, hasTitle: true } : undefined,
   };
@@ -101,7 +106,7 @@ export function parseNewDocument(type: EntryType, text: string): ParsedDocument 
 
 /** Parses a document whose title is given separately, so that all of it is the body. */
 export function parseNewBody(type: EntryType, text: string): Omit<ParsedDocument, 'title'> {
-  const { markdown, appendix } = unwrapFrontMatter(cleanText(text));
+  const { markdown, appendix } = unwrapFrontMatter(type, cleanText(text));
   const body = removeEmptyFields(type, joinParagraphs(markdown, appendix), []);
   return { fields: {}, body, isWholeText: true, source: { text, hasTitle: false } };
 }
@@ -116,8 +121,17 @@ export function toEntryDocument(type: EntryType, entryText: string): string {
   return renderDocument(title, body);
 }
 
+function splitEditedDocument(type: EntryType, text: string): EditedParts {
+  const { markdown, settings, appendix } = unwrapFrontMatter(type, text);
+  const opening = findOpening(markdown);
+  const statedTitle = readStatedTitle(settings);
+  if (opening === undefined || (opening.heading.level > 1 && statedTitle !== ''))
+    return { title: escapeTitle(statedTitle), body: joinParagraphs(markdown, appendix) };
+  return { ...opening, body: joinParagraphs(opening.body, appendix) };
+}
+
 /** Whether the document starts with a date, as an entry does in its file. A script may write it that way. */
-function hasDatedHeading({ heading, title }: DocumentParts, entry: EntryParts): boolean {
+function hasDatedHeading({ heading, title }: EditedParts, entry: EntryParts): boolean {
   if (heading === undefined || heading.isSetext || removeHeadingDate(title) === title) return false;
   if (heading.level > 1) return true;
   // Otherwise, the date is the start of the title.
@@ -126,7 +140,7 @@ function hasDatedHeading({ heading, title }: DocumentParts, entry: EntryParts): 
 }
 
 /** Tells a title from the first section of a document whose title was deleted. */
-function hasTitle(document: DocumentParts, entry: EntryParts): boolean {
+function hasTitle(document: EditedParts, entry: EntryParts): boolean {
   const level = document.heading?.level ?? 1;
   const isAsInFile =
     document.id !== undefined || hasDatedHeading(document, entry) || entry.prefix.trim() === '#'.repeat(level);
@@ -139,12 +153,12 @@ function hasTitle(document: DocumentParts, entry: EntryParts): boolean {
  * @throws HubError `invalid` if the document can't be an entry
  */
 export function fromEntryDocument(type: EntryType, entryText: string, documentText: string): string {
-  const text = normalizeContent(documentText);
-  if (text === normalizeContent(toEntryDocument(type, entryText))) return toLf(entryText);
+  const text = normalizeContent(removeColorCodes(documentText));
+  if (normalizeContent(documentText) === normalizeContent(toEntryDocument(type, entryText))) return toLf(entryText);
   if (!hasHeadingEntries(type)) return text;
   const entry = splitEntry(toLf(entryText));
-  const document = splitDocument(text);
-  if (document === undefined || !hasTitle(document, entry))
+  const document = splitEditedDocument(type, text);
+  if (!hasTitle(document, entry))
     throw new HubError('invalid', `A ${type} needs a title. Start the text with "# " and the title.`);
   if (document.id !== undefined && entry.id !== undefined && document.id !== entry.id)
     throw new HubError('invalid', `The ID can't change. Remove ${renderIdComment(document.id)}.`);
@@ -153,6 +167,7 @@ export function fromEntryDocument(type: EntryType, entryText: string, documentTe
   // `replaceEntry` knows the ID of an entry that has no comment, and checks this one.
   const addedId = entry.id === undefined && document.id !== undefined ? renderIdComment(document.id) : '';
   const head = joinParagraphs(prefix + document.title + entry.suffix, addedId);
-  const body = separateStatus(nestBody(document.body, datedLevel ?? entry.heading.level), entry.body);
+  const settledBody = settleEditedStatus({ type, title: document.title, body: document.body }, entry.body);
+  const body = separateStatus(nestBody(settledBody, datedLevel ?? entry.heading.level), entry.body);
   return body === '' ? head : head + entry.gap + body;
 }

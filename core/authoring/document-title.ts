@@ -1,0 +1,160 @@
+/** Finds a document's title: in its heading, its front matter, its first line or its file's name. */
+
+import type { HeadingBlock } from '../base/blocks';
+import { normalizeContent } from '../entry/entry';
+import { toTitle } from '../guides/page-title';
+import { toFallbackTitle } from '../guides/parse-guide';
+import { removeHtmlComments } from '../markdown/comments';
+import { splitContent } from '../markdown/draft';
+import { removeHeadingDate } from '../markdown/entry-headings';
+import { isPlaceholder } from '../markdown/fields';
+import { listHeadings } from '../markdown/nest-body';
+import { buildOutline } from '../markdown/outline';
+import { escapeTitle, unescapeTitle } from '../markdown/render';
+import { type RecordParts, splitRecord } from '../records/formats/decision-record';
+import { classifyFieldName, normalizeFieldName } from '../records/formats/field-names';
+import type { LabeledPart } from '../records/formats/labels';
+import { getName } from '../records/paths';
+import { readTitle } from '../records/title';
+import { readLabelKey } from '../text/labels';
+import { joinParagraphs, readHead } from './entry-parts';
+import type { UnwrappedText } from './front-matter-appendix';
+
+/** The heading that opens a document. */
+export interface Opening {
+  readonly heading: HeadingBlock;
+  /** As it is written in a `#` heading. */
+  readonly title: string;
+  /** From an ID comment in the heading, or directly below it. */
+  readonly id: string | undefined;
+  /** All other text. What stood above the heading comes first. */
+  readonly body: string;
+  /** Whether a later heading has the same rank or a higher one. */
+  readonly hasSibling: boolean;
+}
+
+export interface TitledText {
+  /** Empty if there is none. */
+  readonly title: string;
+  readonly body: string;
+  /** Where the title comes from, if the author may not have meant it as one. */
+  readonly guess?: 'section' | 'first line' | 'file name' | undefined;
+}
+
+/** Tags, badges, navigation and labels, which note apps and sites put above a title. */
+const DECORATION = /^(?:$|[-*_=]{3,}$|#[^\s#]|[<>|{%]|\[?!\[|\[\[|\[[^[\]]*\]\(|[\d\s:./-]+$|import\b.*['"];?$)|::\s/;
+const NOTE_LABEL =
+  /^\W*(?:tags?|date|created|updated|status|authors?|sources?|links?|related|up|parent|type|topics?|aliases)\W{0,3}:/i;
+/** A longer first line is a paragraph. */
+const MAX_LINE_TITLE_LENGTH = 100;
+const BLOCK_START = /^\s*(?:[-*+]\s|\d{1,3}[.)]\s|[`~$]{2})|[:,]$/;
+/** These names say nothing about the text. Scripts and editors use them for temporary files. */
+const GENERIC_NAME =
+  /^(?:(?:my|new|notes?|drafts?|untitled|te?mp|tests?|doc|document|file|text|entry|body|input|stdin|index|readme|adr|decision|learning|convention|task|copy|\d+|[a-z])(?: |$))*$|^te?mp|^[\da-f ]{30,}$/;
+/** Sections of notes and postmortems. The ADR reader knows those of decisions. */
+const NOTE_SECTION =
+  /^(?:description|definitions?|details|notes?|resources|links|references|sources|usage|examples?|basics|intro|steps|symptoms?|(?:root )?cause|fix|timeline|what happened|agenda|attendees)$/;
+
+const isDecoration = (line: string): boolean => DECORATION.test(line.trim()) || NOTE_LABEL.test(line);
+
+/** @returns undefined if there is no heading, or if the author's prose comes first */
+export function findOpening(markdown: string): Opening | undefined {
+  const outline = buildOutline(markdown);
+  const [heading, ...others] = listHeadings(markdown, outline);
+  if (heading === undefined) return undefined;
+  const above = markdown.slice(0, heading.start).trim();
+  if (!removeHtmlComments(above).text.split('\n').every(isDecoration)) return undefined;
+
+  const { title, id, end } = readHead(markdown, heading, outline.blocks);
+  return {
+    heading,
+    title: heading.isSetext ? escapeTitle(title) : title,
+    id,
+    body: joinParagraphs(above, normalizeContent(markdown.slice(end))),
+    hasSibling: others.some(({ level }) => level <= heading.level),
+  };
+}
+
+/** Returns the title that front matter or a label states, or an empty string. */
+export function readStatedTitle(parts: readonly LabeledPart[]): string {
+  const text = parts.find(({ name }) => classifyFieldName(name) === 'title')?.text ?? '';
+  const title = toTitle(text.trim().split('\n', 1)[0] ?? '');
+  return isPlaceholder(title) || /^untitled$/i.test(title) ? '' : title;
+}
+
+/** Whether the ADR reader takes the first heading for the title, and not for a section or a mere number. */
+function isTitleHeading(record: RecordParts, { heading, title }: Opening): boolean {
+  if (NOTE_SECTION.test(normalizeFieldName(title))) return false;
+  const hasWords = readTitle('', { ...record, parts: [] }).title !== '';
+  return hasWords && readTitle('', record, heading.level).isInHeading;
+}
+
+function readHeadingTitle({ title, id, body }: Opening): TitledText {
+  // The copy of an entry gets an ID and a date of its own.
+  return { title: unescapeTitle(id === undefined ? title : removeHeadingDate(title)), body };
+}
+
+/** A note app names a file after its note, with spaces and capitals. `ADR-12-queues.md` is no such name. */
+const isNoteName = (file: string): boolean => /^\P{L}*\p{Lu}(?!\p{Lu}*[-_]?\d)| /u.test(getName(file));
+
+/** @returns an empty string if the name says nothing */
+function readFileTitle(file: string): string {
+  const stem = getName(file).replace(/\.[a-z]+$/i, '');
+  const title = stem.includes(' ') ? stem : toFallbackTitle(file);
+  return GENERIC_NAME.test(normalizeFieldName(title)) ? '' : title;
+}
+
+/** Whether a title has most of the words in a file's name. */
+function repeatsName(title: string, name: string): boolean {
+  const titleWords = new Set(normalizeFieldName(title).split(' '));
+  const nameWords = normalizeFieldName(name).split(' ');
+  const sharedCount = nameWords.filter((word) => titleWords.has(word)).length;
+  return 2 * sharedCount > nameWords.length && (sharedCount > 1 || titleWords.size === 1);
+}
+
+/** Chooses between the file's name and a heading that may only start a section. */
+function chooseAtSection(markdown: string, opening: Opening, isTitle: boolean, file: string): TitledText {
+  const own = readHeadingTitle(opening);
+  const name = readFileTitle(file);
+  if (name !== '' && repeatsName(own.title, name)) return own;
+  // Many authors give the title and the sections the same `#`.
+  const mayBeTitle = isTitle && opening.heading.level === 1 && !isNoteName(file);
+  if (name === '' || mayBeTitle) return { ...own, guess: 'section' };
+  return { title: name, body: markdown, guess: 'file name' };
+}
+
+/** Chooses between the file's name and the first line, for a text that no heading opens. */
+function chooseAtLine(markdown: string, hasFrontMatter: boolean, file: string): TitledText {
+  const { title: line, body = '' } = splitContent(markdown);
+  const name = readFileTitle(file);
+  const named: TitledText = { title: name, body: markdown, guess: 'file name' };
+  // Don't take the first field for a title that was left out.
+  if (hasFrontMatter || ['context', 'rationale', 'lesson'].includes(readLabelKey(line))) return named;
+
+  const isTitleLine = line.length <= MAX_LINE_TITLE_LENGTH && !isDecoration(line) && !BLOCK_START.test(line);
+  const isLikely = isTitleLine && body !== '' && (!isNoteName(file) || repeatsName(line, name));
+  if (isLikely) return { title: line, body };
+  return name === '' ? { title: line, body, guess: isTitleLine ? undefined : 'first line' } : named;
+}
+
+/**
+ * Splits a document into its title and all other text.
+ * @param file its path with `/` separators, or an empty string
+ */
+export function splitTitle({ markdown, settings, appendix }: UnwrappedText, file: string): TitledText {
+  const opening = findOpening(markdown);
+  const record = splitRecord(markdown, settings);
+  // Below a heading or a label called "Title", a sentence is text.
+  const statedTitle = readStatedTitle(settings) || readStatedTitle(record.parts).replace(/^.*\.$/, '');
+  const isTitle = opening !== undefined && isTitleHeading(record, opening);
+  const isOnlyTitle = isTitle && opening.heading.level === 1 && !opening.hasSibling;
+  if (opening !== undefined && (isOnlyTitle || opening.id !== undefined)) return readHeadingTitle(opening);
+
+  if (statedTitle !== '') {
+    const isRepeated = opening !== undefined && repeatsName(opening.title, statedTitle);
+    return isRepeated ? readHeadingTitle(opening) : { title: statedTitle, body: markdown };
+  }
+  if (opening === undefined) return chooseAtLine(markdown, appendix !== '', file);
+  if (isTitle && !opening.hasSibling && !isNoteName(file)) return readHeadingTitle(opening);
+  return chooseAtSection(markdown, opening, isTitle, file);
+}

@@ -1,0 +1,157 @@
+/** Shares the documents that people bring, from files, pipes and editors, and reads them in a second clone. */
+
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { commit, git } from '../../../support/git';
+import { type HubProcess, startHub } from '../../../support/hub-process';
+import { CTX, removeTempDirs, tempDir } from '../../../support/processes';
+import { type CliProject, newProject, succeeded } from '../../../support/projects';
+import { writeFiles } from '../../../support/rule-project';
+import { runCommand } from '../../../support/run-command';
+import { scriptEditor } from '../../../support/text-editor';
+import { createTwoClones, json, output } from '../../../support/two-clones';
+
+interface Shown {
+  readonly title: string;
+  readonly content: string;
+  readonly stage: string;
+}
+
+describe('a document that people bring', () => {
+  let hub: HubProcess;
+  let ada: CliProject;
+  let bob: CliProject;
+
+  const show = async (project: CliProject, id: string): Promise<Shown> =>
+    (await json<{ entry: Shown }>(project, 'show', id)).entry;
+
+  async function edit(project: CliProject, script: string, ...args: string[]): Promise<string> {
+    const env = { ...project.env, ...scriptEditor(script) };
+    const { stdout, stderr } = succeeded(await runCommand(args, { cwd: project.dir, env }));
+    return stdout + stderr;
+  }
+
+  before(async () => {
+    hub = await startHub();
+    ({ ada, bob } = await createTwoClones(hub, 'shop'));
+  });
+
+  after(async () => {
+    await (hub as HubProcess | undefined)?.kill9();
+    removeTempDirs();
+  });
+
+  it('reaches readers at the stage that it states, unless an option overrides that', async () => {
+    const text = '**Date:** 2026-07-05\n\n## Status\n\nRejected\n\n## Context\n\nCarts exceed a cookie.';
+    writeFiles(ada, { 'carts.md': `# Keep carts in cookies\n\n${text}` });
+    const add = (...args: string[]): Promise<string> => output(ada, 'add', 'decision', ...args, '--share');
+    assert.match(await add('--file', 'carts.md', '--id', 'file'), /this decision is obsolete.*ctx edit file/);
+    await add('Keep carts in forms', '-m', text, '--id', 'message');
+    await add('Keep carts in Redis', '--file', 'carts.md', '--status', 'Proposed', '--id', 'option');
+    assert.equal((await show(bob, 'file')).stage, 'obsolete');
+    assert.equal((await show(bob, 'message')).stage, 'obsolete');
+    const overridden = await show(bob, 'option');
+    assert.equal(overridden.stage, 'proposed');
+    assert.doesNotMatch(overridden.content, /Rejected/);
+  });
+
+  it("takes its file's name as a title, and otherwise gives advice that works", async () => {
+    const text = '---\ntags: [linux]\n---\nThe job found no tools:\n\n```sh\necho $PATH\n';
+    writeFiles(ada, { 'Cron has a short PATH.md': text, 'note.md': text.replace('```sh\n', '') });
+    const said = await output(ada, 'add', 'learning', '--file', 'Cron has a short PATH.md');
+    assert.match(said, /Added learning.*: Cron has a short PATH \([^]*The title is its file's name.*ctx edit /);
+    const { code, stderr } = await ada.ctx(['add', 'learning', '--file', 'note.md']);
+    assert.equal(code, 65);
+    assert.match(stderr, /ctx add learning "…" --file note\.md/);
+    await output(ada, 'add', 'learning', 'Cron finds no tools', '--file', 'note.md');
+  });
+
+  it('keeps the targets of its links and images, and names those that readers lack', async () => {
+    const outside = path.join(tempDir(), 'private.png');
+    fs.writeFileSync(outside, 'private');
+    const outsideLink = path.relative(path.join(ada.dir, 'jobs'), outside).replaceAll(path.sep, '/');
+    const links = `[Setup](README.md#locks) ![Chart](img/a.png) [Root](carts.md) ![Gone](gone.png) ![Own](${outsideLink})`;
+    writeFiles(ada, {
+      'README.md': 'Shop',
+      'carts.md': 'Carts',
+      'jobs/README.md': 'Jobs',
+      'jobs/img/a.png': 'chart',
+      'jobs/locks.md': `# Jobs take a lock\n\n${links}\n\n## Decision\n\nLock first.`,
+    });
+    const said = await output(ada, 'add', 'learning', '--file', 'jobs/locks.md', '--id', 'locks', '--share');
+    for (const text of [/gone\.png wasn't found/, /private\.png is outside the project/, /from the code host/])
+      assert.match(said, text);
+    const { content } = await show(bob, 'locks');
+    assert.match(
+      content,
+      /\[Setup\]\(\/jobs\/README\.md#locks\) !\[Chart\]\(\/jobs\/img\/a\.png\) \[Root\]\(carts\.md\)/,
+    );
+    assert.equal(fs.existsSync(path.join(ada.dir, '.context/images')), false);
+
+    const project = await newProject('records');
+    fs.cpSync(path.join(ada.dir, 'jobs'), path.join(project.dir, 'jobs'), { recursive: true });
+    await output(project, 'add', 'decision', '--file', 'jobs/locks.md', '--adr-folder', 'docs/adr');
+    const record = fs.readFileSync(path.join(project.dir, 'docs/adr/0001-jobs-take-a-lock.md'), 'utf8');
+    assert.match(record, /\[Setup\]\(\.\.\/\.\.\/jobs\/README\.md#locks\)/);
+  });
+
+  for (const layout of ['one file per type', 'one file per entry']) {
+    it(`keeps what was pasted into the editor, with ${layout} (needs a POSIX shell)`, async () => {
+      const id = layout.replaceAll(' ', '-');
+      if (layout.endsWith('entry')) await output(ada, 'init', '--one-file-per-entry');
+      const paste = (bytes: string, text: string): string =>
+        `d=$(dirname "$1"); echo ${bytes} > "$d/image.png"; echo unused > "$d/image-1.png"; printf '${text}\\n\\n![](image.png)\\n' >> "$1"`;
+      const add = ['add', 'learning', `Heap ${id}`, '--edit', '--id', id, '--share'];
+      assert.match(await edit(ada, paste(`first-${id}`, 'It grows.'), ...add), /from the code host/);
+      await edit(ada, paste(`second-${id}`, '\\nIt shrinks.'), 'edit', id, '--share');
+      commit(ada);
+      git(ada, 'push', '-q');
+      git(bob, 'pull', '-q');
+
+      const links = [...(await show(bob, id)).content.matchAll(/!\[\]\(\/(\.context\/images\/[^)]+)\)/g)];
+      const images = links.map(([, file = '']) => file);
+      assert.deepEqual(
+        images.map((file) => fs.readFileSync(path.join(bob.dir, file), 'utf8')),
+        [`first-${id}\n`, `second-${id}\n`],
+      );
+      assert.ok(fs.readdirSync(path.join(ada.dir, '.context/images')).every((name) => !name.startsWith('image-1-')));
+
+      // An image of an earlier version remains too.
+      await edit(ada, `grep -vF '${images[0]}' "$1" > "$1.new"; mv "$1.new" "$1"`, 'edit', id, '--share');
+      const retraction = await json<{ images: string[] }>(ada, 'retract', id);
+      assert.deepEqual(retraction.images.toSorted(), images.toSorted());
+    });
+  }
+
+  it('copies no pasted file if its entry is refused (needs a POSIX shell)', async () => {
+    const project = await newProject('refused');
+    const script = `echo a > "$(dirname "$1")/image.png"; printf '# \\n\\n![](image.png)\\n' > "$1"`;
+    const env = { ...project.env, ...scriptEditor(script), TMPDIR: tempDir() };
+    assert.equal((await runCommand(['add', 'learning', '--edit'], { cwd: project.dir, env })).code, 65);
+    assert.deepEqual(fs.readdirSync(path.join(project.dir, '.context/images')), []);
+  });
+
+  it('is decoded from a pipe, with a warning if its encoding is a guess', async () => {
+    const text = '# Größe\n\nGroße Pakete müssen \u001B[1;31mgeteilt\u001B[0m werden.\n';
+    const inputs = {
+      utf8: Buffer.from(text),
+      utf16: Buffer.from(`\uFEFF${text}`, 'utf16le'),
+      legacy: Buffer.from(text, 'latin1'),
+    };
+    for (const [id, input] of Object.entries(inputs)) {
+      const args = [CTX, 'add', 'learning', '-', '--id', id];
+      const { status, stderr } = spawnSync(process.execPath, args, { cwd: ada.dir, env: ada.env, input });
+      assert.equal(status, 0, String(stderr));
+      assert.equal(String(stderr).includes('Windows-1252'), id === 'legacy');
+      assert.equal((await show(ada, id)).content, 'Größe\n\nGroße Pakete müssen geteilt werden.');
+    }
+  });
+
+  it('loses no piped text to "-m -" without a warning', async () => {
+    assert.match(await output(ada, 'add', 'convention', 'Put the unit in the name', '-m', '-'), /"--file -"/);
+    const { code, stderr } = await ada.ctx(['add', 'learning', 'Units matter', '--lesson', '-']);
+    assert.deepEqual([code, stderr.includes('"--file -"')], [65, true]);
+  });
+});
