@@ -68,7 +68,7 @@ export const NO_SUCH_ENTRY = 'No entries match these IDs. Use search_team_knowle
  * suggest a destructive command.
  * @param warning follows the result or the error
  */
-export async function toToolResult(runTool: () => Promise<string>, warning?: string) {
+export async function toToolResult(runTool: () => Promise<string>, warning: string | undefined) {
   const toContent = (text: string) => [
     { type: 'text' as const, text: warning === undefined ? text : `${text.trimEnd()}\n\n${warning}` },
   ];

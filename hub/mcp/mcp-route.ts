@@ -28,10 +28,10 @@ function createServer(runQuery: AgentQuery): McpServer {
   );
   const searchTool = { ...SEARCH_TOOL, inputSchema: toInputSchema(SEARCH_INPUT) };
   server.registerTool('search_team_knowledge', searchTool, (args) =>
-    toToolResult(() => runQuery(parseAgentSearch(args))),
+    toToolResult(() => runQuery(parseAgentSearch(args)), args.warning),
   );
   const readTool = { ...READ_TOOL, inputSchema: toInputSchema(READ_INPUT) };
-  server.registerTool('get_team_entries', readTool, ({ ids }) => toToolResult(() => runQuery(ids)));
+  server.registerTool('get_team_entries', readTool, ({ ids, warning }) => toToolResult(() => runQuery(ids), warning));
   return server;
 }
 

@@ -6,7 +6,7 @@ import * as z from 'zod';
 import { HubError } from '../../../core/base/errors';
 import { tryParseJson } from '../../../core/base/try-parse-json';
 import { raceAbort, withTimeout } from '../../../core/machine/deadline';
-import { EMPTY_CA_OPTIONS, getPeerKeyPin } from '../../../core/machine/tls-pinning';
+import { EMPTY_CA_OPTIONS, getPeerKeyPin, isPlainTextError } from '../../../core/machine/tls-pinning';
 import { parseHubAddress } from '../../../core/protocol/hub-address';
 import { fromWireError, type WireError } from '../../../core/protocol/responses';
 import type { Trust } from '../../../core/protocol/token';
@@ -64,7 +64,7 @@ const NOT_A_NODE_REASON = 'the server is not a cluster node';
 function describeConnectionError(error: Error): string {
   const [, status] = /^Unexpected server response: (404|[1-3]\d\d)$/.exec(error.message) ?? [];
   if (status !== undefined) return `${NOT_A_NODE_REASON} (HTTP ${status})`;
-  return error.message.includes('wrong version number') ? 'the server does not use TLS' : error.message;
+  return isPlainTextError(error) ? 'the server does not use TLS' : error.message;
 }
 
 export class PeerLink {

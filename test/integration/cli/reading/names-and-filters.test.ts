@@ -114,7 +114,7 @@ describe('identifiers and filters on every surface', () => {
     });
 
   it("names an agent's unknown arguments in the answer of every tool, also if the call fails", async () => {
-    for (const [name, agent] of [...agents].slice(0, 1)) {
+    for (const [name, agent] of agents) {
       const found = await agent.call('search_team_knowledge', { query: 'parcels', author: 'ada', 'a\nb': 1 });
       assert.notDeepEqual(listWords(found), [], name);
       assert.match(found, /^Ignored unknown arguments: "author", "a b"\. This tool takes query, /m, name);
