@@ -1,6 +1,6 @@
 /** Time constants, and formatting for times, counts and commit IDs. */
 
-const MINUTE_MS = 60_000;
+export const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS = 24 * HOUR_MS;
 

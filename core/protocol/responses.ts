@@ -93,7 +93,7 @@ const helloSchema = () =>
     limits: hubLimitsSchema,
     /** The addresses of all cluster nodes. Empty for a single hub. */
     cluster: z.array(z.string()),
-    /** True if this node can't reach a leader. It can't accept entries then, and other nodes may have newer ones. */
+    /** True if this node can't reach a leader, or has fallen behind. Other nodes may have newer entries then. */
     leaderless: z.boolean().optional(),
     /** The origin of the web UI, if browsers on other machines can open it. */
     web_address: z.string().optional(),
@@ -312,9 +312,14 @@ const statusInfoSchema = () =>
     problems: z.array(z.string()),
     /** The same problems as structured alerts. Older hubs don't send this field. */
     troubles: z.array(z.object({ name: z.string(), what: z.string(), next: z.string(), since: z.string() })).optional(),
+    /** What an operator should know, but doesn't make the hub unhealthy. Absent if there is nothing. */
+    notes: z.array(z.string()).optional(),
   });
 export type StatusInfo = InferLazy<typeof statusInfoSchema>;
 export type SemanticStatus = NonNullable<StatusInfo['semantic_search']>;
+
+/** The nodes that may not have applied a change to access yet. Absent if all have. */
+export const unconfirmedFields = () => ({ unconfirmed_nodes: z.array(z.string()).optional() });
 
 const responseSchemas = {
   published: () => z.object({ ...envelopeFields('published'), results: z.array(publishResultSchema()) }),
@@ -347,7 +352,7 @@ const responseSchemas = {
       clients: z.array(clientInfoSchema()),
       agents: z.array(agentInfoSchema()).optional(),
     }),
-  revoked: () => z.object({ ...envelopeFields('revoked'), client_id: z.string() }),
+  revoked: () => z.object({ ...envelopeFields('revoked'), client_id: z.string(), ...unconfirmedFields() }),
   joined: () => z.object({ ...envelopeFields('joined'), client: z.string(), role: z.enum(ROLES) }),
   invited: () =>
     z.object({
@@ -381,13 +386,14 @@ const responseSchemas = {
   identity: () => z.object({ ...envelopeFields('identity'), expires_at: z.string() }),
   linked: () => z.object({ ...envelopeFields('linked'), client_id: z.string(), revoked_token: z.boolean() }),
   address: () => z.object({ ...envelopeFields('address'), address: z.string().regex(/^[\w.:,[\]/-]+$/) }),
-  person: () => z.object({ ...envelopeFields('person'), person: personInfoSchema() }),
+  person: () => z.object({ ...envelopeFields('person'), person: personInfoSchema(), ...unconfirmedFields() }),
   removed: () =>
     z.object({
       ...envelopeFields('removed'),
       removed: z.array(z.string()),
       /** Users who were invited by the removed user and still have access. */
       invited: z.array(z.string()),
+      ...unconfirmedFields(),
     }),
   /** `other_nodes` lists the addresses of unreachable nodes, whose audit lines are missing. */
   audit: () =>

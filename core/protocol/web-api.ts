@@ -17,6 +17,10 @@ import type { Role } from './roles';
  */
 export const WEB_UI_HOST = 'ctx-hub.localhost';
 
+/** Set on the responses of a node that is cut off, or doesn't keep up with the log. */
+export const BEHIND_HEADER = 'ctx-hub-behind';
+export const BEHIND_NOTICE = 'This hub node has no leader or has fallen behind, so newer entries may be missing.';
+
 /**
  * Returns the address to open for a hub on this machine. Links use `localhost`, because every browser resolves it and
  * VS Code forwards it from a remote window. The hub redirects browsers that support {@link WEB_UI_HOST}.

@@ -36,4 +36,5 @@ export interface SyncSnapshot {
 export const isUpToDate = ({ phase, isLeaderless }: Pick<SyncSnapshot, 'phase' | 'isLeaderless'>): boolean =>
   phase === 'live' && isLeaderless !== true;
 
-export const LEADERLESS_WARNING = 'No hub node within reach has a leader, so newer entries may be missing.';
+export const LEADERLESS_WARNING =
+  'Every hub node within reach has no leader or has fallen behind, so newer entries may be missing.';

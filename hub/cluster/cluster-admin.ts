@@ -37,6 +37,8 @@ export type AdminRequest = Readonly<z.infer<typeof adminRequestSchema>>;
 const RECOVER_HINT =
   'If a majority of the nodes is permanently lost, stop the remaining nodes and run: ctx hub recover --force';
 
+const STATUS_HINT = 'To see why, run: ctx hub status';
+
 const createInvalidError = (message: string): HubError => new HubError('invalid', message);
 
 export class ClusterAdmin {
@@ -67,13 +69,19 @@ export class ClusterAdmin {
       const message = await (isLeader ? this.runAsLeader(request, deadline) : this.forward(request));
       if (message !== undefined) return message;
       if (performance.now() > deadline || this.replica.leaderlessMs > NO_LEADER_TIMEOUT_MS) {
-        throw new HubError(
-          'no_leader',
-          `The cluster has no leader${this.directory.describeUnreachable()}. ${RECOVER_HINT}`,
-        );
+        const unreachableNote = this.directory.describeUnreachable();
+        const message = this.reachesMajority()
+          ? `This node reaches a majority of the nodes, but no leader${unreachableNote}. ${STATUS_HINT}`
+          : `The cluster has no leader${unreachableNote}. ${RECOVER_HINT}`;
+        throw new HubError('no_leader', message);
       }
       await delay(POLL_MS);
     }
+  }
+
+  /** A recovery splits a cluster that still has a majority, so it must not be suggested then. */
+  private reachesMajority(): boolean {
+    return this.directory.reachesMajority(this.machine.clusterState.configuration.voters);
   }
 
   /** @returns undefined if the leader didn't respond, in which case the caller retries */
@@ -183,7 +191,8 @@ export class ClusterAdmin {
   private async proposeChange(change: ConfigurationChange, deadline: number): Promise<void> {
     const entry = this.replica.act((core) => core.proposeChange(change));
     if (entry === undefined || (await this.replica.waitApplied(entry.index, deadline - performance.now()))) return;
-    const message = `Timed out waiting for a majority to accept the change. ${RECOVER_HINT}`;
+    const hint = this.reachesMajority() ? STATUS_HINT : RECOVER_HINT;
+    const message = `Timed out waiting for a majority to accept the change. ${hint}`;
     throw new HubError('no_leader', message, { outcome: 'unknown' });
   }
 
@@ -196,10 +205,11 @@ export class ClusterAdmin {
 
   /**
    * Transfers leadership to the most up-to-date voter.
+   * @param candidates the only nodes that may take over
    * @returns whether another node is now the leader
    */
-  handOver(): Promise<boolean> {
-    this.pendingHandOver ??= this.transferLeadership().finally(() => (this.pendingHandOver = undefined));
+  handOver(candidates?: readonly number[]): Promise<boolean> {
+    this.pendingHandOver ??= this.transferLeadership(candidates).finally(() => (this.pendingHandOver = undefined));
     return this.pendingHandOver;
   }
 
@@ -213,7 +223,7 @@ export class ClusterAdmin {
       .sort(([, a], [, b]) => b.match - a.match);
   }
 
-  private async transferLeadership(): Promise<boolean> {
+  private async transferLeadership(candidates: readonly number[] | undefined): Promise<boolean> {
     const localNodeId = this.directory.identity.node;
     if (this.replica.role !== 'leader') return true;
     const listActiveSuccessors = () => this.listSuccessors().filter(([, { recentlyActive }]) => recentlyActive);
@@ -227,6 +237,7 @@ export class ClusterAdmin {
       await delay(POLL_MS);
     const deadline = performance.now() + TRANSFER_TIMEOUT_MS;
     for (const [id] of listActiveSuccessors()) {
+      if (candidates?.includes(id) === false) continue;
       this.replica.act((core) => core.transferLeadership(id));
       const attemptDeadline = Math.min(deadline, performance.now() + TRANSFER_TIMEOUT_MS / 2);
       while (performance.now() < attemptDeadline) {

@@ -12,6 +12,7 @@ import { SerialQueue } from '../../core/base/serial-queue';
 import { entryKey } from '../../core/entry/entry';
 import { appendValues, readValues } from '../../core/machine/files/append-file';
 import { decodeJsonString } from '../../core/protocol/log-line';
+import { ignoreMissing } from '../data-dir/disk';
 import { decodeBatch } from './command-batch';
 import { raftFolder } from './node-data';
 import type { RaftEntry } from './raft/message';
@@ -31,6 +32,8 @@ export async function readRejectedLines(file: string): Promise<readonly Rejected
   return (await readValues(file)).flatMap((value) => lineSchema.safeParse(value).data ?? []);
 }
 
+const hasText = ({ content }: RejectedLine): boolean => typeof content === 'string' && content.trim() !== '';
+
 export class RejectedEntries {
   private timer: NodeJS.Timeout | undefined;
   private isClosed = false;
@@ -45,6 +48,8 @@ export class RejectedEntries {
   private isCaughtUp: () => Promise<boolean> = () => Promise.resolve(false);
   /** The error message that explains why saved entries can't be moved, if there is currently an error. */
   errorMessage: string | undefined;
+  /** The keys in the rejected-entries file that the log didn't have at the last count, and that file's version. */
+  private counted: { readonly modifiedMs: number; readonly keys: readonly string[] } | undefined;
 
   constructor(
     private readonly folder: string,
@@ -76,6 +81,20 @@ export class RejectedEntries {
     }));
     await this.fileQueue.run(() => appendValues(pendingPath(this.folder), lines));
     this.settleLater();
+  }
+
+  /** Counts the rejected entries that have neither been published since, nor erased. */
+  async count(): Promise<number> {
+    const file = rejectedPath(this.folder);
+    const modifiedMs = (await ignoreMissing(fsp.stat(file)))?.mtimeMs;
+    if (modifiedMs === undefined) return 0;
+    const keys =
+      this.counted?.modifiedMs === modifiedMs
+        ? this.counted.keys
+        : (await readRejectedLines(file)).filter(hasText).map(entryKey);
+    const committedKeys = await this.findCommitted(keys);
+    this.counted = { modifiedMs, keys: keys.filter((key) => !committedKeys.has(key)) };
+    return this.counted.keys.length;
   }
 
   private settleLater(): void {

@@ -142,6 +142,11 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
     return this.connections.get(node)?.bulk.isOpen ?? false;
   }
 
+  /** Whether this node and those that it is connected to are a majority of the voters. */
+  reachesMajority(voters: readonly number[]): boolean {
+    return voters.filter((id) => id === this.identity.node || this.isOpen(id)).length > voters.length / 2;
+  }
+
   listMembers(): readonly Member[] {
     return this.members.length === 0 ? this.node.contacts : this.members;
   }
@@ -218,12 +223,15 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
   }
 
   private async requestMemberInfo({ id, uid, address }: Member, localInfo: MemberInfo): Promise<MemberResponse> {
-    if (id === localInfo.node) return { id, address, info: localInfo };
+    if (id === localInfo.node) return { id, address, info: localInfo, clockOffsetMs: 0 };
     const startMs = performance.now();
     try {
       const info = parseNodeInfo((await this.request(id, 'info', {}, [], INFO_TIMEOUT_MS)).head);
       const isOlder = (this.versions.get(id) ?? this.commandVersion) < this.commandVersion;
-      if (info.state === 'member') return { id, address, info, isOlder, roundTripMs: performance.now() - startMs };
+      if (info.state === 'member') {
+        const clockOffsetMs = info.time_ms === undefined ? undefined : info.time_ms - Date.now();
+        return { id, address, info, isOlder, clockOffsetMs, roundTripMs: performance.now() - startMs };
+      }
       const hasSameUid = info.uid === uid;
       const problem = hasSameUid ? 'it is about to join the cluster' : 'it lost its data; remove it and add it again';
       return { id, address, problem };

@@ -2,6 +2,7 @@
 
 import * as z from 'zod';
 import { parseWithSchema } from '../../core/protocol/schemas';
+import { NO_NODE } from './raft/message';
 
 export const memberSchema = z.object({ id: z.int().min(1), uid: z.string(), address: z.string() });
 export type Member = Readonly<z.infer<typeof memberSchema>>;
@@ -36,6 +37,15 @@ const memberInfoSchema = z.object({
   free_bytes: z.number(),
   sync_ms: z.number(),
   write_fault: z.string().optional(),
+  // Versions before 0.12.0 don't send the next four fields.
+  /** The end of the node's Raft log, including entries that aren't durable yet. */
+  last: z.object({ term: z.int(), index: z.int() }).optional(),
+  /** Whether the node lacks what was committed a moment ago. */
+  stalled: z.boolean().optional(),
+  /** The node's wall clock, in milliseconds. */
+  time_ms: z.number().optional(),
+  /** The number of entries in `entries.jsonl.rejected` that the log doesn't have. */
+  rejected: z.int().optional(),
   /** Each member's match index. Only set on the leader. */
   matches: z.array(z.object({ id: z.int(), match: z.int(), active: z.boolean() })),
 });
@@ -77,6 +87,8 @@ export interface MemberResponse {
   readonly info?: MemberInfo;
   readonly problem?: string;
   readonly roundTripMs?: number;
+  /** How far the node's clock is ahead of this node's. */
+  readonly clockOffsetMs?: number | undefined;
   /** Whether the node doesn't support all of this node's commands. */
   readonly isOlder?: boolean;
 }
@@ -110,6 +122,7 @@ export function toPeerRow(
     isStalled && response.isOlder === true
       ? `it runs ctx ${info.version} and has stopped replicating, probably at a change that needs a newer version; upgrade it`
       : undefined;
+  const stall = info.stalled === true && info.leader !== NO_NODE ? 'it has not applied the newest changes' : undefined;
   return {
     node: id,
     address,
@@ -123,7 +136,7 @@ export function toPeerRow(
     round_trip_ms: roundToTenths(roundTripMs),
     free_bytes: info.free_bytes,
     version: info.version,
-    why: info.write_fault ?? versionProblem ?? describeLag(lag, info.sync_ms, roundTripMs),
+    why: info.write_fault ?? versionProblem ?? describeLag(lag, info.sync_ms, roundTripMs) ?? stall,
   };
 }
 

@@ -187,7 +187,7 @@ export async function openNodeData(options: Pick<JoinOptions, 'disk' | 'folder' 
     if (watermark === undefined && raftLog.recoveredLog.base.index > 0) {
       throw createLostDataError(`${dataFiles(folder).meta} does not record the applied index of ${logFolder}`);
     }
-    await truncateToWatermark(disk, folder);
+    await truncateToWatermark(disk, folder, warn);
     store = await openStore({ ...options, now: Date.now, rejectClientEdits: true });
     await store.redactMarked();
     const isRedacting = await store.isRedacting();

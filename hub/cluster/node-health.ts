@@ -1,7 +1,7 @@
-/** Decides whether a cluster node can accept writes and trust its tokens, and which alerts it raises. */
+/** Decides whether a cluster node can accept writes, and which alerts it raises. */
 
-import { HubError } from '../../core/base/errors';
-import { formatDuration } from '../config/cluster-config';
+import type { HubError } from '../../core/base/errors';
+import { BEHIND_MESSAGE, type Freshness } from '../engine/freshness';
 import { type AlertCause, toAlertCause } from '../monitoring/alerts';
 import type { Store } from '../store/store';
 import type { RejectedEntries } from './discarded-entries';
@@ -28,16 +28,14 @@ interface NodeHealthDeps {
   readonly removalCheck: RemovalCheck;
   readonly splitCheck: SplitCheck;
   readonly peerMonitor: PeerMonitor;
+  readonly freshness: Freshness;
 }
 
 export class NodeHealth {
   /** The monotonic time at which writes stopped reaching a leader. A node gets no grace before its first leader. */
   private cutOffSince: number | undefined = -Infinity;
 
-  constructor(
-    private readonly deps: NodeHealthDeps,
-    private readonly maxAuthAgeMs: number,
-  ) {}
+  constructor(private readonly deps: NodeHealthDeps) {}
 
   /** Call this when the leader or a connection changes. */
   update(): void {
@@ -47,27 +45,23 @@ export class NodeHealth {
     this.cutOffSince = reachesLeader ? undefined : (this.cutOffSince ?? performance.now());
   }
 
-  get isLeaderless(): boolean {
-    return this.cutOffSince !== undefined;
+  get mayBeBehind(): boolean {
+    return this.cutOffSince !== undefined || !this.deps.freshness.isCurrent;
   }
 
   findWriteFailure(): string | undefined {
-    const { replica, splitCheck } = this.deps;
+    const { replica, splitCheck, freshness } = this.deps;
     const error = splitCheck.error ?? replica.writeError;
     if (error !== undefined) return error.message;
     const isCutOff = this.cutOffSince !== undefined && performance.now() - this.cutOffSince > ELECTION_GRACE_MS;
-    return isCutOff ? 'This node cannot reach a leader.' : undefined;
+    if (isCutOff) return 'This node cannot reach a leader.';
+    return freshness.isCurrent ? undefined : BEHIND_MESSAGE;
   }
 
   getTokenTrustError(): HubError | undefined {
-    const { replica, splitCheck } = this.deps;
-    if (splitCheck.error !== undefined) return splitCheck.error;
-    if (replica.leaderlessMs <= this.maxAuthAgeMs) return undefined;
-    return new HubError(
-      'no_leader',
-      `This node has had no leader for more than ${formatDuration(this.maxAuthAgeMs)} (--max-auth-age). It may have missed token ` +
-        'revocations, so it is rejecting all clients. Use another node.',
-    );
+    const { replica, splitCheck, freshness } = this.deps;
+    const state = replica.leader === NO_NODE ? 'has had no leader' : 'has been behind';
+    return splitCheck.error ?? freshness.getTokenTrustError(state);
   }
 
   listAlerts(): readonly AlertCause[] {
@@ -95,18 +89,54 @@ export class NodeHealth {
   }
 
   private listPeerAlerts(): readonly AlertCause[] {
-    const { directory, replica, peerMonitor } = this.deps;
-    if (replica.leader !== NO_NODE) return peerMonitor.alerts;
-    const unreachableNote = directory.describeUnreachable('. Currently ');
-    const what = `There is no leader. Writes are rejected until a majority of the nodes is connected${unreachableNote}.`;
+    const { replica, peerMonitor, freshness } = this.deps;
     const trustError = this.getTokenTrustError();
-    // The usual advice is to remove a lost node, which needs a leader.
-    const next = 'If a majority of the nodes is lost for good, see: ctx hub recover --help';
-    return [
-      { name: 'no_leader', what },
-      ...(trustError === undefined ? [] : [toAlertCause('no_leader', trustError)]),
-      ...peerMonitor.alerts.filter(({ name }) => name === 'node_unreachable').map((alert) => ({ ...alert, next })),
-    ];
+    if (replica.leader !== NO_NODE) {
+      if (!freshness.isStalled) return peerMonitor.alerts;
+      const what = `${BEHIND_MESSAGE} ${trustError?.problem ?? 'Clients use other nodes, or are warned.'}`;
+      // One cause raises one alert.
+      const alert: AlertCause =
+        replica.writeError === undefined
+          ? { name: 'node_lagging', what, next: "Check this node's disk and network." }
+          : { ...toAlertCause('disk_full', replica.writeError), what };
+      return [...peerMonitor.alerts, alert];
+    }
+
+    // The usual advice for an unreachable node is to remove it, which needs a leader.
+    const { what, next, unreachableNext = next } = this.explainMissingLeader();
+    const alerts: AlertCause[] = [{ name: 'no_leader', what, next }];
+    if (trustError !== undefined) alerts.push({ name: 'no_leader', what: trustError.problem, next });
+    for (const alert of peerMonitor.alerts)
+      if (alert.name === 'node_unreachable') alerts.push({ ...alert, next: unreachableNext });
+    return alerts;
+  }
+
+  /** A recovery splits a cluster that still has a majority, so only a node that reaches none suggests it. */
+  private explainMissingLeader(): { what: string; next?: string; unreachableNext?: string } {
+    const { directory, machine, peerMonitor } = this.deps;
+    const { node, address } = directory.identity;
+    const infos = peerMonitor.latestInfos;
+    const { voters } = machine.clusterState.configuration;
+    const unreachableNote = directory.describeUnreachable('. Currently ');
+    if (infos.filter((info) => voters.includes(info.node)).length <= voters.length / 2) {
+      return {
+        what: `There is no leader. Writes are rejected until a majority of the nodes is connected${unreachableNote}.`,
+        unreachableNext: 'If a majority of the nodes is lost for good, see: ctx hub recover --help',
+      };
+    }
+
+    const witness = infos.find((info) => info.node !== node && info.leader !== NO_NODE && info.leader !== node);
+    const leader = directory.listMembers().find(({ id }) => id === witness?.leader);
+    if (leader === undefined) {
+      return {
+        what: `There is no leader, although this node reaches a majority of the nodes${unreachableNote}.`,
+        next: "If an election doesn't finish within seconds, check the nodes' disks and the network between them.",
+      };
+    }
+    return {
+      what: `This node has no leader, because its link to node ${leader.id} (${leader.address}) is broken. That node still leads the cluster.`,
+      next: `Check the network between ${address} and ${leader.address}, in both directions.`,
+    };
   }
 
   private listMembershipAlerts(): readonly AlertCause[] {

@@ -5,11 +5,13 @@
 
 import { HubError } from '../../core/base/errors';
 import { readFreeBytes } from '../data-dir/disk';
+import { BEHIND_MESSAGE, Freshness } from '../engine/freshness';
 import { type LogEngine, createStoreAccessors } from '../engine/log-engine';
 import { COMMAND_VERSION, getMinNodeVersion } from '../state/commands';
 import type { HubState } from '../state/hub-state';
 import type { JoinOptions } from './bootstrap';
 import { ClusterAdmin } from './cluster-admin';
+import { CommitWatch } from './commit-watch';
 import { RejectedEntries } from './discarded-entries';
 import { joinCluster } from './join';
 import { type JoinedNode, MemberDirectory } from './member-directory';
@@ -25,7 +27,9 @@ import { LostEntriesError, NO_NODE } from './raft/message';
 import { RemovalCheck } from './removal-check';
 import { Replica } from './replica';
 import { SplitCheck } from './split-check';
+import { StalledLeaderCheck } from './stalled-leader';
 import { StateMachine } from './state-machine';
+import { findUnconfirmedNodes } from './unconfirmed-nodes';
 
 /** The maximum time that startup waits for previously committed entries to be applied. */
 const START_TIMEOUT_MS = 60_000;
@@ -54,6 +58,7 @@ export async function openRaftEngine(options: RaftEngineOptions) {
     const peerServer = openPeerServer(parts);
     directory.update(machine.clusterState.members);
     replica.start();
+    parts.commitWatch.start(() => parts.stalledLeaderCheck.run());
     rejectedEntries.start(() => replica.catchUp());
     await replica.waitApplied(replica.status().commit, START_TIMEOUT_MS);
     peerMonitor.start();
@@ -102,16 +107,21 @@ function buildNode(options: RaftEngineOptions, node: JoinedNode, nodeData: NodeD
   const admin = new ClusterAdmin(replica, machine, directory);
   const incomingCheck = new IncomingEntryCheck(machine, warn);
   const removalCheck = new RemovalCheck(directory, machine, crash);
-  const getInfo = (): Promise<MemberInfo> => getMemberInfo({ options, store, state, log, directory, machine, replica });
+  const freshness = new Freshness(config.maxAuthAgeMs, () => performance.now());
+  const components = { store, directory, machine, replica, rejectedEntries, freshness };
+  const getInfo = (): Promise<MemberInfo> => getMemberInfo({ options, state, log, ...components });
   const peerMonitor = new PeerMonitor(directory, getInfo, crash);
   const checks = { incomingCheck, removalCheck, splitCheck, peerMonitor };
-  const components = { store, directory, machine, replica, rejectedEntries, ...checks };
-  const health = new NodeHealth(components, config.maxAuthAgeMs);
-  return { options, state, closeController, engine, admin, getInfo, health, ...components };
+  const health = new NodeHealth({ ...components, ...checks });
+  const watches = {
+    commitWatch: new CommitWatch(freshness, replica, peerMonitor, crash),
+    stalledLeaderCheck: new StalledLeaderCheck(replica, freshness, peerMonitor, admin, crash),
+  };
+  return { options, state, closeController, engine, admin, getInfo, health, ...components, ...checks, ...watches };
 }
 
 function connectEvents(parts: NodeParts): void {
-  const { options, directory, machine, replica, engine, admin, health, peerMonitor, splitCheck } = parts;
+  const { directory, machine, replica, engine, health, peerMonitor, splitCheck, commitWatch } = parts;
   machine.on('members', (members) => directory.update(members));
   directory.on('changed', () => {
     health.update();
@@ -123,12 +133,15 @@ function connectEvents(parts: NodeParts): void {
   directory.on('closed', (node) => replica.handleDisconnect(node));
   directory.on('opened', () => engine.handleClusterChange());
   replica.on('applied', (entry, results) => engine.handleApplied(entry, results));
+  replica.on('applied', () => commitWatch.confirmApplied());
   replica.on('changed', () => {
+    const hasNewLeader = replica.leader !== directory.leader && replica.leader !== NO_NODE;
     directory.leader = replica.leader;
     health.update();
     engine.handleClusterChange();
-    // A leader that can't write transfers leadership to a node that can.
-    if (replica.role === 'leader' && replica.writeError !== undefined) admin.handOver().catch(options.crash);
+    parts.stalledLeaderCheck.run();
+    // Wait until the replica has handled its output, because a check calls into it.
+    if (hasNewLeader) queueMicrotask(() => commitWatch.checkInBackground());
   });
 }
 
@@ -153,7 +166,7 @@ function openPeerServer(parts: NodeParts): PeerServer {
 }
 
 function createLogEngine(parts: NodeParts, peerServer: PeerServer): LogEngine {
-  const { store, state, directory, machine, replica, engine, admin, health, splitCheck } = parts;
+  const { store, state, directory, machine, replica, engine, admin, health, splitCheck, peerMonitor } = parts;
   let closePromise: Promise<void> | undefined;
   return {
     ...createStoreAccessors(store, state),
@@ -168,18 +181,21 @@ function createLogEngine(parts: NodeParts, peerServer: PeerServer): LogEngine {
     },
     // Another node may have just registered the client, so catch up first. Catching up requires a leader.
     refreshClients: async () => {
-      if (replica.leader !== NO_NODE) await replica.catchUp();
+      if (replica.leader === NO_NODE || (await replica.catchUp())) return;
+      // A client that is told that its token is invalid gives up, so a node that may just lack the token doesn't say so.
+      if (parts.freshness.isStalled) throw new HubError('no_leader', BEHIND_MESSAGE);
     },
     propose: (command) => (splitCheck.error === undefined ? engine.propose(command) : Promise.reject(splitCheck.error)),
     status: () => ({
       engine: 'raft',
       role: replica.role === 'leader' ? 'leader' : 'follower',
       writeFailure: health.findWriteFailure(),
-      isLeaderless: health.isLeaderless,
+      mayBeBehind: health.mayBeBehind,
     }),
     nodeId: directory.identity.uid,
     listRunningNodes: () =>
-      directory.listRunningNodes().map((node) => ({ ...node, isLive: parts.peerMonitor.hasAnswered(node.id) })),
+      directory.listRunningNodes().map((node) => ({ ...node, isLive: peerMonitor.isLive(node.id) })),
+    findUnconfirmedNodes: () => findUnconfirmedNodes(replica, directory),
     onCommit: (listener) => {
       machine.on('lines', listener);
       return () => void machine.off('lines', listener);
@@ -189,6 +205,7 @@ function createLogEngine(parts: NodeParts, peerServer: PeerServer): LogEngine {
     addresses: () => directory.listMembers().map(({ address }) => address),
     otherAddresses: () => directory.listOtherMembers().map(({ address }) => address),
     alerts: () => health.listAlerts(),
+    notes: () => peerMonitor.listNotes(),
     handOver: () => admin.handOver(),
     close: () => (closePromise ??= closeNode(parts, peerServer)),
   };
@@ -197,6 +214,7 @@ function createLogEngine(parts: NodeParts, peerServer: PeerServer): LogEngine {
 async function closeNode(parts: NodeParts, peerServer: PeerServer): Promise<void> {
   const { store, closeController, directory, rejectedEntries, replica, engine, admin, removalCheck } = parts;
   parts.peerMonitor.close();
+  parts.commitWatch.close();
   await engine.drain();
   closeController.abort();
   admin.close();
@@ -220,6 +238,8 @@ interface MemberInfoSources {
   readonly directory: MemberDirectory;
   readonly machine: StateMachine;
   readonly replica: Replica;
+  readonly rejectedEntries: RejectedEntries;
+  readonly freshness: Freshness;
 }
 
 async function getMemberInfo({
@@ -230,8 +250,10 @@ async function getMemberInfo({
   directory,
   machine,
   replica,
+  rejectedEntries,
+  freshness,
 }: MemberInfoSources): Promise<MemberInfo> {
-  const { term, commit, followers } = replica.status();
+  const { term, commit, last, followers } = replica.status();
   const { index: appliedIndex, configuration } = machine.clusterState;
   return {
     state: 'member',
@@ -250,6 +272,11 @@ async function getMemberInfo({
     free_bytes: await readFreeBytes(options.folder),
     sync_ms: log.syncMs,
     write_fault: replica.writeError?.message,
+    last,
+    stalled: freshness.isStalled,
+    // An unreadable file must not make the node look unreachable. `ctx hub rejected` reports the error.
+    rejected: await rejectedEntries.count().catch(() => undefined),
+    time_ms: Date.now(),
     matches: [...followers].map(([id, { match, recentlyActive }]) => ({ id, match, active: recentlyActive })),
   };
 }

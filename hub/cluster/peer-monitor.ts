@@ -4,6 +4,7 @@
  */
 
 import type { AlertCause } from '../monitoring/alerts';
+import { describeClockOffset, describeRejectedEntries } from '../monitoring/notes';
 import type { MemberDirectory } from './member-directory';
 import { findHighest, type MemberInfo, type MemberResponse, type PeerRow, toPeerRows } from './member-status';
 
@@ -37,9 +38,32 @@ export class PeerMonitor {
     this.timer = undefined;
   }
 
-  /** Whether the member answered the latest poll. A stalled one keeps its connections, but doesn't. */
-  hasAnswered(uid: string | undefined): boolean {
-    return this.latestResponses.some(({ info }) => info !== undefined && info.uid === uid);
+  /** What the members that answered the latest poll have said. A paused one keeps its connections, but doesn't answer. */
+  get latestInfos(): readonly MemberInfo[] {
+    return listInfos(this.latestResponses);
+  }
+
+  /** Whether the member answered the latest poll, and keeps up with the log. */
+  isLive(uid: string | undefined): boolean {
+    return this.latestInfos.some((info) => info.uid === uid && info.stalled !== true);
+  }
+
+  /** Asks the members now, and leaves the alerts as they are. */
+  async requestInfos(): Promise<readonly MemberInfo[]> {
+    return listInfos(await this.directory.requestMembers(await this.getLocalInfo()));
+  }
+
+  listNotes(): readonly string[] {
+    const usualOffsetMs = findUsualOffset(this.latestResponses);
+    const notes: string[] = [];
+    for (const { id, address, info, clockOffsetMs = usualOffsetMs } of this.latestResponses) {
+      const node = `node ${id} (${address})`;
+      const clockNote = describeClockOffset(node, clockOffsetMs - usualOffsetMs, 'the rest of the cluster');
+      if (clockNote !== undefined) notes.push(clockNote);
+      const { rejected = 0 } = info ?? {};
+      if (rejected > 0) notes.push(describeRejectedEntries(node, rejected));
+    }
+    return notes;
   }
 
   pollInBackground(): void {
@@ -61,6 +85,15 @@ export class PeerMonitor {
   }
 }
 
+const listInfos = (responses: readonly MemberResponse[]): readonly MemberInfo[] =>
+  responses.map(({ info }) => info).filter((info) => info !== undefined);
+
+/** The median, so that a node whose own clock is wrong doesn't blame the others. */
+function findUsualOffset(responses: readonly MemberResponse[]): number {
+  const offsets = responses.map(({ clockOffsetMs }) => clockOffsetMs).filter((offset) => offset !== undefined);
+  return offsets.sort((a, b) => a - b)[Math.floor(offsets.length / 2)] ?? 0;
+}
+
 function toPeerAlert(
   { node, address, reachable, why }: PeerRow,
   responses: readonly MemberResponse[],
@@ -71,8 +104,8 @@ function toPeerAlert(
   const describe = (state: string): string => `Node ${node} (${address}) is ${state}: ${why.replace(/\.$/, '')}.`;
   const info = responses.find(({ id }) => id === node)?.info;
   if (!reachable || info === undefined) return { name: 'node_unreachable', what: describe('unreachable') };
-  // A node's own full disk has its own alert.
-  if (info.write_fault !== undefined && node === localInfo.node) return undefined;
+  // A node's own full disk or stall has its own alert.
+  if ((info.write_fault !== undefined || info.stalled === true) && node === localInfo.node) return undefined;
   // Under load, a healthy node is always some entries behind. It keeps up if it has what the others had a moment ago.
   const isKeepingUp = earlierResponses.length > 0 && info.applied >= findHighest(earlierResponses, 'applied');
   return isKeepingUp && info.write_fault === undefined

@@ -122,7 +122,7 @@ export class RaftEngine {
   private describeMissingLeader(): string {
     if (this.replica.writeError !== undefined) return this.replica.writeError.message;
     if (this.replica.leader !== NO_NODE) return 'the leader is not responding';
-    return `a majority of the nodes is not connected${this.directory.describeUnreachable()}`;
+    return `this node is not connected to one${this.directory.describeUnreachable()}`;
   }
 
   private requeue(batch: readonly OpenCommand[]): void {

@@ -7,7 +7,7 @@ import type { CommandResult } from '../state/commands';
 import { ApplyQueue, type ApplyQueueDeps } from './apply-queue';
 import { DiskFullRetry } from './disk-full-retry';
 import { ELECTION_TIMEOUT_MS, HEARTBEAT_MS, LeaderlessElection, TICK_MS } from './election-timeout';
-import { type RaftEntry, type Message, NO_NODE } from './raft/message';
+import { type LogPosition, type RaftEntry, type Message, NO_NODE } from './raft/message';
 import { type Output, type Persist, type RaftStatus, RawNode } from './raft/raw-node';
 import { DEFAULT_RAFT_LIMITS, type RecoveredLog, type RaftRole } from './raft/state';
 
@@ -115,6 +115,10 @@ export class Replica extends EventEmitter<ReplicaEvents> {
     return this.core.status();
   }
 
+  listUnapplied(position: LogPosition): readonly RaftEntry[] | undefined {
+    return this.core.listUnapplied(position);
+  }
+
   private isClosed(): boolean {
     return this.stopController.signal.aborted;
   }
@@ -161,7 +165,13 @@ export class Replica extends EventEmitter<ReplicaEvents> {
 
   /** @returns whether this node has applied every entry that was committed before the call */
   async catchUp(): Promise<boolean> {
-    if (this.isStopping) return false;
+    const index = await this.readCommitIndex();
+    return index !== undefined && this.waitApplied(index, CATCH_UP_TIMEOUT_MS);
+  }
+
+  /** @returns an index that includes every entry that was committed before the call, if a leader responds in time */
+  async readCommitIndex(): Promise<number | undefined> {
+    if (this.isStopping) return undefined;
     const readIds: string[] = [];
     let retryTimer: NodeJS.Timeout | undefined;
     const index = await new Promise<number | undefined>((resolve) => {
@@ -177,7 +187,7 @@ export class Replica extends EventEmitter<ReplicaEvents> {
     });
     clearTimeout(retryTimer);
     for (const readId of readIds) this.pendingReads.delete(readId);
-    return index !== undefined && this.waitApplied(index, CATCH_UP_TIMEOUT_MS);
+    return index;
   }
 
   private handleOutputs(): void {

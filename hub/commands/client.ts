@@ -7,7 +7,7 @@ import { ENTRY_TYPES, isEntryType, isProjectName } from '../../core/entry/entry'
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
 import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
 import { formatReadLimits } from '../../core/protocol/read-access';
-import type { ClientInfo } from '../../core/protocol/responses';
+import { type ClientInfo, unconfirmedFields } from '../../core/protocol/responses';
 import { accessSchema } from '../../core/protocol/schemas';
 import {
   addHubCommand,
@@ -17,6 +17,7 @@ import {
   formatTable,
 } from './command-helpers';
 import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
+import { warnOfUnconfirmedNodes } from './unconfirmed-nodes';
 
 function formatClientState({ access, revoked_at }: Pick<ClientInfo, 'access' | 'revoked_at'>): string {
   if (revoked_at !== undefined) return `revoked ${revoked_at}`;
@@ -43,29 +44,31 @@ async function listClients(run: CommandRun<HubFlags>): Promise<void> {
 }
 
 async function revokeClient(run: CommandRun<HubFlags>, client_id: string): Promise<void> {
-  await requestHub(run, { kind: 'client_revoke', client_id }, 'revoked');
+  const { unconfirmed_nodes } = await requestHub(run, { kind: 'client_revoke', client_id }, 'revoked');
   const text = `Client ${client_id} is revoked: its token no longer works and its sessions are closed.\n`;
-  run.printResult('client_revoked', { client_id }, text);
+  run.printResult('client_revoked', { client_id, unconfirmed_nodes }, text);
+  warnOfUnconfirmedNodes(run, unconfirmed_nodes);
 }
 
 // Read limits can be changed only on the hub's machine, so that a stolen admin token can't grant access to entries.
 
-const accessResponseSchema = z.object({ client_id: z.string(), access: accessSchema.optional() });
+const accessResponseSchema = z.object({
+  client_id: z.string(),
+  access: accessSchema.optional(),
+  ...unconfirmedFields(),
+});
 
-async function changeAccess(
-  { dataDir, printResult }: CommandRun,
-  action: string,
-  verb: string,
-  parameters: object,
-): Promise<void> {
-  const { client_id, access = {} } = accessResponseSchema.parse(await requestLocalHub(dataDir, action, parameters));
+async function changeAccess(run: CommandRun, action: string, verb: string, parameters: object): Promise<void> {
+  const response = await requestLocalHub(run.dataDir, action, parameters);
+  const { client_id, access = {}, unconfirmed_nodes } = accessResponseSchema.parse(response);
   const limits = formatReadLimits(access);
   const accessSummary =
     access.pending === true
       ? "can't read until approved (ctx hub client approve)"
       : `can read ${limits === '' ? 'all entries' : `only some entries (${limits})`}`;
   const text = `${verb} ${client_id}: ${accessSummary}. Open sessions will reconnect.\n`;
-  printResult('client_access', { client_id, access }, text);
+  run.printResult('client_access', { client_id, access, unconfirmed_nodes }, text);
+  warnOfUnconfirmedNodes(run, unconfirmed_nodes);
 }
 
 /**

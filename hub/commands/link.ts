@@ -15,6 +15,7 @@ import { parseWithSchema } from '../../core/protocol/schemas';
 import { addHubCommand, type CommandRun, formatTable, type HubCommandContext } from './command-helpers';
 import { addRemoteFlags, type HubFlags, requestHub } from './hub-request';
 import { DEFAULT_ISSUERS, parseRepositoryList, readRepositoryList, type RepositoryInfo } from './repository-list';
+import { warnOfUnconfirmedNodes } from './unconfirmed-nodes';
 
 type RepositoryFlag = 'codeHost' | 'repository' | 'repositoryId' | 'ownerId';
 type LinkFlags = HubFlags<
@@ -215,8 +216,10 @@ async function unlinkRepository(run: CommandRun<HubFlags>, name: string): Promis
   const client_id = (await fetchLinks(run)).find((link) => link.project === project)?.client_id;
   if (client_id === undefined)
     throw new HubError('invalid', `${project} is not linked. To list links, run: ctx hub link`);
-  await requestHub(run, { kind: 'client_revoke', client_id }, 'revoked');
-  run.printResult('hub_unlinked', { client_id, project }, `Unlinked ${project}. Its jobs can no longer sign in.\n`);
+  const { unconfirmed_nodes } = await requestHub(run, { kind: 'client_revoke', client_id }, 'revoked');
+  const text = `Unlinked ${project}. Its jobs can no longer sign in.\n`;
+  run.printResult('hub_unlinked', { client_id, project, unconfirmed_nodes }, text);
+  warnOfUnconfirmedNodes(run, unconfirmed_nodes);
 }
 
 const LINK_HELP = `

@@ -32,6 +32,7 @@ import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
 import { parseInviteFile } from './invite-file';
 import { offerOneFilePerEntry, offerToOpenHub, suggestMirror, warnAboutPrivateHub } from './invite-offers';
 import { requestMark } from './redact-and-hide';
+import { warnOfUnconfirmedNodes } from './unconfirmed-nodes';
 
 function parseRole(text: string): Role {
   if (isRole(text)) return text;
@@ -279,8 +280,10 @@ async function listPeople(run: CommandRun<HubFlags<'unused'>>): Promise<void> {
 }
 
 async function changeRole(run: CommandRun<HubFlags>, name: string, role: string): Promise<void> {
-  const { person } = await requestHub(run, { kind: 'person_role', name, role: parseRole(role) }, 'person');
-  run.printResult('hub_person', { person }, `${name} has the role ${person.role}\n`);
+  const body = { kind: 'person_role', name, role: parseRole(role) } as const;
+  const { person, unconfirmed_nodes } = await requestHub(run, body, 'person');
+  run.printResult('hub_person', { person, unconfirmed_nodes }, `${name} has the role ${person.role}\n`);
+  warnOfUnconfirmedNodes(run, unconfirmed_nodes);
 }
 
 async function removeUser(run: CommandRun<HubFlags<never, 'invited' | 'hide'>>, userOrMachine: string): Promise<void> {
@@ -288,9 +291,10 @@ async function removeUser(run: CommandRun<HubFlags<never, 'invited' | 'hide'>>, 
   const target = userOrMachine.replace(/(?<=^repository@@).+/s, normalizeProjectName);
   const [, name = userOrMachine, machine] = /^([^@]*)@(.*)$/s.exec(target) ?? [];
   const body = { kind: 'person_remove', name, machine, invited: flags.invited === true ? true : undefined } as const;
-  const { removed: removedNames, invited: invitees } = await requestHub(run, body, 'removed');
+  const { removed: removedNames, invited: invitees, unconfirmed_nodes } = await requestHub(run, body, 'removed');
   const text = `Removed ${removedNames.join(', ')}. Their tokens are revoked and their connections are closed.\n`;
-  run.printResult('hub_removed', { removed: removedNames, invited: invitees }, text);
+  run.printResult('hub_removed', { removed: removedNames, invited: invitees, unconfirmed_nodes }, text);
+  warnOfUnconfirmedNodes(run, unconfirmed_nodes);
   for (const person of flags.hide === true ? removedNames : []) {
     const { count } = await requestMark(run, { mark: 'hidden', reason: `${person} was removed`, of: { person } });
     const hiddenEntries = pluralize(count, 'entry', 'entries');

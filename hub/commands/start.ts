@@ -103,7 +103,7 @@ export function addStartCommand(hub: Command, context: HubCommandContext): void 
     .option('--peers <addresses>', 'Comma-separated addresses of all nodes, including this one')
     .option('--cluster-secret-file <file>', 'File with the secret shared by all nodes')
     .option('--raft-keep-entries <n>', 'Raft log entries to retain for lagging nodes (default: 1000)')
-    .option('--max-auth-age <time>', 'Reject clients once the cluster has had no leader for this long (default: 10m)')
+    .option('--max-auth-age <time>', 'Reject clients once this node has been behind for this long (default: 10m)')
     .optionsGroup('PostgreSQL:')
     .option('--engine <name>', 'Set to "postgres" to store entries in a database that several hubs can share')
     .option(...ENGINE_URL_FLAG)

@@ -143,6 +143,8 @@ async function getRemoteReport(address: string, { io, flags }: StatusRun): Promi
   const statusResponse = await sendHttpRequest(location, '/v1/status', { ...options, token });
   if (statusResponse.status === 401)
     throw new HubError('unauthenticated', `The hub at ${location} rejected the token.`);
+  // A node that has been behind for too long accepts only the admin token.
+  if (statusResponse.status === 503) return { state: 'degraded', location };
   return { state, location, status: parseStatus(statusResponse.body) };
 }
 
@@ -168,6 +170,7 @@ function formatReport({ status, waitReason, location, state, peers, mirrors }: R
     ...(troubles?.map(({ what, next, since }) => `${what} ${next} (since ${since})`) ?? problems).map(
       (problem) => ['Problem', problem] as const,
     ),
+    ...(status.notes ?? []).map((note) => ['Note', note] as const),
   ];
   const lines = rows.map(([name, value]) => (value === undefined ? '' : `${`${name}:`.padEnd(10)} ${value}\n`));
   return lines.join('') + (peers === undefined ? '' : `\n${formatPeerTable(peers)}`);

@@ -6,7 +6,7 @@ import { requestLocalHub } from '../../core/machine/local-hub/control-client';
 import { openInBrowser } from '../../core/machine/terminal/browser';
 import { getLocalWebUiAddress } from '../../core/protocol/web-api';
 import { resolveDataDir } from '../config/config';
-import { addHubCommand, type HubCommandContext, DATA_DIR_FLAG } from './command-helpers';
+import { addHubCommand, type CommandRun, type HubCommandContext, DATA_DIR_FLAG } from './command-helpers';
 
 const OPEN_HELP = `
 Run this on the hub's machine. The browser session has full read access and
@@ -30,23 +30,39 @@ export function addHubOpenCommand(hub: Command, { io }: HubCommandContext): void
     });
 }
 
+const ROTATE_HELP = `
+The hub must be running. The old token stops working immediately, but only on
+this node. Each cluster node has its own admin token, so after a leak, run this
+command on every node.
+
+Example:
+  $ ctx hub token rotate`;
+
+/** A hub before 0.12.0 sends only the token and its file. */
+const rotatedTokenSchema = z.object({
+  token: z.string(),
+  file: z.string(),
+  engine: z.string().optional(),
+  other_nodes: z.array(z.string()).default([]),
+});
+
+function describeOtherNodes({ file, engine, other_nodes }: z.infer<typeof rotatedTokenSchema>): string {
+  const nodes = other_nodes.join(', ');
+  return engine === 'raft'
+    ? `Each node has its own admin token, and those of the other nodes still work: ${nodes}. After a leak, run this on each of them: ctx hub token rotate`
+    : `The old token still works on each other node that has its own copy of ${file}: ${nodes}. Replace that copy with this file, or run this there: ctx hub token rotate`;
+}
+
+async function rotateToken({ io, dataDir, printResult }: CommandRun): Promise<void> {
+  const rotated = rotatedTokenSchema.parse(await requestLocalHub(dataDir, 'token_rotate'));
+  const { token, file, other_nodes } = rotated;
+  const hasOtherNodes = other_nodes.length > 0;
+  const text = `New admin token (shown once, stored in ${file}): ${token}\n`;
+  printResult('admin_token', { token, file, ...(hasOtherNodes && { other_nodes }) }, text);
+  if (hasOtherNodes) io.stderr(`ctx: warning: ${describeOtherNodes(rotated)}\n`);
+}
+
 export function addTokenCommands(hub: Command, context: HubCommandContext): void {
   const tokenCommand = hub.command('token').description('Manage the admin token');
-  addHubCommand(
-    tokenCommand,
-    context,
-    'rotate',
-    'Replace the admin token',
-    '\nThe hub must be running. The old token stops working immediately.\n\nExample:\n  $ ctx hub token rotate',
-    async ({ dataDir, printResult }) => {
-      const newToken = z
-        .object({ token: z.string(), file: z.string() })
-        .parse(await requestLocalHub(dataDir, 'token_rotate'));
-      printResult(
-        'admin_token',
-        newToken,
-        `New admin token (shown once, stored in ${newToken.file}): ${newToken.token}\n`,
-      );
-    },
-  );
+  addHubCommand(tokenCommand, context, 'rotate', 'Replace the admin token', ROTATE_HELP, rotateToken);
 }

@@ -18,8 +18,8 @@ export interface EngineStatus {
   readonly database?: string;
   /** A message for the operator that explains why writes are being rejected. Undefined while writes are accepted. */
   readonly writeFailure: string | undefined;
-  /** Whether this process can't reach its leader or database, so that other processes may have newer entries. */
-  readonly isLeaderless?: boolean;
+  /** Whether other processes may have newer entries, because this one is cut off or doesn't keep up with the log. */
+  readonly mayBeBehind?: boolean;
 }
 
 export interface LogEngine extends LogReader {
@@ -56,6 +56,13 @@ export interface LogEngine extends LogReader {
   readonly nodeId?: string | undefined;
   /** Lists the hub's processes with their versions. Absent if there are no other processes. */
   readonly listRunningNodes?: () => readonly RunningNode[];
+  /**
+   * Waits briefly for every process to apply what is committed now. Absent if there are no other processes.
+   * @returns the names of those that haven't confirmed it. Never rejects.
+   */
+  readonly findUnconfirmedNodes?: () => Promise<readonly string[]>;
+  /** Returns what an operator should know, but doesn't make the hub unhealthy. */
+  readonly notes?: () => readonly string[];
   /** Returns the engine's alerts, such as a failed store or corruption detected at run time. */
   readonly alerts: () => readonly AlertCause[];
   /**
@@ -89,6 +96,14 @@ export const createStoreAccessors = (store: Store, state: HubState) =>
     durableEnd: () => store.durableEnd,
     gaps: () => store.gaps,
   }) satisfies Partial<LogEngine>;
+
+/** Call this after taking access away, and add the result to the response. */
+export async function reportUnconfirmedNodes(
+  engine: Pick<LogEngine, 'findUnconfirmedNodes'>,
+): Promise<{ readonly unconfirmed_nodes?: readonly string[] }> {
+  const nodes = (await engine.findUnconfirmedNodes?.()) ?? [];
+  return nodes.length === 0 ? {} : { unconfirmed_nodes: nodes };
+}
 
 /**
  * Proposes a command and returns its result.

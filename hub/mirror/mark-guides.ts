@@ -26,22 +26,29 @@ const describeOtherNode = (service: MirrorService, project: string): string =>
 /** The errors of a hub that can't store a mark. */
 const WRITE_FAILURES: readonly ErrorCode[] = ['no_leader', 'timeout', 'disk_full', 'io_failed', 'store_failed'];
 
-/** Finds the published guides that have any of these lines. Each keeps those, even if the index is lost before a pass. */
+/**
+ * Finds the published guides that have any of these lines. Each keeps those, even if the index is lost before a pass.
+ * An index that is behind the runner's may have a line that readers have lost since, and a revert could publish that
+ * line again if it counted as kept. Such a node leaves the decision to the runner's next pass.
+ */
 async function keepGuideLines(
   context: PassContext,
   project: string,
   lines: ReadonlySet<string>,
 ): Promise<readonly Match[]> {
+  // Only a single hub has an index from before its start, and no other node can be ahead of that.
+  const indexedCommit = context.guides.indexedCommits.get(project);
   const found: (SharedLines & { readonly path: string })[] = [];
   for (const path of (await context.guides.listPaths(project)) ?? []) {
     const guide = await context.guides.read(project, path);
     const shared = findSharedLines(guide === undefined ? '' : toCheckedText(guide), lines);
     if (shared.lineCount > 0) found.push({ path, ...shared });
   }
-  const keep = (mirror: StoredMirror): StoredMirror => ({
-    ...mirror,
-    keptLines: mirror.keptLines && addKeptLines(mirror.keptLines, found),
-  });
+  const keep = (mirror: StoredMirror): StoredMirror => {
+    const isBehind = indexedCommit !== undefined && indexedCommit !== mirror.guideCommit;
+    if (isBehind || mirror.keptLines === undefined) return mirror;
+    return { ...mirror, keptLines: addKeptLines(mirror.keptLines, found) };
+  };
   // After a failure, the next pass adds them.
   if (found.length > 0) await changeMirror(context, project, keep).catch(() => undefined);
   return found.map(({ path, ...shared }) => ({ kind: 'guide', name: `${project}/${path}`, ...shared }));

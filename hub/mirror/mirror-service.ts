@@ -116,7 +116,7 @@ export class MirrorService {
     await this.startOnce();
     const { engine } = this.context.hub;
     if (engine.nodeId === undefined) return this.finishPending();
-    if (engine.status().isLeaderless === true) return;
+    if (engine.status().mayBeBehind === true) return;
     await engine
       .catchUp()
       .then(this.context.sync)

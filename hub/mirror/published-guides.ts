@@ -44,6 +44,8 @@ export class PublishedGuides {
    * a pass on this node has dealt with them.
    */
   readonly sources = new Map<string, GuideSource>();
+  /** The commit that each project's index was last built from in this process. */
+  readonly indexedCommits = new Map<string, string>();
   private readonly logEvents = new SerialQueue();
 
   /** @throws HubError if the holds can't be read, in which case nothing is published */

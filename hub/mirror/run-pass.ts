@@ -205,6 +205,7 @@ export async function planClone(
     return apply(update);
   };
   const applied = guideUpdate && (await applyGuides(guideUpdate).catch(toHubError));
+  if (applied === true) context.guides.indexedCommits.set(project, commit);
   const report: PassResult = { ...plan, commit, guideRevision, counts };
   return { versions, report, applied };
 }

@@ -7,6 +7,7 @@ import { parseRequest } from '../../core/protocol/requests';
 import { limitsSchema, parseWithSchema } from '../../core/protocol/schemas';
 import type { AdminRequest } from '../cluster/cluster-admin';
 import type { ClusterNode } from '../cluster/open';
+import { reportUnconfirmedNodes } from '../engine/log-engine';
 import { importEntries, importSchema } from '../engine/propose-entries';
 import { createMirrorActions } from '../mirror/mirror-actions';
 import type { MirrorService } from '../mirror/mirror-service';
@@ -21,13 +22,21 @@ import type { OpenedEngine } from './open-engine';
 const clientIdSchema = z.object({ client_id: z.string() });
 const auditQuerySchema = z.object({ since: z.string().optional(), person: z.string().optional() });
 
+export interface RotatedToken {
+  readonly token: string;
+  readonly file: string;
+  readonly engine: string;
+  /** The nodes whose admin token wasn't replaced, unless they read the same file. */
+  readonly other_nodes: readonly string[];
+}
+
 export interface ControlDeps extends AdminContext {
   readonly openedEngine: OpenedEngine;
   readonly mirrors: MirrorService;
   readonly organizations: OrganizationService;
   /** Begins shutdown. The response is sent before the hub exits. */
   readonly stop: () => void;
-  readonly rotateAdminToken: () => Promise<{ readonly token: string; readonly file: string }>;
+  readonly rotateAdminToken: () => Promise<RotatedToken>;
   /** Creates a one-time code that signs the operator in to the web UI. */
   readonly createSignInCode: () => Promise<{ readonly code: string; readonly port: number }>;
 }
@@ -48,6 +57,7 @@ export function createControlActions(deps: ControlDeps): ReadonlyMap<string, Con
   const grant = async (client_id: string, change: AccessChange): Promise<object> => ({
     client_id,
     access: await deps.clientAdmin.grant(client_id, change, 'control'),
+    ...(await reportUnconfirmedNodes(deps.engine)),
   });
   const adminKinds = Object.keys(ADMIN_REQUESTS).filter((kind) => kind !== 'join');
   const adminActions = adminKinds.map((kind): [string, ControlAction] => [

@@ -36,6 +36,7 @@ import { removeVectors } from '../semantic/vector-file';
 import { AuditReader, deriveNodeToken } from '../server/audit-reader';
 import {
   Authenticator,
+  findTrustError,
   hasBearerSecret,
   type Identity,
   type StoredToken,
@@ -68,7 +69,7 @@ import type { SignInContext } from '../sign-in/sign-in-context';
 import { HubStats, type NodeSample, toNodeSamples, toPersonRows } from '../web-data/hub-stats';
 import { IndexService } from '../web-data/index-service';
 import { adminTokenPath, createAdminToken } from './admin-token';
-import { createControlActions } from './control-actions';
+import { createControlActions, type RotatedToken } from './control-actions';
 import { Metrics } from './metrics';
 import { watchMirrors } from './mirror-health';
 import type { OpenedEngine } from './open-engine';
@@ -89,7 +90,7 @@ export interface RunningHubDeps {
   readonly crash: (error: unknown) => void;
 }
 
-/** How often open sessions are checked for expiry, and rechecked while this node has no leader. */
+/** How often open sessions are checked for expiry, and rechecked while this node can't trust its tokens. */
 const TRUST_CHECK_MS = 500;
 
 /** An account can sign in or renew this many times at once, and then once a minute. */
@@ -132,9 +133,9 @@ export class RunningHub {
   private readonly trustCheckTimer = setInterval(() => {
     if (this.deps.openedEngine.engine.getTokenTrustError() !== undefined) this.sessions.recheck();
     else this.sessions.closeExpired();
-    const { isLeaderless = false, writeFailure } = this.deps.openedEngine.engine.status();
+    const { mayBeBehind = false, writeFailure } = this.deps.openedEngine.engine.status();
     // Wait until writes fail, so that a normal election doesn't send every listener looking for another node.
-    if (!isLeaderless || writeFailure !== undefined) this.sessions.reportLeader(isLeaderless);
+    if (!mayBeBehind || writeFailure !== undefined) this.sessions.reportLeader(mayBeBehind);
   }, TRUST_CHECK_MS).unref();
   /** The components to close, in order, once the server has closed. */
   private readonly components: readonly ({ close: () => void | Promise<void> } | undefined)[];
@@ -395,9 +396,8 @@ export class RunningHub {
       },
       isReady: () => !this.isStopping && openedEngine.engine.status().writeFailure === undefined,
       status: (identity) => this.status(identity),
+      findTrustError: (identity) => findTrustError(openedEngine.engine, identity),
       hello: (identity) => {
-        const trustError = openedEngine.engine.getTokenTrustError();
-        if (trustError !== undefined) throw trustError;
         lastSeen.record(identity.id);
         return this.buildHello(identity);
       },
@@ -419,6 +419,7 @@ export class RunningHub {
     const { openedEngine, config, version } = this.deps;
     const alerts = this.deps.alerts.list();
     const { engine, database, role } = openedEngine.engine.status();
+    const notes = openedEngine.engine.notes?.() ?? [];
     return {
       hub: openedEngine.engine.hubId,
       instance: this.instanceId,
@@ -438,6 +439,7 @@ export class RunningHub {
       mirrors: listReadableMirrors(openedEngine.engine.clients, this.auth, identity),
       problems: alerts.map(formatAlert),
       troubles: alerts,
+      ...(notes.length > 0 && { notes }),
     };
   }
 
@@ -453,12 +455,19 @@ export class RunningHub {
     this.sessions.recheck();
   }
 
-  private async rotateAdminToken(): Promise<{ readonly token: string; readonly file: string }> {
-    const { config, key, audit } = this.deps;
+  private async rotateAdminToken(): Promise<RotatedToken> {
+    const { config, key, audit, openedEngine } = this.deps;
     const { storedToken, tokenText } = await createAdminToken(config.secretsDir, key.trust);
     this.replaceAdminToken(storedToken);
     audit.note('admin_token_made', { token_id: storedToken.id });
-    return { token: tokenText, file: adminTokenPath(config.secretsDir) };
+    const { engine } = openedEngine;
+    const otherNodes = (engine.listRunningNodes?.() ?? []).filter(({ id }) => id !== engine.nodeId);
+    return {
+      token: tokenText,
+      file: adminTokenPath(config.secretsDir),
+      engine: engine.status().engine,
+      other_nodes: [...new Set(otherNodes.map(({ address }) => address))],
+    };
   }
 
   /** Finishes in-flight requests, then closes the sessions and the log. */
@@ -487,7 +496,7 @@ export class RunningHub {
 
   private buildHello(identity: SessionIdentity): Hello {
     const { engine } = this.deps.openedEngine;
-    const { role, isLeaderless } = engine.status();
+    const { role, mayBeBehind } = engine.status();
     const gaps = (engine.gaps?.() ?? []).slice(-MAX_REPORTED_GAPS).map(({ first, last }) => ({ first, last }));
     const archived = listReadableArchivedProjects(engine.clients, this.auth, identity);
     const helloFields: Omit<Hello, 'time'> = {
@@ -506,7 +515,7 @@ export class RunningHub {
       // No other node knows this one's reader token.
       cluster: identity.credential === 'host' ? [] : engine.addresses(),
       web_address: this.getWebAddress(),
-      ...(isLeaderless === true && { leaderless: true }),
+      ...(mayBeBehind === true && { leaderless: true }),
       ...(gaps.length > 0 && { gaps }),
       ...(this.semantic && { semantic_search: { machine: hashHostName() } }),
       guide_search: this.getGuideOffer(identity),

@@ -3,6 +3,7 @@
 import { formatPublicAddress, type PublicAddress } from '../../core/protocol/public-address';
 import type { Request, RequestKind } from '../../core/protocol/requests';
 import type { Role } from '../../core/protocol/roles';
+import { reportUnconfirmedNodes } from '../engine/log-engine';
 import type { ProviderKeys } from '../sign-in/provider-keys';
 import type { AuditReader } from './audit-reader';
 import type { Credential, Identity } from './authenticator';
@@ -75,9 +76,9 @@ export const ADMIN_REQUESTS: { readonly [K in AdminRequestKind]: AdminRequestRul
   client_revoke: {
     permissions: OPERATORS,
     cost: 5,
-    handle: async ({ clientAdmin }, { client_id }, caller) => {
+    handle: async ({ clientAdmin, engine }, { client_id }, caller) => {
       await clientAdmin.revokeIfAllowed(client_id, caller);
-      return { kind: 'revoked', client_id };
+      return { kind: 'revoked', client_id, ...(await reportUnconfirmedNodes(engine)) };
     },
   },
   person_invite: {
@@ -93,13 +94,19 @@ export const ADMIN_REQUESTS: { readonly [K in AdminRequestKind]: AdminRequestRul
   person_role: {
     permissions: OPERATORS,
     cost: 5,
-    handle: ({ peopleAdmin }, request, caller) => peopleAdmin.changeRole(request, caller),
+    handle: async ({ peopleAdmin, engine }, request, caller) => ({
+      ...(await peopleAdmin.changeRole(request, caller)),
+      ...(await reportUnconfirmedNodes(engine)),
+    }),
   },
   person_remove: {
     permissions: OPERATORS,
     cost: 5,
     isInWebUi: true,
-    handle: ({ peopleAdmin }, request, caller) => peopleAdmin.remove(request, caller),
+    handle: async ({ peopleAdmin, engine }, request, caller) => ({
+      ...(await peopleAdmin.remove(request, caller)),
+      ...(await reportUnconfirmedNodes(engine)),
+    }),
   },
   person_identity: {
     permissions: { machine: 'operator' },

@@ -8,6 +8,7 @@ import { type ClientAccess, NO_ACCESS, type ReadFilter, toReadFilter } from '../
 import { repositoryClientName, type Role } from '../../core/protocol/roles';
 import { JOB_TOKEN_KINDS } from '../../core/protocol/sign-in';
 import { parseToken, splitTrust, type Token, type TokenKind } from '../../core/protocol/token';
+import type { LogEngine } from '../engine/log-engine';
 import type { ClientDirectory } from '../state/client-directory';
 import { formatSessionOwner } from '../state/ended-sessions';
 
@@ -132,6 +133,15 @@ export const hasExpired = (expiresAt: string | undefined): boolean =>
 
 const unlessExpired = (identity: Identity | undefined): Identity | undefined =>
   hasExpired(identity?.expiresAt) ? undefined : identity;
+
+/**
+ * Returns an error if this node may have missed that the caller's access has ended. The admin token and the control
+ * secret aren't in the log, so an operator can still find out what is wrong.
+ */
+export const findTrustError = (
+  engine: Pick<LogEngine, 'getTokenTrustError'>,
+  { kind }: Identity,
+): HubError | undefined => (kind === 'admin' || kind === 'control' ? undefined : engine.getTokenTrustError());
 
 export class Authenticator {
   constructor(

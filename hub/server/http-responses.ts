@@ -19,7 +19,7 @@ const REJECTIONS = {
   413: { code: 'too_large', message: 'The request is too large.' },
   426: { code: 'unsupported_version', message: 'Use the WebSocket subprotocol ctx-hub.v1.' },
   429: { code: 'rate_limited', message: 'This token has too many open sessions.' },
-  503: { code: 'going_away', message: 'The hub has too many open sessions. Try again in a moment.' },
+  503: { code: 'going_away', message: 'The hub cannot check this request right now. Try again, or use another node.' },
 } as const;
 
 export type RejectionStatus = keyof typeof REJECTIONS;

@@ -4,6 +4,7 @@
  */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { HubError } from '../../core/base/errors';
 import { IDENTITY_PATH } from '../../core/protocol/hub-identity';
 import type { Hello, StatusInfo } from '../../core/protocol/responses';
 import { JOB_SIGN_IN_PATH, SIGN_IN_PATH } from '../../core/protocol/sign-in';
@@ -27,6 +28,7 @@ export interface Routes {
   readonly hello?: (identity: SessionIdentity) => Hello;
   readonly status?: (identity: Identity) => StatusInfo;
   readonly metrics?: () => Promise<string>;
+  readonly findTrustError?: (identity: Identity) => HubError | undefined;
   /** Whether the request carries the metrics-only token. */
   readonly hasMetricsToken?: (request: IncomingMessage) => boolean;
   readonly control: ReadonlyMap<string, ControlAction>;
@@ -90,6 +92,8 @@ async function handleRequest(routes: Routes, request: IncomingMessage, response:
     sendReadiness(routes, response);
     return undefined;
   }
+  const trustError = routes.findTrustError?.(identity);
+  if (trustError !== undefined) throw trustError;
   if (path === '/v1/hello') {
     const hello = identity.kind === 'control' ? 403 : (routes.hello?.(identity) ?? 503);
     if (typeof hello === 'number' || request.headers['if-none-match'] !== `"${hello.etag ?? ''}"`) return hello;

@@ -15,7 +15,7 @@ import { parseStrictJson } from '../../core/protocol/strict-json';
 import { MAX_PENDING_REQUEST_BYTES, MAX_PENDING_REQUESTS, MAX_UNSENT_RESPONSE_BYTES } from '../config/limits';
 import type { ProjectNote } from '../state/client-directory';
 import { type AdminContext, handleAdminRequest, type HubAdminRequest, isAdminRequest } from './admin-requests';
-import { type ClientIdentity, getAuditName, hasExpired, type SessionIdentity } from './authenticator';
+import { type ClientIdentity, findTrustError, getAuditName, hasExpired, type SessionIdentity } from './authenticator';
 import type { DailyQuota } from './daily-quota';
 import type { Feed, FeedListener } from './feed';
 import { findJobHolds, isFromJob } from './job-holds';
@@ -164,7 +164,7 @@ export class Session {
     if (this.socket.isOpen() && hasExpired(this.expiresAt)) this.closeIfUnauthorized();
   }
 
-  /** Tells a listener that this node has lost or found its leader. Otherwise, a cut-off node would just seem quiet. */
+  /** Tells a listener that this node has fallen behind, or has caught up. Otherwise, it would just seem quiet. */
   reportLeader(isLeaderless: boolean): void {
     if (!this.watchesLeader || isLeaderless === this.isLeaderless || !this.socket.isOpen()) return;
     this.isLeaderless = isLeaderless;
@@ -209,7 +209,7 @@ export class Session {
     const isCurrent = owner?.digest === this.identity.digest;
     if (isCurrent) this.expiresAt = owner.expiresAt;
     const rejection = hasExpired(this.expiresAt) ? EXPIRED_ERROR : REVOKED_ERROR;
-    const error = isCurrent ? this.getTokenTrustError() : rejection;
+    const error = isCurrent ? findTrustError(this.context.engine, this.identity) : rejection;
     if (error !== undefined) this.endWith(error);
     return error !== undefined;
   }
@@ -222,14 +222,6 @@ export class Session {
     // A client that stays connected must learn that its versions no longer count, or that they count again.
     const isMirrored = identity.kind === 'client' && engine.clients.findMirror(identity.project) !== undefined;
     return `${auth.role(identity)} ${accessKey(auth.access(identity))} ${isMirrored}`;
-  }
-
-  /**
-   * Returns an error if this session's token can't be trusted. The admin token is stored locally, so it stays valid
-   * even when the cluster has no leader.
-   */
-  private getTokenTrustError(): HubError | undefined {
-    return this.identity.kind === 'admin' ? undefined : this.context.engine.getTokenTrustError();
   }
 
   /** Resolves when all in-flight requests have completed. */

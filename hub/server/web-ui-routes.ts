@@ -22,6 +22,8 @@ import { getPersonName, isRepositoryClient } from '../../core/protocol/roles';
 import { parseWithSchema } from '../../core/protocol/schemas';
 import { SIMILAR_PATH, type SimilarFinder } from '../../core/protocol/semantic-search';
 import {
+  BEHIND_HEADER,
+  BEHIND_NOTICE,
   type WebQuery,
   type HubOverview,
   WEB_UI_HOST,
@@ -39,7 +41,7 @@ import { AdoptionIndex } from '../web-data/adoption-index';
 import type { IndexService, WebReader } from '../web-data/index-service';
 import { findGuideDetail, listProjectGuides } from '../web-data/query-guides';
 import { ADMIN_REQUESTS, handleAdminRequest, isAdminRequest } from './admin-requests';
-import type { SessionIdentity } from './authenticator';
+import { findTrustError, type SessionIdentity } from './authenticator';
 import { answerGuideList, answerGuideRead, answerGuideSearch, MAX_GUIDE_REQUEST_BYTES } from './guide-requests';
 import {
   allowOnly,
@@ -172,7 +174,8 @@ export class WebUiRoutes {
     if (identity === undefined) signIn.rejectIfExpired(request.headers);
     // Require the cookie, because a token such as the admin token may have fewer permissions than a browser session.
     if (identity?.credential !== 'page') return 401;
-    if (identity.kind !== 'admin' && engine.getTokenTrustError() !== undefined) return 503;
+    this.requireTrust(identity);
+    if (engine.status().mayBeBehind === true) response.setHeader(BEHIND_HEADER, 'true');
     const renewedCookie = signIn.renewCookie(request.headers);
     if (renewedCookie !== undefined) response.setHeader('set-cookie', renewedCookie);
     if (path === WEB_SIGN_IN_PATH) return this.signInRoutes.describeUser(identity);
@@ -201,14 +204,21 @@ export class WebUiRoutes {
     request: IncomingMessage,
     response: ServerResponse,
   ): Promise<SessionIdentity | RejectionStatus> {
-    const { gate, auth, engine } = this.context;
+    const { gate, auth } = this.context;
     if (request.method !== 'POST') return allowOnly(response, 'POST');
     const identity = await gate.identify(request);
     if (identity === 503) return 503;
     if (identity === undefined || identity.kind === 'control') return gate.rejectUnauthenticated(request);
     requirePermission(identity, action);
     if (auth.access(identity)?.pending === true) throw new HubError('forbidden', formatPendingApproval(identity.id));
-    return engine.getTokenTrustError() === undefined ? identity : 503;
+    this.requireTrust(identity);
+    return identity;
+  }
+
+  /** @throws HubError `no_leader` */
+  private requireTrust(identity: SessionIdentity): void {
+    const error = findTrustError(this.context.engine, identity);
+    if (error !== undefined) throw error;
   }
 
   /** @returns undefined if semantic search is off */
@@ -259,7 +269,7 @@ export class WebUiRoutes {
   }
 
   private async handleMcp(request: IncomingMessage, response: ServerResponse): Promise<Reply> {
-    const { auth, lastSeen } = this.context;
+    const { auth, engine, lastSeen } = this.context;
     const identity = await this.identifyReader('mcp', request, response);
     if (typeof identity === 'number') return identity;
     // The body may be an array, because MCP revision 2025-03-26 allows batches.
@@ -268,8 +278,8 @@ export class WebUiRoutes {
     lastSeen.record(identity.id);
     // Import lazily, because most hubs have no remote MCP clients.
     const { handleMcpRequest } = await import('../mcp/mcp-route');
-    const runQuery: AgentQuery = (query) =>
-      this.userQueue.run(identity.person ?? identity.id, () =>
+    const runQuery: AgentQuery = async (query) => {
+      const text = await this.userQueue.run(identity.person ?? identity.id, () =>
         this.searchIndex.queryForAgent(
           query,
           auth.getReadFilter(identity),
@@ -277,6 +287,8 @@ export class WebUiRoutes {
           this.createSimilarFinder(identity),
         ),
       );
+      return engine.status().mayBeBehind === true ? `Warning: ${BEHIND_NOTICE}\n\n${text}` : text;
+    };
     return handleMcpRequest(runQuery, request, message, response);
   }
 

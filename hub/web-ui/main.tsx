@@ -6,7 +6,7 @@ import { useEffect } from 'preact/hooks';
 import { LINK_SECRET_PREFIX, SIGN_IN_CODE } from '../../core/protocol/browser-sign-in';
 import { INVITATION_PATTERN, isInvitationTo } from '../../core/protocol/invitation-link';
 import { getPersonName } from '../../core/protocol/roles';
-import { WEB_UI_HOST } from '../../core/protocol/web-api';
+import { BEHIND_NOTICE, WEB_UI_HOST } from '../../core/protocol/web-api';
 import { Icon, Link, formatTime } from './components';
 import { copyLink } from './copy-link';
 import { CloseButton, Dialog } from './dialogs';
@@ -37,9 +37,20 @@ const listScreens = (): readonly (typeof SCREENS)[number][] =>
 const isListed = ({ screen }: (typeof SCREENS)[number]): boolean =>
   screen !== 'rules' || state.rulesExist.value?.exist === true || state.screen.value === 'rules';
 
+function ConnectionState(): JSX.Element {
+  const offlineSince = state.offlineSince.value;
+  const isBehind = state.isBehind.value;
+  let problem = isBehind ? 'May be out of date' : undefined;
+  if (offlineSince !== undefined) problem = `Offline since ${formatTime(offlineSince.getTime())}`;
+  return (
+    <span role="status" class={problem === undefined ? 'live' : 'offline'} title={isBehind ? BEHIND_NOTICE : undefined}>
+      {problem ?? 'Live'}
+    </span>
+  );
+}
+
 function Sidebar(): JSX.Element {
   const user = state.currentUser.value;
-  const offlineSince = state.offlineSince.value;
   const isInProject = state.indexedProject.value !== undefined;
   const currentScreen = isInProject ? 'projects' : state.screen.value;
   return (
@@ -65,9 +76,7 @@ function Sidebar(): JSX.Element {
       </ul>
       {isInProject ? null : <Facets />}
       <div class="state">
-        <span role="status" class={offlineSince === undefined ? 'live' : 'offline'}>
-          {offlineSince === undefined ? 'Live' : `Offline since ${formatTime(offlineSince.getTime())}`}
-        </span>
+        <ConnectionState />
         {user ? (
           <>
             <span class="user" title={`Signed in as ${user.name}`}>

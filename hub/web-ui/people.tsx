@@ -6,6 +6,7 @@ import { getErrorMessage } from '../../core/base/errors';
 import { shellCommand } from '../../core/base/shell-quote';
 import { DAY_MS, HOUR_MS } from '../../core/base/units';
 import { buildInvitationLink } from '../../core/protocol/invitation-link';
+import { describeUnconfirmedNodes } from '../../core/protocol/unconfirmed-nodes';
 import type { HubOverview, PersonRow } from '../../core/protocol/web-api';
 import { formatEntryCount, Icon, Link, formatLongDate, formatNumber, formatCount, formatShortDate } from './components';
 import { ConfirmDialog } from './dialogs';
@@ -88,11 +89,12 @@ const hideAll = (person: string): Promise<string> =>
 
 function RemoveDialog({ name }: { readonly name: string }): JSX.Element {
   const send = async ({ hide }: Readonly<Partial<Record<string, string>>>): Promise<JSX.Element> => {
-    const { invited } = await state.sendAdminRequest('person_remove', { name });
+    const { invited, unconfirmed_nodes: nodes } = await state.sendAdminRequest('person_remove', { name });
     const hideResult = hide === undefined ? undefined : await hideAll(name);
     return (
       <>
         <p>{name}’s tokens have been revoked and their connections closed.</p>
+        {nodes === undefined ? null : <p class="notice">{describeUnconfirmedNodes(nodes)}</p>}
         {hideResult === undefined ? null : <p>{hideResult}</p>}
         {invited.length === 0 ? null : (
           <p class="notice">

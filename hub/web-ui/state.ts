@@ -12,7 +12,7 @@ import { ID_PARAM, LATEST_PARAM, SECTION_PARAM } from '../../core/protocol/entry
 import type { Request } from '../../core/protocol/requests';
 import type { HubResponse } from '../../core/protocol/responses';
 import type * as page from '../../core/protocol/web-api';
-import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
+import { BEHIND_HEADER, TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
 import { savePlace, stopReturning } from './place';
 
 /* Routing. Every UI state has its own URL. */
@@ -267,6 +267,9 @@ export function fetchFromHub(path: string, init: RequestInit): Promise<Response>
   return fetch(path, { ...init, headers, referrerPolicy: 'same-origin' });
 }
 
+/** Whether the node says that it may lack newer entries, or serves none for that reason. */
+export const isBehind = signal(false);
+
 export const hasTabSession = (): boolean => sessionStorage.getItem(TAB_SESSION_KEY) !== null;
 
 /** Clears all hub data from the tab after sign-out. */
@@ -290,6 +293,7 @@ async function handleUnauthenticated(response: Response): Promise<void> {
 }
 
 const UNAUTHENTICATED = 401;
+const UNAVAILABLE = 503;
 const FORBIDDEN = 403;
 const NOT_FOUND = 404;
 
@@ -316,6 +320,7 @@ async function getJson<T>(
     const body = response.ok ? ((await response.json()) as T) : undefined;
     offlineSince.value = undefined;
     isForbidden.value = response.status === FORBIDDEN;
+    isBehind.value = response.status === UNAVAILABLE || response.headers.has(BEHIND_HEADER);
     if (response.status === UNAUTHENTICATED) await handleUnauthenticated(response);
     if (response.status !== NOT_FOUND) return body;
     onNotFound?.((await response.json()) as object);
@@ -603,12 +608,14 @@ let refreshTimer: ReturnType<typeof setTimeout> | undefined;
 interface ServerMessage {
   readonly kind: string;
   readonly head?: unknown;
+  readonly leaderless?: boolean;
   readonly entries?: readonly { readonly mark?: unknown; readonly origin?: string }[];
 }
 
-function receive({ kind, head, entries = [] }: ServerMessage): void {
+function receive({ kind, head, leaderless = false, entries = [] }: ServerMessage): void {
+  if (kind === 'hello' || kind === 'leader') isBehind.value = leaderless;
   if (kind === 'hello') {
-    socket?.send(JSON.stringify({ kind: 'listen', request: 1, cursor: head }));
+    socket?.send(JSON.stringify({ kind: 'listen', request: 1, cursor: head, watch_leader: true }));
     reconnectDelayMs = 1_000;
     offlineSince.value = undefined;
   } else if (kind !== 'entries' || entries.length === 0) return;

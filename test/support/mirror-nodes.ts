@@ -80,6 +80,12 @@ export class MirrorNode {
   }
 }
 
+interface StartOptions {
+  readonly program?: string;
+  readonly args?: readonly string[];
+  readonly env?: Record<string, string>;
+}
+
 export class MirrorNodes {
   token = '';
 
@@ -92,7 +98,7 @@ export class MirrorNodes {
 
   static async start(
     engine: (typeof ENGINES)[number],
-    { program, args = [] }: { readonly program?: string; readonly args?: readonly string[] } = {},
+    { program, args = [], env: sharedEnv }: StartOptions = {},
   ): Promise<MirrorNodes> {
     const folder = tempDir('ctx-nodes');
     const secretFile = secretFileIn(folder);
@@ -105,7 +111,8 @@ export class MirrorNodes {
     const createNode = (index: number): MirrorNode => {
       const port = ports[index] ?? 0;
       fs.mkdirSync(path.join(folder, String(index)));
-      return new MirrorNode(path.join(folder, String(index), 'data'), ({ dataDir, clock: { env } }, released) => {
+      return new MirrorNode(path.join(folder, String(index), 'data'), ({ dataDir, clock }, released) => {
+        const env = { ...sharedEnv, ...clock.env };
         if (server === undefined) return startNode({ dataDir, port, secretFile, peers, args, env, program: released });
         const own = ['--port', String(port), '--advertise', `127.0.0.1:${port}`, '--engine', 'postgres'];
         return startHub({

@@ -26,6 +26,8 @@ export class TcpProxy {
   mute = false;
   /** Whether new connections are reset at once. */
   refuses = false;
+  /** How long to pause after each chunk from the hub, which has at most 64 KiB. */
+  pauseMs = 0;
   /** Modifies the client's bytes in place. */
   rewrite: (bytes: Buffer) => void = () => undefined;
   private readonly target: number;
@@ -89,6 +91,9 @@ export class TcpProxy {
       if (!pair.client.write(bytes)) {
         pair.hub.pause();
         pair.client.once('drain', () => pair.hub.resume());
+      } else if (this.pauseMs > 0) {
+        pair.hub.pause();
+        setTimeout(() => pair.hub.resume(), this.pauseMs);
       }
       return;
     }

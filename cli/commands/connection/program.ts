@@ -138,7 +138,7 @@ function createPhaseReporter(printMessage: (message: string) => void): (snapshot
     const state = `${address ?? ''} ${isLeaderless}`;
     if (phase === 'live' && state !== liveState) {
       const positionNote = isAwaitingApproval === true ? '' : `, up to date at #${cursor?.sequence ?? 0}`;
-      const note = isLeaderless ? ', which has no leader. Looking for a node that has one' : positionNote;
+      const note = isLeaderless ? ', which has no leader or has fallen behind. Looking for another node' : positionNote;
       printMessage(`Connected to ${address ?? '?'}${note}.`);
     }
     if (phase === 'waiting')

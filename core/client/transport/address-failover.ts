@@ -31,6 +31,8 @@ const ATTEMPT_WINDOW_MS = 1_000;
 
 /** How long a client that has reached a node without a leader looks for a better one before it settles for that node. */
 const LEADER_SEARCH_MS = 750;
+/** On a slow network or machine, it looks this many times as long as that node took, or it would never find another. */
+const LEADER_SEARCH_FACTOR = 3;
 
 type Credentials = Pick<Connection, 'token' | 'trust' | 'move'> & { readonly hub_id?: string };
 
@@ -45,7 +47,7 @@ interface RaceOptions {
 }
 
 const createLeaderlessError = ({ address }: HubSession): HubError =>
-  new HubError('no_leader', `The node at ${address} has no leader.`);
+  new HubError('no_leader', `The node at ${address} has no leader, or has fallen behind.`);
 
 /** Tries the next address when an attempt fails or is slow. A slow attempt keeps running and may still finish first. */
 async function raceAddresses(
@@ -132,7 +134,7 @@ export async function openFirstReachable(
   signal?: AbortSignal,
   onFailure?: (error: HubError) => void,
 ): Promise<HubSession> {
-  const deadline = performance.now() + timeoutMs;
+  const startMs = performance.now();
   const options = { timeoutMs, openTimeoutMs: timeoutMs, signal };
   let session = await raceAddresses(addresses, credentials, { ...options, onFailure });
   if (!session.isLeaderless) return session;
@@ -142,10 +144,12 @@ export async function openFirstReachable(
     session.terminate();
     session = otherSession;
   };
+  const elapsedMs = performance.now() - startMs;
+  const searchMs = Math.max(LEADER_SEARCH_MS, LEADER_SEARCH_FACTOR * elapsedMs);
   const betterSession = await openNodeWithLeader(
     listOtherNodes(session, addresses),
     { ...credentials, hub_id: session.hello.hub },
-    { ...options, onLeaderless, openTimeoutMs: Math.min(LEADER_SEARCH_MS, (deadline - performance.now()) / 2) },
+    { ...options, onLeaderless, openTimeoutMs: Math.min(searchMs, (timeoutMs - elapsedMs) / 2) },
   );
   if (betterSession !== undefined) session.terminate();
   return betterSession ?? session;

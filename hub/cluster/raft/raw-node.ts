@@ -260,10 +260,17 @@ export class RawNode {
     return this.state.log.termAt(index);
   }
 
+  /** @returns the entries up to `position` that aren't applied, or undefined if this server doesn't hold them all */
+  listUnapplied(position: LogPosition): readonly RaftEntry[] | undefined {
+    const { log } = this.state;
+    if (position.index > log.commitIndex && !log.matches(position)) return undefined;
+    return position.index <= log.appliedIndex ? [] : log.slice(log.appliedIndex + 1, position.index);
+  }
+
   status() {
     const { log, configuration, progress } = this.state;
-    const { firstIndex, last } = log;
+    const { firstIndex, last, appliedIndex: applied } = log;
     const followers: ReadonlyMap<NodeId, Readonly<Progress>> = this.isLeader ? progress : new Map();
-    return { ...this.hardState, ...this.softState, firstIndex, last, configuration, followers };
+    return { ...this.hardState, ...this.softState, firstIndex, last, applied, configuration, followers };
   }
 }

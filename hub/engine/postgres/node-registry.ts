@@ -9,7 +9,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { QueryResultRow } from 'pg';
 import { NODE_ID_LENGTH } from '../../data-dir/node-id';
 import type { AlertCause } from '../../monitoring/alerts';
+import { describeClockOffset } from '../../monitoring/notes';
 import { COMMAND_VERSION } from '../../state/commands';
+import { CONFIRM_TIMEOUT_MS } from '../freshness';
 import type { EngineStatus } from '../log-engine';
 import type { RunningNode } from '../node-versions';
 import type { HubProcesses } from '../shared-log/shared-engine';
@@ -19,7 +21,7 @@ const REFRESH_MS = 5_000;
 /** The handover timeout, which lets a hub stop even when its database is unreachable. */
 const HAND_OVER_TIMEOUT_MS = 1_000;
 /** How long a killed process remains listed. */
-const LIVE_INTERVAL = "interval '20 seconds'";
+const LIVE_MS = 20_000;
 /**
  * The number of missed notifications that indicates a delivery problem. A single missing notification may just be in
  * transit.
@@ -30,11 +32,17 @@ const NO_NOTIFICATIONS_NOTE = "; notifications are not arriving, so other hubs' 
 /** The age at which rows left behind by dead processes are deleted. */
 const STALE_NODE_AGE_SQL = "interval '1 day'";
 
+const CONFIRM_POLL_MS = 20;
+
 interface NodeRow extends QueryResultRow {
   readonly id: string;
   readonly version: string;
   readonly command_version: number;
   readonly address: string | null;
+  /** The time since the process's last heartbeat. */
+  readonly silent_ms: number;
+  /** The database's clock. */
+  readonly now_ms: number;
 }
 
 const getNodeName = ({ address, id }: NodeRow): string => address ?? `hub process ${id.slice(0, 8)}`;
@@ -51,6 +59,13 @@ export class NodeRegistry implements HubProcesses {
   readonly id: string;
   readonly nodeId: string | undefined;
   private liveNodes: readonly NodeRow[] = [];
+  /** Also has the processes that were killed or are cut off. One that stops deletes its row. */
+  private allNodes: readonly NodeRow[] = [];
+  /** The version of the client table that each process has last announced. */
+  private readonly clientVersions = new Map<string, number>();
+  /** How far this process's clock is ahead of the database's. */
+  private clockOffsetMs = 0;
+  private pool: PgConnectionPool | undefined;
   private timer: NodeJS.Timeout | undefined;
   /** The number of test notifications that this process has sent since it last received a notification. */
   private missedNotifications = 0;
@@ -75,12 +90,17 @@ export class NodeRegistry implements HubProcesses {
       );
     } else await connection.query(`select pg_logical_emit_message(true, 'ctx-hub', '')`);
     this.serverDescription = connection.description;
-    this.liveNodes = await connection.query<NodeRow>(
-      `select id, version, command_version, address from ${schema}.nodes where seen > now() - ${LIVE_INTERVAL} order by address, id`,
+    this.allNodes = await connection.query<NodeRow>(
+      `select id, version, command_version, address, extract(epoch from now() - seen)::float8 * 1000 as silent_ms,
+       extract(epoch from now())::float8 * 1000 as now_ms from ${schema}.nodes order by address, id`,
     );
+    this.liveNodes = this.allNodes.filter(({ silent_ms }) => silent_ms < LIVE_MS);
+    const [row] = this.allNodes;
+    if (row !== undefined) this.clockOffsetMs = Date.now() - row.now_ms;
   }
 
   startHeartbeat(pool: PgConnectionPool): void {
+    this.pool = pool;
     // Errors can be ignored here: every other read would also fail and report the problem.
     const refresh = async (connection: PgConnection): Promise<void> => {
       await this.recordHeartbeat(connection);
@@ -98,11 +118,44 @@ export class NodeRegistry implements HubProcesses {
 
   /**
    * Handles a notification.
-   * @returns whether it is only a delivery test; any other notification signals a write
+   * @returns whether it only tests delivery or announces a version; any other notification signals a write
    */
   handleNotification(payload = ''): boolean {
     this.missedNotifications = 0;
+    const [id = '', version] = payload.split(' ');
+    if (version !== undefined) this.clientVersions.set(id, Number(version));
     return payload !== '';
+  }
+
+  /** Tells the other processes that this one has applied a change to access. Without that, they only warn about it. */
+  announceClients(version: number): void {
+    const query = `select pg_notify('${this.schema}', $1)`;
+    this.pool?.read((connection) => connection.query(query, [`${this.id} ${version}`])).catch(() => undefined);
+  }
+
+  /** @param maxAuthAgeMs a process that has been silent for longer rejects all tokens anyway */
+  async findUnconfirmedNodes(version: number, maxAuthAgeMs: number): Promise<readonly string[]> {
+    const deadline = performance.now() + CONFIRM_TIMEOUT_MS;
+    await Promise.race([this.refresh(), delay(CONFIRM_TIMEOUT_MS, undefined, { ref: false })]);
+
+    const isUnconfirmed = ({ id }: NodeRow): boolean => (this.clientVersions.get(id) ?? -1) < version;
+    const others = this.listOtherProcesses().filter(({ silent_ms }) => silent_ms < maxAuthAgeMs + LIVE_MS);
+    const liveOthers = others.filter((node) => this.liveNodes.includes(node));
+    while (liveOthers.some(isUnconfirmed) && performance.now() < deadline) await delay(CONFIRM_POLL_MS);
+    return others.filter(isUnconfirmed).map(getNodeName);
+  }
+
+  /** Leaves out the row that a killed process has left behind, once its node has restarted. */
+  private listOtherProcesses(): readonly NodeRow[] {
+    const newestLast = this.allNodes.toSorted((a, b) => b.silent_ms - a.silent_ms);
+    const processesByNode = new Map(newestLast.map((node) => [node.id.slice(0, NODE_ID_LENGTH), node]));
+    processesByNode.delete(this.id.slice(0, NODE_ID_LENGTH));
+    return [...processesByNode.values()];
+  }
+
+  notes(): readonly string[] {
+    const note = describeClockOffset('this hub', this.clockOffsetMs, "the database's");
+    return note === undefined ? [] : [note];
   }
 
   async leave(pool: PgConnectionPool): Promise<void> {

@@ -70,5 +70,10 @@ export async function openPostgresEngine(options: PostgresEngineOptions): Promis
   await log.requireVersionFor(engine.clients.table).catch((error: unknown) => {
     warn(`Cannot record the minimum hub version in the database: ${getErrorMessage(error)}`);
   });
-  return engine;
+  engine.onClients(() => processes.announceClients(engine.clients.table.version));
+  return {
+    ...engine,
+    findUnconfirmedNodes: () => processes.findUnconfirmedNodes(engine.clients.table.version, maxAuthAgeMs),
+    notes: () => processes.notes(),
+  };
 }

@@ -17,6 +17,7 @@ import { emptyLogEnd } from '../../store/integrity/hash-chain';
 import { toIndexedEntry } from '../../store/log-ranges';
 import { type LogLine, StoredLine } from '../../store/log-reader';
 import { resolveBatch, EngineLoop, type QueuedCommand } from '../batch';
+import { BEHIND_MESSAGE, Freshness } from '../freshness';
 import type { EngineStatus, LogEngine } from '../log-engine';
 import { getRequiredVersion, type RunningNode, rejectUnsupported } from '../node-versions';
 import { type LogStatements, type SharedLog, LogUnreachableError, withChanges } from './shared-log';
@@ -35,9 +36,7 @@ export interface HubProcesses extends Pick<
 export interface SharedEngineOptions {
   readonly log: SharedLog;
   readonly processes: HubProcesses;
-  /**
-   * After this long without contact with the log, all client tokens are rejected, because they may have been revoked.
-   */
+  /** After this long behind the log, all client tokens are rejected, because they may have been revoked. */
   readonly maxAuthAgeMs: number;
   readonly clock: Clock & { readonly pause: (ms: number) => Promise<void> };
   /** Called when the log has been replaced. The process must exit and be restarted. */
@@ -57,7 +56,7 @@ const RETRY_MS = 100;
  * @throws LogUnreachableError, HubError
  */
 export async function openSharedEngine(options: SharedEngineOptions): Promise<LogEngine> {
-  const { log, processes, clock } = options;
+  const { log, processes } = options;
   const engine = new SharedEngine(options);
   const { state, loop } = engine;
   await engine.withRetries(() => engine.start());
@@ -69,7 +68,7 @@ export async function openSharedEngine(options: SharedEngineOptions): Promise<Lo
       ...processes.describe(),
       role: 'leader',
       writeFailure: engine.alerts[0]?.what,
-      isLeaderless: engine.isLeaderless,
+      mayBeBehind: engine.mayBeBehind,
     }),
     nodeId: processes.nodeId,
     listRunningNodes: () => processes.listRunningNodes(),
@@ -94,13 +93,7 @@ export async function openSharedEngine(options: SharedEngineOptions): Promise<Lo
     marks: () => engine.withRetries(() => log.statements.marks()),
     catchUp: () => engine.withRetries(() => engine.catchUp()),
     refreshClients: () => engine.withRetries(() => engine.catchUp(), 0),
-    getTokenTrustError: () => {
-      if (clock.monotonic() - engine.lastContactAt <= options.maxAuthAgeMs) return undefined;
-      return new HubError(
-        'no_leader',
-        'This hub cannot verify tokens because its database has been unreachable for too long.',
-      );
-    },
+    getTokenTrustError: () => engine.getTokenTrustError(),
     addresses: () => processes.addresses(),
     otherAddresses: () => processes.otherAddresses(),
     alerts: () => [...engine.alerts, ...processes.alerts()],
@@ -129,11 +122,11 @@ class SharedEngine {
   private logAlert: AlertCause | undefined;
   /** The reason that the last write failed. Cleared by the next successful write. */
   private writeAlert: AlertCause | undefined;
-  lastContactAt: number;
+  private readonly freshness: Freshness;
 
   constructor(private readonly options: SharedEngineOptions) {
     const { log, clock } = options;
-    this.lastContactAt = clock.monotonic();
+    this.freshness = new Freshness(options.maxAuthAgeMs, () => clock.monotonic());
     const head = { sequence: 0, digest: emptyLogEnd(log.hubId).digest };
     this.state = new HubState({ head, clients: NO_CLIENTS });
   }
@@ -141,22 +134,34 @@ class SharedEngine {
   /** Loads the log head and the clients, without reading any log lines. */
   async start(): Promise<void> {
     const { log } = this.options;
+    const moment = this.freshness.tick();
     const { head, clientsVersion } = await log.statements.readPosition(this.state.head);
     const changes = await log.statements.readClientChanges(0);
     this.state.adopt(head, withChanges(NO_CLIENTS, clientsVersion, changes));
+    this.freshness.confirmApplied(moment);
     log.onWake(() => {
+      this.freshness.tick();
       // Failures are reported through `alerts`. Don't catch up during shutdown, so that busy peers can't delay the
       // exit.
       if (!this.loop.isClosing) this.catchUp().catch(() => undefined);
     });
   }
 
-  get isLeaderless(): boolean {
-    return this.logAlert !== undefined;
+  get mayBeBehind(): boolean {
+    return this.logAlert !== undefined || !this.freshness.isCurrent;
   }
 
   get alerts(): readonly AlertCause[] {
-    return [this.logAlert, this.writeAlert].filter((alert) => alert !== undefined);
+    return [this.logAlert ?? this.findLagAlert(), this.writeAlert].filter((alert) => alert !== undefined);
+  }
+
+  private findLagAlert(): AlertCause | undefined {
+    if (!this.freshness.isStalled) return undefined;
+    return { name: 'database', what: `${BEHIND_MESSAGE} Its database responds slowly, or not at all.` };
+  }
+
+  getTokenTrustError(): HubError | undefined {
+    return this.freshness.getTokenTrustError('has been behind its database');
   }
 
   /** Checks whether a full database has free space again. */
@@ -212,14 +217,10 @@ class SharedEngine {
     else throw error;
   }
 
-  private recordContact(): void {
-    this.logAlert = undefined;
-    this.lastContactAt = this.options.clock.monotonic();
-  }
-
   /** Applies the changes that other processes have written since the last read. */
   private async applyRemoteChanges(statements: LogStatements): Promise<void> {
     const { state } = this;
+    const moment = this.freshness.tick();
     const { head, clientsVersion, isSameHistory } = await statements.readPosition(state.head);
     if (!isSameHistory || head.sequence < state.head.sequence || clientsVersion < state.clients.version)
       throw createDivergedError();
@@ -235,7 +236,8 @@ class SharedEngine {
       state.adopt({ sequence: lastLine.sequence, digest: lastLine.digest });
       this.loop.emit('lines', lines);
     }
-    this.recordContact();
+    this.logAlert = undefined;
+    this.freshness.confirmApplied(moment);
   }
 
   private async write(batch: readonly QueuedCommand[]): Promise<void> {
@@ -317,7 +319,7 @@ class SharedEngine {
     } else if (clients === undefined) await statements.confirm();
     else if (!(await statements.changeClients(this.state.clients, clients))) return false;
     plan.commit();
-    this.recordContact();
+    this.logAlert = undefined;
     resolveBatch(batch, plan.results);
     if (lines.length > 0) this.loop.emit('lines', lines);
     if (clients !== undefined) this.loop.emit('clients');

@@ -9,7 +9,7 @@ import { type Disk, type DiskFile, isDiskFull } from '../../data-dir/disk';
 import { copyRange, createFile } from '../../data-dir/durable-file';
 import type { Meta } from '../../data-dir/meta-file';
 import { type LogExamination, examineLog } from './diagnose';
-import type { BadLine, ScanOptions } from './find-corruption';
+import type { ScanOptions } from './find-corruption';
 import type { LogEnd } from './hash-chain';
 import { appendMissingNewline } from './interrupted-writes';
 
@@ -42,28 +42,26 @@ function assertRecoverable(files: DataFiles, { state }: LogExamination): void {
   );
 }
 
-/** Truncates a torn tail after saving it to a separate file. */
-async function truncateTornTail(
-  options: RecoverOptions,
+/**
+ * Truncates a torn tail after saving it to a separate file.
+ * @returns that file's path
+ */
+export async function cutTornTail(
+  { disk, files, now }: Pick<RecoverOptions, 'disk' | 'files' | 'now'>,
   file: DiskFile,
-  examination: LogExamination,
-  badLine: BadLine,
-): Promise<void> {
-  const { disk, files, now, warn } = options;
-  const tailOffset = examination.end.length;
-  const length = examination.fileBytes - tailOffset;
+  tailOffset: number,
+  fileBytes: number,
+): Promise<string> {
+  const length = fileBytes - tailOffset;
   const baseName = `${files.entries}.partial-${now.toISOString().replaceAll(/[-:]/g, '')}`;
   let savedFile = baseName;
   try {
     for (let suffix = 2; (await disk.stat(savedFile)) !== undefined; suffix++) savedFile = `${baseName}-${suffix}`;
-    await createFile(disk, savedFile, (copy) => copyRange(file, tailOffset, examination.fileBytes, copy, 0));
+    await createFile(disk, savedFile, (copy) => copyRange(file, tailOffset, fileBytes, copy, 0));
     await disk.syncFolder(files.folder);
     await file.truncate(tailOffset);
     await file.sync();
-    warn(
-      `${files.entries}: truncated ${length} bytes at byte ${tailOffset} (line ${badLine.lineNumber}: ${badLine.reason}). ` +
-        `They were never acknowledged, and have been saved to ${savedFile}.`,
-    );
+    return savedFile;
   } catch (error) {
     const isFull = isDiskFull(error);
     throw new HubError(
@@ -86,7 +84,14 @@ export async function recoverLog(options: RecoverOptions): Promise<{ readonly fi
     if (await appendMissingNewline(file, fileBytes)) {
       warn(`${files.entries}: added a missing newline at the end of the file.`);
     }
-    if (state.kind === 'torn') await truncateTornTail(options, file, examination, state.badLine);
+    if (state.kind === 'torn') {
+      const { lineNumber, reason } = state.badLine;
+      const savedFile = await cutTornTail(options, file, end.length, fileBytes);
+      warn(
+        `${files.entries}: truncated ${fileBytes - end.length} bytes at byte ${end.length} (line ${lineNumber}: ${reason}). ` +
+          `They were never acknowledged, and have been saved to ${savedFile}.`,
+      );
+    }
     if (!meta.closed) {
       // After a failed fsync and a crash, data past the watermark may be marked clean in the page cache without ever
       // reaching the disk. Rewrite that data so that the next fdatasync actually flushes it.

@@ -2,10 +2,11 @@
 
 import { readEntryKey, LF, splitLine } from '../../../core/protocol/log-line';
 import { dataFiles } from '../../data-dir/data-directory';
-import type { Disk } from '../../data-dir/disk';
+import type { Disk, DiskFile } from '../../data-dir/disk';
 import { closeAfter } from '../../data-dir/durable-file';
 import { readMeta } from '../../data-dir/meta-file';
 import { readChunks } from './read-chunks';
+import { cutTornTail } from './startup-recovery';
 
 async function findRangeAfterWatermark(disk: Disk, folder: string) {
   const files = dataFiles(folder);
@@ -15,29 +16,48 @@ async function findRangeAfterWatermark(disk: Disk, folder: string) {
   return { file: files.entries, from: metaFile.meta.watermark.length, to: fileSize };
 }
 
-/** @returns the `entryKey` and sequence number of the last complete line after the watermark */
-export async function readLastAfterWatermark(disk: Disk, folder: string) {
-  const range = await findRangeAfterWatermark(disk, folder);
-  if (range === undefined) return undefined;
-  return closeAfter(await disk.open(range.file, 'read'), async (log) => {
-    let lastLine: { readonly key: string; readonly sequence: number } | undefined;
-    for await (const { bytes, problem } of readChunks(log, range.from, range.to)) {
-      if (problem !== undefined) break;
-      for (let start = 0; start < bytes.length; start = bytes.indexOf(LF, start) + 1) {
-        const parts = splitLine(bytes, start, bytes.indexOf(LF, start));
-        // A power failure can leave garbage after the watermark, so stop at the first invalid line.
-        if (typeof parts === 'string') return lastLine;
-        lastLine = { key: readEntryKey(bytes, parts), sequence: parts.sequence };
-      }
-    }
-    return lastLine;
-  });
+interface Tail {
+  /** The `entryKey` and sequence number of the last complete line. */
+  readonly lastLine: { readonly key: string; readonly sequence: number } | undefined;
+  /** Where the first incomplete or invalid line starts, and what is wrong with it. */
+  readonly torn?: { readonly offset: number; readonly reason: string };
 }
 
-export async function truncateToWatermark(disk: Disk, folder: string): Promise<void> {
+async function readTail(log: DiskFile, from: number, to: number): Promise<Tail> {
+  let lastLine: Tail['lastLine'];
+  for await (const { bytes, offset, problem } of readChunks(log, from, to)) {
+    if (problem !== undefined) return { lastLine, torn: { offset, reason: problem } };
+    for (let start = 0; start < bytes.length; start = bytes.indexOf(LF, start) + 1) {
+      const parts = splitLine(bytes, start, bytes.indexOf(LF, start));
+      // A power failure can leave garbage after the watermark, so stop at the first invalid line.
+      if (typeof parts === 'string') return { lastLine, torn: { offset: offset + start, reason: parts } };
+      lastLine = { key: readEntryKey(bytes, parts), sequence: parts.sequence };
+    }
+  }
+  return { lastLine };
+}
+
+export async function readLastAfterWatermark(disk: Disk, folder: string): Promise<Tail['lastLine']> {
+  const range = await findRangeAfterWatermark(disk, folder);
+  if (range === undefined) return undefined;
+  const tail = await closeAfter(await disk.open(range.file, 'read'), (log) => readTail(log, range.from, range.to));
+  return tail.lastLine;
+}
+
+/** Saves and reports a torn last line first, as a single hub does. */
+export async function truncateToWatermark(disk: Disk, folder: string, warn: (message: string) => void): Promise<void> {
   const range = await findRangeAfterWatermark(disk, folder);
   if (range === undefined) return;
   await closeAfter(await disk.open(range.file, 'update'), async (log) => {
+    const { torn } = await readTail(log, range.from, range.to);
+    if (torn !== undefined) {
+      const { offset, reason } = torn;
+      const savedFile = await cutTornTail({ disk, files: dataFiles(folder), now: new Date() }, log, offset, range.to);
+      warn(
+        `${range.file}: truncated ${range.to - offset} bytes at byte ${offset} (${reason}). ` +
+          `They have been saved to ${savedFile}, and the Raft log restores every acknowledged entry.`,
+      );
+    }
     await log.truncate(range.from);
     await log.sync();
   });

@@ -39,6 +39,28 @@ export const mutants = [
     edits: [['findDraftBranch', 'failure !== undefined', 'false']],
   },
   {
+    name: 'stalled nodes: a node counts as current without having applied what is committed',
+    tests: ['test/fault-injection/failure-modes/stalled-nodes.test.ts'],
+    grep: 'a full disk',
+    edits: [['CommitWatch.confirmApplied', 'if (index <= applied)', 'if (index >= 0)']],
+  },
+  {
+    name: 'stalled nodes: an unapplied revocation counts as harmless',
+    tests: ['test/fault-injection/failure-modes/stalled-nodes.test.ts'],
+    grep: 'a full disk',
+    edits: [['CommitWatch.isHarmless', '.every(restrictsNothing)', '.every(() => true)']],
+  },
+  {
+    name: 'stalled nodes: time without CPU counts as lag',
+    tests: ['test/unit/hub/engine/freshness.test.ts'],
+    edits: [['Freshness.tick', 'MAX_TICK_MS', 'Infinity']],
+  },
+  {
+    name: 'guides: a node whose index is behind records its lines as kept',
+    tests: ['test/fault-injection/failure-modes/mirror-node-behind.test.ts'],
+    edits: [['keepGuideLines', 'isBehind || ', '']],
+  },
+  {
     name: "host: the reader token has a joined machine's permissions",
     tests: ['test/integration/cli/setup/first-hour.test.ts'],
     grep: 'nothing else',
@@ -337,13 +359,7 @@ export const mutants = [
   {
     name: 'P6 truncates a torn tail without saving it',
     tests: ['test/fault-injection/simulation/offline-crash-points.test.ts'],
-    edits: [
-      [
-        'truncateTornTail',
-        '(copy) => copyRange(file, tailOffset, examination.fileBytes, copy, 0)',
-        '() => Promise.resolve()',
-      ],
-    ],
+    edits: [['cutTornTail', '(copy) => copyRange(file, tailOffset, fileBytes, copy, 0)', '() => Promise.resolve()']],
   },
   {
     name: 'P7 does not check digests',

@@ -29,7 +29,9 @@ const MUTANTS = [
     name: 'a node without a quorum is ready',
     tests: ['test/integration/cluster/failure-modes.test.ts'],
     grep: 'if a majority hangs',
-    edits: [['NodeHealth.findWriteFailure', 'return isCutOff ?', 'return false ?']],
+    edits: [
+      ['NodeHealth.findWriteFailure', 'if (isCutOff) return', 'if (isCutOff) return undefined; if (false) return'],
+    ],
   },
   {
     name: 'a lost node raises no alert',

@@ -6,6 +6,9 @@
  *   write-eio PART    the same for the next write
  *   full PART         while the command file exists, the first write is cut in half, and all later ones fail with ENOSPC
  *   quota PART        the same with EDQUOT
+ *   hang-sync PART    fdatasync doesn't return while the command file exists
+ *   slow-sync PART    each fdatasync takes a second while the command file exists
+ *   slow-write PART   the same for each write
  *
  * These commands kill the process once, as `kill -9` does, and remove the command file:
  *
@@ -73,6 +76,8 @@ int unlink(const char *path) {
 int fdatasync(int fd) {
   static int (*real)(int);
   if (!real) real = dlsym(RTLD_NEXT, "fdatasync");
+  while (commanded("hang-sync", fd)) usleep(50000);
+  if (commanded("slow-sync", fd)) sleep(1);
   if (commanded("sync-eio", fd)) {
     done();
     errno = EIO;
@@ -84,6 +89,7 @@ int fdatasync(int fd) {
 typedef ssize_t (*pwrite_call)(int, const void *, size_t, off_t);
 
 static ssize_t faulty_pwrite(pwrite_call real, int fd, const void *bytes, size_t count, off_t at) {
+  if (commanded("slow-write", fd)) sleep(1);
   if (commanded("write-eio", fd)) {
     done();
     errno = EIO;

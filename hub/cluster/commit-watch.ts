@@ -1,0 +1,101 @@
+/** Regularly finds out what the cluster has committed, and tells {@link Freshness} how much of that this node has. */
+
+import { isFlagKind } from '../../core/entry/entry';
+import type { Freshness, Moment } from '../engine/freshness';
+import type { Command } from '../state/commands';
+import { decodeBatch } from './command-batch';
+import type { PeerMonitor } from './peer-monitor';
+import { type LogPosition, NO_NODE, type RaftEntry } from './raft/message';
+import type { Replica } from './replica';
+
+const CHECK_MS = 500;
+/** Limits the memory of a node that stays stalled. Forgetting a check only delays a confirmation. */
+const MAX_OPEN_CHECKS = 2_000;
+
+/** A position that includes everything that was committed at the moment. */
+interface Check extends LogPosition {
+  readonly moment: Moment;
+}
+
+/** Whether a node may serve reads without having applied the command. A new kind of command counts as restricting. */
+function restrictsNothing(command: Command): boolean {
+  if (command.kind === 'mark') return isFlagKind(command.mark.mark.kind) || command.mark.mark.kind === 'shown';
+  return ['publish', 'seen', 'mirror_pass', 'mirror_claim'].includes(command.kind);
+}
+
+export class CommitWatch {
+  private timer: NodeJS.Timeout | undefined;
+  /** The checks that this node hasn't caught up with, oldest first. */
+  private openChecks: readonly Check[] = [];
+  private readonly harmlessEntries = new WeakMap<RaftEntry, boolean>();
+
+  constructor(
+    private readonly freshness: Freshness,
+    private readonly replica: Pick<Replica, 'leader' | 'status' | 'readCommitIndex' | 'listUnapplied'>,
+    private readonly peerMonitor: Pick<PeerMonitor, 'requestInfos'>,
+    private readonly crash: (error: unknown) => void,
+  ) {}
+
+  start(onTick: () => void): void {
+    this.timer = setInterval(() => {
+      this.checkInBackground();
+      onTick();
+    }, CHECK_MS).unref();
+    this.checkInBackground();
+  }
+
+  close(): void {
+    clearInterval(this.timer);
+    this.timer = undefined;
+  }
+
+  checkInBackground(): void {
+    if (this.timer === undefined) return;
+    const moment = this.freshness.tick();
+    (this.replica.leader === NO_NODE ? this.askMajority(moment) : this.askLeader(moment)).catch(this.crash);
+  }
+
+  /** Call this when the node has applied an entry. */
+  confirmApplied(): void {
+    if (this.openChecks.length === 0) return;
+    const { applied } = this.replica.status();
+    for (const { index, moment } of this.openChecks) if (index <= applied) this.freshness.confirmApplied(moment);
+    this.openChecks = this.openChecks.filter(({ index }) => index > applied);
+  }
+
+  private async askLeader(moment: Moment): Promise<void> {
+    const index = await this.replica.readCommitIndex();
+    if (index === undefined) return;
+    const check = { term: this.replica.status().term, index, moment };
+    this.openChecks = [...this.openChecks.slice(-MAX_OPEN_CHECKS), check];
+    this.confirmApplied();
+
+    // A node that keeps up has only the newest check open, and needn't decode its entries again.
+    if (this.openChecks.length > 1 && this.holdsOnlyHarmlessUpTo(check)) this.freshness.confirmAccess(moment);
+  }
+
+  /**
+   * Nodes with full disks can't elect a leader, because they can't store a vote. But every majority includes a node
+   * with each committed entry, so a node that holds the logs of a majority holds all of them.
+   */
+  private async askMajority(moment: Moment): Promise<void> {
+    const infos = await this.peerMonitor.requestInfos();
+    const { voters } = this.replica.status().configuration;
+    const heldLogs = infos.filter(
+      ({ node, last }) => voters.includes(node) && last !== undefined && this.holdsOnlyHarmlessUpTo(last),
+    );
+    if (heldLogs.length > voters.length / 2) this.freshness.confirmAccess(moment);
+  }
+
+  private holdsOnlyHarmlessUpTo(position: LogPosition): boolean {
+    return this.replica.listUnapplied(position)?.every((entry) => this.isHarmless(entry)) === true;
+  }
+
+  /** A change of the members isn't harmless, because it changes what a majority is. */
+  private isHarmless(entry: RaftEntry): boolean {
+    if (entry.kind !== 'data') return entry.kind === 'no-op';
+    const isHarmless = this.harmlessEntries.get(entry) ?? decodeBatch(entry.data).commands.every(restrictsNothing);
+    this.harmlessEntries.set(entry, isHarmless);
+    return isHarmless;
+  }
+}

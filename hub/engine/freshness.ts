@@ -1,0 +1,83 @@
+/**
+ * Decides whether a node is current: whether it has applied what was committed a moment ago. Hearing from a leader or a
+ * database doesn't prove that, because the node may be unable to write, or far behind.
+ *
+ * An engine regularly takes a {@link Moment}, then asks what is committed, and confirms the moment once it has all of
+ * that. The cause of a missing confirmation doesn't matter.
+ */
+
+import { HubError } from '../../core/base/errors';
+import { formatDuration } from '../config/cluster-config';
+
+/** A busy node is always a little behind, and an election with one split vote confirms nothing for almost this long. */
+const MAX_LAG_MS = 5_000;
+/** The most that the time between two ticks adds to the lag. */
+const MAX_TICK_MS = 1_000;
+/** How long a revocation waits for the other nodes before it names them. A client waits 5 seconds for the response. */
+export const CONFIRM_TIMEOUT_MS = 2_000;
+
+export interface Moment {
+  readonly monotonicMs: number;
+  /**
+   * Leaves out the time for which the process didn't run. On an overloaded machine, a node would otherwise send its
+   * clients away before it has had a chance to catch up.
+   */
+  readonly runningMs: number;
+}
+
+export class Freshness {
+  private lastTick: Moment;
+  /** The running time of the newest moment whose commits are all applied. */
+  private appliedAtMs: number | undefined;
+  /** The monotonic time up to which this node knows that it has missed no change to access. */
+  private trustedAtMs: number;
+
+  constructor(
+    private readonly maxAuthAgeMs: number,
+    private readonly monotonicNow: () => number,
+  ) {
+    this.lastTick = { monotonicMs: monotonicNow(), runningMs: 0 };
+    this.trustedAtMs = this.lastTick.monotonicMs;
+  }
+
+  /** Call this at least once a second, and before asking what is committed. */
+  tick(): Moment {
+    const monotonicMs = this.monotonicNow();
+    const elapsedMs = Math.min(monotonicMs - this.lastTick.monotonicMs, MAX_TICK_MS);
+    this.lastTick = { monotonicMs, runningMs: this.lastTick.runningMs + elapsedMs };
+    return this.lastTick;
+  }
+
+  /** Records that everything that was committed at that moment is applied. */
+  confirmApplied(moment: Moment): void {
+    this.appliedAtMs = Math.max(this.appliedAtMs ?? 0, moment.runningMs);
+    this.confirmAccess(moment);
+  }
+
+  /** Records that nothing that was committed at that moment, and isn't applied yet, changes access or withholds text. */
+  confirmAccess({ monotonicMs }: Moment): void {
+    this.trustedAtMs = Math.max(this.trustedAtMs, monotonicMs);
+  }
+
+  /** A node that has just started may have missed anything, so it isn't current until its first confirmation. */
+  get isCurrent(): boolean {
+    return this.appliedAtMs !== undefined && !this.isStalled;
+  }
+
+  /** Whether the node has had time to become current, and isn't. */
+  get isStalled(): boolean {
+    return this.lastTick.runningMs - (this.appliedAtMs ?? 0) > MAX_LAG_MS;
+  }
+
+  /** @param state what is wrong with the node, such as "has had no leader" */
+  getTokenTrustError(state: string): HubError | undefined {
+    if (this.monotonicNow() - this.trustedAtMs <= Math.max(this.maxAuthAgeMs, MAX_LAG_MS)) return undefined;
+    return new HubError(
+      'no_leader',
+      `This node ${state} for more than ${formatDuration(this.maxAuthAgeMs)} (--max-auth-age). It may have missed token ` +
+        'revocations, so it is rejecting all clients. Use another node.',
+    );
+  }
+}
+
+export const BEHIND_MESSAGE = 'This node has fallen behind: it has not applied the newest changes.';
