@@ -10,12 +10,13 @@ import { getPersonName } from './entry';
 export const toMention = (client: string): string => `@${getPersonName(client)}`;
 
 /**
- * Matches a whole name. An email address has a word before it, a URL has a slash or an equals sign, and a package name
+ * Matches a whole name in lowercase text, because Unicode classes that ignore case are slow to compile.
+ * An email address has a word before it, a URL has a slash or an equals sign, and a package name
  * or a team goes on after a slash. Two mentions may be joined, as in `@ada/@bob`.
  */
 const MENTION =
-  /(?<![a-z0-9.+%=@\\-]|[a-z0-9]_)@([a-z0-9](?:[a-z0-9._-]{0,98}[a-z0-9])?)(?![._-]{0,9}[\p{Script=Latin}\d]|@|\/[^\s@])/giu;
-const ADDRESS = /(?:\b[a-z]{2,12}:\/\/|\bwww\.|\]\()[^\s)]*|(?<![\w@.-])[\w.-]{0,100}\/@\S*/gi;
+  /(?<![a-z0-9.+%=@\\-]|[a-z0-9]_)@([a-z0-9](?:[a-z0-9._-]{0,98}[a-z0-9])?)(?![._-]{0,9}[a-z0-9\u00C0-\u024F]|@|\/[^\s@])/g;
+const ADDRESS = /(?:\b[a-z]{2,12}:\/\/|\bwww\.|\]\()[^\s)]*|(?<![\w@.-])[\w.-]{0,100}\/@\S*/g;
 
 function listProseBlocks(text: string): string[] {
   const visibleText = blankSpans(text, findLiteralText(text).spans);
@@ -34,6 +35,6 @@ export function mentionsUser(content: string, client: string): boolean {
   const text = document === undefined ? content : splitDocument(document).body;
   return listProseBlocks(text)
     .filter(hasName)
-    .map((block) => blankSpans(block, findCodeSpans(block)).replaceAll(ADDRESS, ' '))
-    .some((prose) => [...prose.matchAll(MENTION)].some(([match]) => match.toLowerCase() === mention));
+    .map((block) => blankSpans(block, findCodeSpans(block)).toLowerCase().replaceAll(ADDRESS, ' '))
+    .some((prose) => [...prose.matchAll(MENTION)].some(([match]) => match === mention));
 }

@@ -4,6 +4,7 @@ import { HubError } from '../../base/errors';
 import { MAX_LISTED_BACKLOG } from '../../entry/backlog';
 import { ENTRY_TYPES, entryKey } from '../../entry/entry';
 import { toEntryType, ENTRY_KINDS, type EntryKind } from '../../entry/entry-kind';
+import { mentionsUser } from '../../entry/mentions';
 import {
   ANONYMOUS_READER,
   type ArrivedEntry,
@@ -119,7 +120,11 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
     .filter((answer) => (since === undefined ? isAnswerUnread(answer, mark) : answer.at >= since.toISOString()))
     .filter(({ entry }) => createEntryTest({ project, kind }, catalog.project)(entry));
   const mentionQuery = { afterSequence, kinds, project, isSelected, mentioned: reader.client, limit: MAX_MENTIONS };
-  const mentions = since === undefined ? (await catalog.feed(mentionQuery)).entries : [];
+  const listMentions = async (): Promise<readonly ReceivedView[]> =>
+    feed.hasMore
+      ? (await catalog.feed(mentionQuery)).entries
+      : feed.entries.filter(({ content }) => mentionsUser(content, reader.client)).slice(0, MAX_MENTIONS);
+  const mentions = since === undefined ? await listMentions() : [];
   return {
     ...feed,
     mentions,
