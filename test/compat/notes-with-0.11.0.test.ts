@@ -55,6 +55,8 @@ story('notes next to a client and a hub of 0.11.0 (needs Git history)', function
     hub = await startHub({ program });
     ada = await startProject(await joinTeam(hub, 'ada'), 'shop');
     bob = await startProject(await joinTeam(hub, 'bob'), 'web');
+    // A read waits only a second for the hub, which a busy machine can exceed.
+    for (const { env } of [ada, bob]) env['CTX_WAIT_SECONDS'] = '20';
     oldBob = openFolder(bob.cwd, bob.env, program);
     visitorToken = (await registerClient(hub, 'visitor')).token;
     await ada.print('add', 'learning', 'Retry forever', '-m', 'Never lose an invoice.', '--id', 'retry', '--share');

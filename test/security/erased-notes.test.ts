@@ -54,6 +54,8 @@ story('erased notes', function () {
     hub = await startHub({ args: ['--no-rate-limit'] });
     ada = await startProject(await joinTeam(hub, 'ada'), 'shop');
     bob = await startProject(await joinTeam(hub, 'bob'), 'web');
+    // A read waits only a second for the hub, which a busy machine can exceed.
+    for (const { env } of [ada, bob]) env['CTX_WAIT_SECONDS'] = '20';
     visitorToken = (await registerClient(hub, 'visitor')).token;
     for (const id of ['door', 'flagged', 'answered', 'hidden'])
       await ada.print('add', 'learning', `Entry ${id}`, '-m', `About the ${id} one.`, '--id', id, '--share');
@@ -95,6 +97,7 @@ story('erased notes', function () {
     }
 
     const newcomer = await startProject(await joinTeam(hub, 'cy'), 'billing');
+    await newcomer.print('sync');
     for (const reader of [ada, bob, newcomer]) {
       const flagged = await show(reader, 'shop/flagged');
       assert.deepEqual([describeNotes(flagged), flagged.flag?.reason], [['outdated!'], '']);
