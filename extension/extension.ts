@@ -27,6 +27,7 @@ import { OpenPages, reopenPreviewTabs } from './feed/open-pages';
 import { selectOpenEntry } from './feed/open-selection';
 import { providePages } from './feed/page-editor';
 import { ProjectsView } from './feed/projects-view';
+import { type MenuManifest, RowActions } from './feed/row-actions';
 import { provideVersionDocuments } from './feed/version-documents';
 import { WhatsNew } from './feed/whats-new';
 import { HubService } from './hub/hub-service';
@@ -143,7 +144,8 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   const recordsView = new RecordsView(projects, view);
   const fileEntries = new FileEntries(projects);
   const pages = new OpenPages(projects, feed, log);
-  const whatsNew = new WhatsNew({ projects, model: view.model, feed, log, extensionUri: context.extensionUri });
+  const rowActions = new RowActions(context.extension.packageJSON as MenuManifest);
+  const whatsNew = new WhatsNew({ projects, view, feed, log, rowActions, extensionUri: context.extensionUri });
   const app: App = {
     rules,
     context,

@@ -26,6 +26,7 @@ import { draftRulesWithAgent } from './draft-rules';
 import { copyGuideLink, copyLink, openGuide, openGuideFolder } from './entry-links';
 import * as feed from './feed-commands';
 import { filterFeed, setProjectHidden } from './filter-feed';
+import { answerFlag, clearFlag, flagEntry } from './flag-commands';
 import * as follow from './follow-rules';
 import { toggleGuideSearch } from './guide-search';
 import * as hub from './hub-commands';
@@ -33,7 +34,17 @@ import { runImport } from './import-entries';
 import { inviteTeammate } from './invite';
 import { mirrorRepository } from './mirror';
 import { newRule, turnIntoRule, turnRowIntoRule } from './new-rule';
-import { acceptEntry, deleteEntry, editEntry, finishTask, retireEntry, withdrawDraft } from './own-entries';
+import {
+  acceptEntry,
+  deleteEntry,
+  editEntry,
+  finishTask,
+  keepAllEntries,
+  keepEntry,
+  retireEntry,
+  withdrawDraft,
+} from './own-entries';
+import { removeEntry } from './remove-entry';
 import { resolveEntry } from './resolve-entry';
 import { openRule, updateRuleIndexCommand } from './rule-files';
 import { showSearch } from './search';
@@ -48,8 +59,10 @@ type ProjectCommand = (app: App, project: Project) => unknown;
 
 const NO_ROW_MESSAGE = 'Select the entry in the feed, and try again.';
 
-const isUnsharedRow = (row: unknown): row is UnsharedRow =>
-  typeof row === 'object' && row !== null && 'kind' in row && row.kind === 'unshared';
+const hasKind = (row: unknown, kind: string): boolean =>
+  typeof row === 'object' && row !== null && 'kind' in row && row.kind === kind;
+
+const isUnsharedRow = (row: unknown): row is UnsharedRow => hasKind(row, 'unshared');
 
 export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`, CommandHandler>> {
   const withProject =
@@ -151,8 +164,13 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
       const guide = toGuideAddress(args[0]);
       return guide === undefined ? withEntry(copyLink)(...args) : copyGuideLink(app, guide);
     },
-    'ctxHub.feed.markOutdated': withEntry(feed.markOutdated),
-    'ctxHub.feed.clearFlag': withEntry(feed.clearFlag),
+    'ctxHub.feed.flag': withEntry((_, selected) => flagEntry(app, selected)),
+    'ctxHub.feed.markOutdated': withEntry((_, selected) => flagEntry(app, selected, 'outdated')),
+    'ctxHub.feed.answer': withEntry(answerFlag),
+    'ctxHub.feed.clearFlag': withEntry(clearFlag),
+    'ctxHub.feed.remove': withEntry(removeEntry),
+    'ctxHub.feed.keepEntry': (...args) =>
+      hasKind(args[0], 'summary') ? keepAllEntries(app) : withEntry(keepEntry)(...args),
     'ctxHub.feed.editEntry': withEntry(editEntry),
     'ctxHub.feed.acceptEntry': withEntry(acceptEntry),
     'ctxHub.feed.withdrawDraft': withEntry(withdrawDraft),

@@ -7,9 +7,8 @@ import type { Checkout } from '../../core/client/operations/checkout';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { findSecret } from '../../core/protocol/secret-scanner';
-import { askText, SavedText } from '../common/text-prompt';
 import { showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
-import { canClearFlag, listCopyTargets, type SelectedEntry } from '../feed/entry-actions';
+import { listCopyTargets, type SelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { entryUri, findTab, MISSING_ENTRY_MESSAGE, parseEntryUri, showEntry } from '../feed/entry-uri';
 import type { ProjectGroupNode } from '../feed/feed-view';
@@ -189,37 +188,4 @@ function describeRetraction({
       `Other users shared ${pluralize(others.length, 'version')} of this entry. Ask those users or an operator to finish removing it.`,
   ];
   return sentences.filter((sentence) => sentence !== false).join(' ');
-}
-
-/** Flags an entry as outdated. Readers see the flag next to the entry, and the entry ranks lower in search results. */
-export async function markOutdated(app: App, { source, entry }: SelectedEntry): Promise<void> {
-  const project = app.projects.byId(source);
-  if (project === undefined) return showInfo('To flag this entry, open a project that is connected to its hub.');
-  if (!(await requireTrust())) return;
-  const saved = new SavedText(app.context.workspaceState, `flag.${entry.id}`);
-  const answer = await askText({
-    title: `Mark as Outdated: ${toPlainTitle(entry.title, 60)}`,
-    prompt: 'What changed? Everyone who can read the entry will see this note. (optional)',
-    saved,
-  });
-  if (answer === undefined) return;
-  await (await openEditorCheckout(project.paths)).flag(entry, 'outdated', answer.text);
-  saved.value = '';
-  showSuccess('Marked as outdated');
-}
-
-/** Clears a flag that the user raised, or a flag on one of the user's own entries. */
-export async function clearFlag(app: App, { source, entry }: SelectedEntry): Promise<void> {
-  const project = app.projects.findOwner(source, entry.origin) ?? app.projects.byId(source);
-  if (project === undefined || !(await requireTrust())) return;
-  const { shared } = (await readEntry(app.projects, { ...entry, source })) ?? {};
-  const { flag } = shared?.entry ?? {};
-  if (flag === undefined || !canClearFlag(app.projects, source, entry, flag)) {
-    void showInfo(
-      flag === undefined ? "This entry isn't flagged." : `Ask ${flag.client} or the entry's author to clear this flag.`,
-    );
-    return;
-  }
-  await (await openEditorCheckout(project.paths)).flag(shared?.newest ?? entry, 'unflagged');
-  showSuccess('Flag cleared');
 }

@@ -1,4 +1,4 @@
-/** Edit, Accept, Withdraw, Done, Retire and Delete for a project's own entries. */
+/** Edit, Accept, Withdraw, Keep, Done, Retire and Delete for a project's own entries. */
 
 import fs from 'node:fs';
 import * as vscode from 'vscode';
@@ -22,6 +22,7 @@ import type { Sharing } from '../share/sharing';
 import { startWriting } from '../share/start-writing';
 import { type App, requireTrust } from './app';
 
+const KEPT_MESSAGE = 'Kept without sharing. To share later, use Share Existing Entries.';
 const GONE_MESSAGE = "This entry is no longer in the project's files.";
 
 /** Opens a decision or a learning in its own document. If the user has already started to edit it, they continue there. */
@@ -89,6 +90,18 @@ export async function withdrawDraft({ projects }: App, { source, entry }: Select
   await checkout.withdrawDraft(plan);
   await project.refreshShares();
   showSuccess('Draft withdrawn');
+}
+
+export async function keepEntry({ projects, feed }: App, { source, entry }: SelectedEntry): Promise<void> {
+  const project = projects.findOwner(source, entry.origin);
+  if (project === undefined) return void showInfo(GONE_MESSAGE);
+  await feed.keepUnshared(project, entry.id);
+  showSuccess(KEPT_MESSAGE);
+}
+
+export async function keepAllEntries({ feed }: App): Promise<void> {
+  await feed.keepAllUnshared();
+  showSuccess(KEPT_MESSAGE);
 }
 
 /** Checks the task's box in its file. If the task is shared, its readers get the new state, but no unshared edit. */

@@ -71,7 +71,7 @@ async function pickResult(app: App, query: string): Promise<vscode.Uri | undefin
   quickPick.ignoreFocusOut = true;
   quickPick.value = query;
   const status = new SearchStatus(quickPick);
-  const windowSearch = new WindowSearch(app.projects.all, status);
+  const windowSearch = new WindowSearch(app.projects.readers, status);
   const preview = new Preview();
   let hubRequests = new AbortController();
   try {

@@ -1,4 +1,4 @@
-/** The rows under "Needs you" for entries that are still in their own documents. */
+/** The rows under "For you" for entries that are still in their own documents. */
 
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';

@@ -13,7 +13,7 @@ import type { WorkspaceProjects } from '../project/projects';
 export type SourceId = string;
 
 /** Identifies an entry in the files of one of the workspace's projects. */
-export interface LocalAddress {
+interface LocalAddress {
   readonly source: SourceId;
   readonly id: string;
 }

@@ -1,6 +1,7 @@
 /** The tree items that the feed and the Projects view have in common. */
 
 import * as vscode from 'vscode';
+import { describeFlagAnswer } from '../../core/client/catalog/user-feed';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { getWarnings, listLabels } from '../../core/entry/entry-warnings';
@@ -13,7 +14,6 @@ import type { ReceivedView } from '../../core/view/entry-view';
 import { findRetirementReason } from '../../core/view/retirement-reason';
 import { getBadgeUri } from '../common/row-badges';
 import { toStableCommand } from '../common/stable-command';
-import type { SavedShare } from '../language/share-states';
 import type { WorkspaceProjects } from '../project/projects';
 import { findRecord } from '../project/read-records';
 import {
@@ -26,10 +26,9 @@ import {
   listStageActions,
   type SelectedEntry,
   toSelectedEntry,
-  type LocalAddress,
 } from './entry-actions';
 import { findCaveat } from './feed-event';
-import type { EntryRow } from './feed-model';
+import type { Concern, EntryRow } from './feed-model';
 import { formatRelativeTime, formatShortAge } from './relative-time';
 
 const UNREAD_BADGE = '●';
@@ -72,19 +71,21 @@ function describeTime(entry: ReceivedView, isInFeed: boolean): readonly [prefix:
 }
 
 /** Lists the words that the manifest's menus test. */
-function listCapabilities(
-  { source, entry, unread, needsAnswer }: EntryRow,
+export function getEntryContextValue(
+  { source, entry, unread, concern }: EntryRow,
   projects: WorkspaceProjects,
-  local: LocalAddress | undefined,
-  share: SavedShare | undefined,
-): string[] {
+): string {
+  const local = findLocalAddress(projects, source, entry);
+  const share = local && projects.byId(local.source)?.shares.states[local.id];
   const owner = projects.findOwner(source, entry.origin);
   const record = owner && findRecord(owner.records, entry);
   const stageActions =
     owner === undefined ? [] : (record?.actions ?? listStageActions(entry, local !== undefined, share));
   const capabilities = {
     unread,
-    flagged: needsAnswer === true,
+    toRead: concern?.kind === 'mention' || concern?.kind === 'answer',
+    toDecide: concern?.kind === 'proposal',
+    flagged: concern?.kind === 'flag' || (owner !== undefined && entry.flag !== undefined),
     editable: (local ?? record) !== undefined,
     record: record !== undefined,
     mirrored: isPublishedByMirror(entry),
@@ -97,25 +98,40 @@ function listCapabilities(
     openTask: entry.kind === 'task' && stageActions.includes('retire'),
     withdrawable: owner !== undefined && canWithdraw(entry),
   };
-  return [...Object.entries(capabilities).flatMap(([name, isTrue]) => (isTrue ? name : [])), ...stageActions];
+  const names = Object.entries(capabilities)
+    .filter(([, isTrue]) => isTrue)
+    .map(([name]) => name);
+  return ['entry', ...names, ...stageActions].join('.');
 }
+
+/** Says why an entry is listed under "For you", unless its labels do. */
+function listConcernNotes({ concern }: EntryRow): string[] {
+  if (concern?.kind === 'mention') return ['mentions you'];
+  if (concern?.kind !== 'answer') return [];
+  const { answer } = concern;
+  return [answer.note === '' ? describeFlagAnswer(answer) : `answered: ${toSingleLine(answer.note)}`];
+}
+
+const CONCERN_ICONS: Readonly<Partial<Record<Concern['kind'], string>>> = { mention: 'mention', answer: 'comment' };
 
 /**
  * Builds an entry's row, which is listed under its project. Most titles fill the sidebar, so the rest comes after them.
  * @param isInFeed false if a heading says what stage the entry has
  */
 export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isInFeed = false): vscode.TreeItem {
-  const { source, entry, unread, needsUpdate = false, needsAnswer = false } = row;
+  const { source, entry, unread, needsUpdate = false, concern, namesProject = false } = row;
+  const needsAnswer = concern?.kind === 'flag';
   const { kind, origin, stage, flag } = entry;
   const title = formatLabeledTitle(entry);
   const warnings = getWarnings({ flag, replaced_for: entry.replaced_for });
   const local = findLocalAddress(projects, source, entry);
   const share = local && projects.byId(local.source)?.shares.states[local.id];
   const labels = [
+    ...listConcernNotes(row),
     ...(needsUpdate ? ['update available'] : []),
     ...listLabels(entry, getStageNotes(entry), getStateLabel(entry)),
     ...warnings.map(({ label, text }) => (needsAnswer ? text : label)),
-    // The other share states have a row under "Needs you".
+    // The other share states have a row under "For you".
     ...(share?.state === 'behind' && !hasDraftChange(entry)
       ? [getBehindLabel({ revertedTo: share.newerVersion?.revertedTo })]
       : []),
@@ -129,6 +145,7 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isIn
     ),
     ...(isInFeed && caveat === undefined && entry.edited !== undefined ? ['updated'] : []),
   ];
+  if (namesProject) notes.push(escapeLine(origin));
   const number = isInFeed && entry.label !== undefined && title !== entry.title ? [escapeLine(entry.label)] : [];
   const [prefix, timestamp] = describeTime(entry, isInFeed);
   const timeArguments = [timestamp, Date.now(), vscode.env.language] as const;
@@ -148,8 +165,8 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isIn
     resourceUri:
       !isInFeed || needsAnswer || color === undefined ? undefined : getBadgeUri(unread ? UNREAD_BADGE : '', color),
     description: [...notes, ...number, prefix + formatShortAge(...timeArguments)].join(' · '),
-    iconPath: new vscode.ThemeIcon(icon, iconColor),
-    contextValue: ['entry', ...listCapabilities(row, projects, local, share)].join('.'),
+    iconPath: new vscode.ThemeIcon((concern && CONCERN_ICONS[concern.kind]) ?? icon, iconColor),
+    contextValue: getEntryContextValue(row, projects),
     accessibilityInformation: {
       label: `${kind} from ${escapeLine(origin)}, ${spokenDetails.join(', ')}: ${toPlainTitle(title)}`,
     },

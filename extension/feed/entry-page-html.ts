@@ -79,26 +79,43 @@ async function buildBody({ body }: PageParts, links: PageLinks, highlight: Highl
 const renderPart = (name: string, markdown: string): string =>
   markdown && `<div class="${name}">${marked.parse(markdown, { async: false })}</div>`;
 
-/**
- * Renders an entry for a list.
- * @param href leads to the entry's page
- * @param summary plain text that stands for a long text
- */
+export interface ListedChange {
+  readonly html: string;
+  /** Whether the user has read the earlier text, so that the change is all that they need. */
+  readonly isEnough: boolean;
+}
+
+interface ListedEntryOptions {
+  /** Leads to the entry's page. */
+  readonly href: string;
+  /** Plain text that stands for a long text. */
+  readonly summary: string | undefined;
+  readonly change?: ListedChange | undefined;
+  /** HTML to show above the text. */
+  readonly note?: string | undefined;
+}
+
+/** Renders an entry for a list. */
 export async function renderListedEntryHtml(
   { parts, links }: PageContent,
-  { href, summary }: { readonly href: string; readonly summary: string | undefined },
+  { href, summary, change, note = '' }: ListedEntryOptions,
   highlight: Highlighter,
 ): Promise<string> {
   const renderLink = (label: string): string => `<a href="${escapeHtml(href)}" class="open">${label}</a>`;
   const title = marked.parseInline(parts.title, { async: false });
+  const renderText = async (): Promise<string> => {
+    if (change?.isEnough === true) return '';
+    if (summary === undefined) return (await buildBody(parts, links, highlight)).text;
+    return `<article class="entry-text"><p>${escapeHtml(summary)} ${renderLink('Read more')}</p></article>`;
+  };
   return [
     // A link can't have another inside it.
     `<h3 class="title">${title.includes('<a ') ? `${title} ${renderLink('Open')}` : renderLink(title)}</h3>`,
     renderByline(parts),
     renderPart('note', parts.banner),
-    summary === undefined
-      ? (await buildBody(parts, links, highlight)).text
-      : `<article class="entry-text"><p>${escapeHtml(summary)} ${renderLink('Read more')}</p></article>`,
+    note,
+    await renderText(),
+    change?.html ?? '',
     renderPart('entry-actions', parts.actions),
   ].join('\n');
 }

@@ -89,6 +89,8 @@ div.passage { border-radius: 1px; box-shadow: 0 0 0 4px var(--mark); }
 
 .related ul { margin: 6px 0; padding: 0; list-style: none; }
 section.related h2 { font-size: 1em; margin: 16px 0 0; }
+section.related p { margin: 6px 0; }
+section.related p:has(br) { padding-left: 10px; border-left: 2px solid var(--rule); color: var(--vscode-foreground); }
 section.related li { padding: 1px 0; }
 section.related strong { color: var(--vscode-foreground); }
 section.related:first-of-type { margin-top: 28px; border-top: 1px solid var(--rule); }

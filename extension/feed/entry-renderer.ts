@@ -7,7 +7,11 @@ import { loadPathTargets } from '../../core/client/catalog/local-paths';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
 import { getEntryKind, getPreviewText } from '../../core/entry/entry-kind';
+import { mentionsUser } from '../../core/entry/mentions';
+import type { EntryNotes } from '../../core/entry/notes';
+import type { ReadMark } from '../../core/entry/read-mark';
 import { getStage } from '../../core/entry/stage';
+import { toSingleLine } from '../../core/entry/untrusted-text';
 import { NO_PAGES, type ProjectPages } from '../../core/guides/guide';
 import { findReferences, findSuccessorReference } from '../../core/lifecycle/references';
 import { hashRecordPage } from '../../core/machine/files/record-page-hash';
@@ -15,7 +19,7 @@ import type { LinkTarget } from '../../core/page/links';
 import { mayHaveImage } from '../../core/page/list-images';
 import { extractSentences } from '../../core/search/excerpts';
 import { getSourcePath } from '../../core/text/parse';
-import type { ReceivedView } from '../../core/view/entry-view';
+import type { EntryView, ReceivedView } from '../../core/view/entry-view';
 import { findRetirementReason } from '../../core/view/retirement-reason';
 import { toMessageText } from '../common/safe-text';
 import { describeShare } from '../language/share-states';
@@ -35,6 +39,8 @@ import {
 import { loadPages, type ReadEntry, readEntry, type ReadingProject } from './entry-reader';
 import { MISSING_ENTRY_MESSAGE, parseEntryUri } from './entry-uri';
 import { HubImages } from './hub-images';
+import { describeListedChange } from './listed-change';
+import { textToHtml } from './page-html';
 import { buildActionHref, ACTION_TITLES, toFileHref } from './page-links';
 import { layOutEntry, type PageExtras, toHoverMarkdown } from './page-markdown';
 import { SlowLookup } from './slow-lookup';
@@ -75,7 +81,7 @@ function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
   const facts = shared?.entry ?? { kind: getEntryKind(text), stage: getStage(text) };
   const stageActions = owner === undefined ? [] : listStageActions(facts, local !== undefined, entry.share);
   const isOpenTask = facts.kind === 'task' && stageActions.includes('retire');
-  return [
+  const actions: (keyof typeof ACTION_TITLES)[] = [
     ...(awaitsShare(entry) ? (['shareEntry'] as const) : []),
     ...(isOpenTask ? (['finish'] as const) : []),
     ...(findOpenChange(entry) === undefined ? [] : (['compare'] as const)),
@@ -85,6 +91,16 @@ function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
       (action) => action !== 'share' && (action !== 'restore' || facts.stage === 'obsolete'),
     ) ?? stageActions.filter((action) => action !== 'accept' || facts.stage === 'proposed')),
   ];
+
+  const canAnswer = owner !== undefined && shared?.entry.flag !== undefined;
+  return canAnswer ? ['answer', ...actions] : actions;
+}
+
+/** Treats an unusable cache as empty. The feed logs the reason. */
+async function loadNotes(reader: ReadingProject, entry: EntryView | undefined): Promise<EntryNotes | undefined> {
+  if (entry === undefined) return undefined;
+  const catalog = reader.openCatalog();
+  return catalog.listNotes(entry).catch(onHubError(() => undefined));
 }
 
 /** Finds the entry that will replace this one once it is merged. */
@@ -161,7 +177,8 @@ export async function describeHover(
   if (shown === undefined) return undefined;
   const excerpt = { ...shown, content: getExcerpt(shown.content), reason: findRetirementReason(shown) };
   const links = { resolve: await loadReferences(entry.reader, excerpt) };
-  return toHoverMarkdown(layOutEntry(excerpt, links), links, event);
+  const flagNotes = await loadNotes(entry.reader, entry.shared?.entry);
+  return toHoverMarkdown(layOutEntry(excerpt, links, { flagNotes }), links, event);
 }
 
 /** Prefers the entry's own project, whose checkout also has the entries that were never shared. */
@@ -221,6 +238,7 @@ async function describePage(entry: ReadEntry, slow: SlowParts): Promise<PageCont
   };
   const extras: PageExtras = {
     notice: explainText(entry),
+    flagNotes: await loadNotes(reader, shared?.entry),
     pendingSuccessor: await findPendingSuccessor(entry),
     actions: listActions(entry).map((action) => [ACTION_TITLES[action], buildActionHref(action, selected)]),
     history: shared && { ...shared.changes, getHref: (versionId) => buildActionHref('history', selected, versionId) },
@@ -239,20 +257,39 @@ async function describePage(entry: ReadEntry, slow: SlowParts): Promise<PageCont
 
 const withoutImage = ({ readImage: _readImage, ...target }: LinkTarget): LinkTarget => target;
 
+function quoteMention(content: string, client: string): string | undefined {
+  const [, ...lines] = blankFencedCode(content).split('\n');
+  const line = lines.find((text) => mentionsUser(text, client));
+  return line && `<blockquote class="quote">${textToHtml(toSingleLine(line, MAX_LISTED_LENGTH))}</blockquote>`;
+}
+
+interface ListOptions {
+  readonly highlight: Highlighter;
+  /** Says which of the entry's versions the user has read. Without it, an edit is shown only as its result. */
+  readonly mark: ReadMark | undefined;
+  /** HTML to show above the text. */
+  readonly note: string | undefined;
+  /** The client whose mention must be shown, even if the rest of the text isn't. */
+  readonly mentioned: string | undefined;
+  readonly omitsProject: boolean;
+}
+
 /** Renders an entry for a list of many. It leaves out what is slow to find, and links to images instead of loading them. */
 export async function renderListedEntry(
   reader: ReadingProject,
   entry: ReceivedView,
-  highlight: Highlighter,
+  { highlight, mark, omitsProject, note, mentioned }: ListOptions,
 ): Promise<string> {
   const { origin, kind, createdAt: timestamp } = entry;
   const source = reader.id;
   const shown = { ...entry, timestamp, content: getPreviewText(kind, entry.content) };
   const getHref: PageLinks['getHref'] = (linked) => buildActionHref('open', { source, entry: linked });
   const resolve = await loadReferences(reader, shown);
+  const change = mark && (await describeListedChange(reader.openCatalog(), entry, mark));
   const changeLink = ['Show change', buildActionHref('compare', { source, entry })] as const;
-  const actions = entry.edited === undefined ? [] : [changeLink];
-  const parts = layOutEntry(shown, { resolve, getHref }, { omitsProject: true, actions });
+  const actions = change === undefined ? [] : [changeLink];
+  const flagNotes = entry.flag && (await loadNotes(reader, entry));
+  const parts = layOutEntry(shown, { resolve, getHref }, { omitsProject, actions, flagNotes });
   const { text, isRecord } = parts.body;
   const isLong = isRecord || text.length > MAX_LISTED_LENGTH || text.split('\n').length > MAX_LISTED_LINES;
   const pathReader = { paths: reader.paths, project: reader.origin, env: process.env };
@@ -260,9 +297,11 @@ export async function renderListedEntry(
   const pathLinks = toPathLinks(targets, { source, origin, path: entry.path, owner: undefined });
   const paths = new Map([...pathLinks].map(([path, target]) => [path, withoutImage(target)]));
   const summary = isLong ? extractSentences(blankFencedCode(shown.content)) : undefined;
+  const isPartial = isLong || change?.isEnough === true;
+  const quote = isPartial && mentioned !== undefined ? quoteMention(shown.content, mentioned) : undefined;
   return renderListedEntryHtml(
     { parts, links: { resolve, getHref, paths } },
-    { href: getHref(entry), summary },
+    { href: getHref(entry), summary, change, note: note ?? quote },
     highlight,
   );
 }

@@ -54,12 +54,12 @@ function toLenses(warning: LocatedWarning): vscode.CodeLens[] {
     const command = createOpenCommand({ source, entry: { ...replacement, origin: replacement.project } });
     return [new vscode.CodeLens(range, { ...command, title })];
   }
-  const clearFlagCommand = {
-    ...toStableCommand('Clear Flag for Everyone', 'ctxHub.feed.clearFlag', { source, entry }),
-    tooltip: 'Tell all readers that this is fixed or that the entry still applies',
+  const answerCommand = {
+    ...toStableCommand('Answer…', 'ctxHub.feed.answer', { source, entry }),
+    tooltip: 'Clear the flag, and say whether this is fixed or still applies',
   };
   // The action comes first, because a long reason would push it out of view.
-  return [new vscode.CodeLens(range, clearFlagCommand), new vscode.CodeLens(range, { title, command: '' })];
+  return [new vscode.CodeLens(range, answerCommand), new vscode.CodeLens(range, { title, command: '' })];
 }
 
 function toDiagnostic(warning: LocatedWarning): vscode.Diagnostic {

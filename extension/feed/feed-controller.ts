@@ -8,8 +8,14 @@ import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { loadReadMark } from '../../core/client/cache/read-marks';
-import { markAsRead, markManyAsRead, markReadUpTo, undoMarking } from '../../core/client/catalog/user-feed';
-import type { EntryName } from '../../core/entry/entry';
+import {
+  markAnswersRead,
+  markAsRead,
+  markManyAsRead,
+  markReadUpTo,
+  undoMarking,
+} from '../../core/client/catalog/user-feed';
+import { entryKey, type EntryName } from '../../core/entry/entry';
 import { type ArrivedEntry, EVERYTHING_READ, type ReadMark } from '../../core/entry/read-mark';
 import { coalesce } from '../common/coalesce';
 import { toMessageText } from '../common/safe-text';
@@ -83,7 +89,6 @@ export class FeedController {
   /** Reloads the feed from disk and shows any deferred entries. */
   async refresh(): Promise<void> {
     await this.projects.refreshAll(true);
-    this.model.sortGroups();
     this.view.showDeferred();
   }
 
@@ -100,17 +105,33 @@ export class FeedController {
 
   /** Resolves once the unread entries are known, which takes a moment after the window has opened. */
   async loadOnce(): Promise<void> {
-    const loads = this.projects.all.map((project) => this.getFeed(project).loadOnce());
+    const loads = this.projects.readers.map((project) => this.getFeed(project).loadOnce());
     await Promise.all(loads);
   }
 
-  /** @returns whether the feed had the version as unread */
+  /**
+   * Marks a version as read, and with it the answers to the user's flags on its entry.
+   * @returns whether the feed had the version as unread
+   */
   async markRead(version: Pick<EntryName, 'origin' | 'id'>): Promise<boolean> {
     const marked = this.model.markRead([version]);
+    const answers = this.model.markAnswersRead([version]);
     const wasUnread = marked.size > 0;
     if (wasUnread) this.model.keepListed(version);
-    await this.saveMarks(marked, ({ paths }, entries) => markAsRead(paths, process.env, entries));
+    await Promise.all([
+      this.saveMarks(marked, ({ paths }, entries) => markAsRead(paths, process.env, entries)),
+      this.saveMarks(answers, ({ paths }, read) => markAnswersRead(paths, process.env, read)),
+    ]);
     return wasUnread;
+  }
+
+  /** Takes an unshared entry off "For you", because the user has chosen not to share it. */
+  keepUnshared(project: Project, id: string): Promise<void> {
+    return this.unsharedSearch.keep(project, id);
+  }
+
+  keepAllUnshared(): Promise<void> {
+    return this.unsharedSearch.keepAll();
   }
 
   markGroupRead(unread: readonly ArrivedEntry[]): Promise<void> {
@@ -121,13 +142,18 @@ export class FeedController {
   /** @param lastSequences leaves the entries that have arrived after these positions unread */
   async markProjectRead(origin: string, lastSequences: ReadonlyMap<SourceId, number>): Promise<void> {
     const marked = new Map<SourceId, readonly ArrivedEntry[]>();
-    for (const project of this.projects.all) {
+    const forYouKeys = new Set(this.model.forYouRows.map(({ entry }) => entryKey(entry)));
+    for (const project of this.projects.readers) {
       const upToSequence = lastSequences.get(project.id) ?? 0;
       if (upToSequence <= 0) continue;
       const catalog = project.openCatalog();
       const query = this.model.getQuery(project.id);
       const unread = await loadUnread(catalog, query, { project: origin, upToSequence, limit: Infinity });
-      marked.set(project.id, unread);
+      // A mention has its own card, which marking its project must not take away unseen.
+      marked.set(
+        project.id,
+        unread.filter((entry) => !forYouKeys.has(entryKey(entry))),
+      );
     }
     this.model.markRead([...marked.values()].flat());
     await this.saveManyMarks(marked);
@@ -135,7 +161,7 @@ export class FeedController {
 
   /** @param lastSequences leaves the entries that have arrived after these positions unread */
   async markAllRead(lastSequences = this.model.lastSequences): Promise<void> {
-    for (const { id } of this.projects.all) this.model.markReadUpTo(id, lastSequences.get(id) ?? 0);
+    for (const { id } of this.projects.readers) this.model.markReadUpTo(id, lastSequences.get(id) ?? 0);
     await this.saveMarks(lastSequences, ({ paths }, sequence) => markReadUpTo(paths, process.env, sequence));
   }
 
@@ -264,8 +290,10 @@ export class FeedController {
   }
 
   private showState(): void {
-    this.showNeedsYou();
-    const statuses = this.projects.all.map(({ status }) => status);
+    this.showUnshared();
+    // An empty feed offers to connect the project, even if the hub can be read without that.
+    const projects = this.model.isEmpty ? this.projects.all : this.projects.readers;
+    const statuses = projects.map(({ status }) => status);
     const state = computeFeedState(statuses, vscode.workspace.isTrusted);
     const cachedNotice = getCachedNotice(state);
     const offlineReason = statuses.map(getOfflineReason).find((text) => text !== undefined);
@@ -285,8 +313,8 @@ export class FeedController {
   }
 
   /** Leaves out a share that is on its way, because such a share needs nothing from the user. */
-  private showNeedsYou(): void {
-    const sendingProjects = this.projects.all.filter(({ status }) => isSending(status));
+  private showUnshared(): void {
+    const sendingProjects = this.projects.readers.filter(({ status }) => isSending(status));
     const sendingIds = new Set(sendingProjects.map(({ id }) => id));
     const rows = this.unsharedSearch.rows.filter(({ state, source }) => state !== 'pending' || !sendingIds.has(source));
     this.hasPending = rows.some(({ state }) => state === 'pending');
@@ -295,7 +323,7 @@ export class FeedController {
 
   private async loadMarks(): Promise<ReadonlyMap<SourceId, ReadMark>> {
     const marks = new Map<SourceId, ReadMark>();
-    for (const { id, paths } of this.projects.all) {
+    for (const { id, paths } of this.projects.readers) {
       const mark = await loadReadMark(paths, process.env);
       if (mark !== undefined) marks.set(id, { upTo: mark.upTo, beyond: mark.beyond });
     }
@@ -314,7 +342,7 @@ export class FeedController {
     if (this.model.isUnreadCapped) this.reloadPages();
     this.showUnread();
     const writes: Promise<void>[] = [];
-    for (const project of this.projects.all) {
+    for (const project of this.projects.readers) {
       const change = changes.get(project.id);
       if (change === undefined) continue;
       const { readTracker } = this.getFeed(project);

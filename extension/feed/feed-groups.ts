@@ -18,8 +18,10 @@ export interface GroupLayout {
   readonly pageSize: number;
   /** The number of rows in each group in which the user has loaded more, by name. */
   readonly groupLimits: ReadonlyMap<string, number>;
-  /** The place of each group that is in view, by name. A later arrival doesn't move it. */
+  /** The place of each group that the user is browsing, by name. A later arrival doesn't move it. */
   readonly groupPlaces: ReadonlyMap<string, Arrival>;
+  /** Whether an entry belongs in the one row for other projects' tasks, instead of in a group. */
+  readonly isFolded: (entry: Pick<ArrivedEntry, 'kind' | 'origin'>) => boolean;
 }
 
 export interface ArrivalGroup<Item> {
@@ -28,6 +30,9 @@ export interface ArrivalGroup<Item> {
   readonly place: Arrival;
   readonly items: readonly Item[];
 }
+
+/** Stands for the folded tasks among the names of the groups. */
+export const FOLDED_TASKS = 'tasks';
 
 /** A page has room for this many groups, so that a busy project can't crowd out the others. */
 const MIN_GROUPS_PER_PAGE = 5;

@@ -4,13 +4,16 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import type { FlagAnswer } from '../../core/client/catalog/catalog';
 import { entryKey, type EntryName } from '../../core/entry/entry';
 import {
   ANONYMOUS_READER,
   type ArrivedEntry,
   createUnreadTest,
+  createUnseenTest,
   EVERYTHING_READ,
   type FeedReader,
+  isAnswerUnread,
   isChangedRule,
   isOwnShare,
   mergeReadMarks,
@@ -26,6 +29,7 @@ import {
   type ArrivalGroup,
   compareArrivals,
   countFillingGroups,
+  FOLDED_TASKS,
   getGroupLimit,
   groupArrivals,
   type GroupLayout,
@@ -40,12 +44,18 @@ interface RowIdentity {
   readonly source: SourceId;
 }
 
+/** Why an entry is listed under "For you". A flag is one that the entry's project has yet to answer. */
+export type Concern =
+  | { readonly kind: 'mention' | 'flag' | 'proposal' }
+  | { readonly kind: 'answer'; readonly answer: FlagAnswer };
+
 export interface EntryRow extends RowIdentity {
   readonly kind: 'entry';
   readonly entry: ReceivedView;
   readonly unread: boolean;
-  /** Whether the entry is the project's own, and has a flag that the project has yet to answer. */
-  readonly needsAnswer?: boolean;
+  readonly concern?: Concern;
+  /** Set if no heading above the row names its project. */
+  readonly namesProject?: boolean;
   /** Whether this is a followed rule that an update would change. */
   readonly needsUpdate?: boolean;
 }
@@ -90,6 +100,10 @@ interface ShownGroups {
 /** What decides which of a project's entries are unread. The state is plain data, so it can cross processes. */
 export interface FeedReadState {
   readonly mark: ReadMark;
+  /** The unread entries that mention the user, newest first. */
+  readonly mentions?: readonly ReceivedView[];
+  /** The unread answers to the user's flags, newest first. */
+  readonly answers?: readonly FlagAnswer[];
   readonly reader: Pick<FeedReader, 'project' | 'client'> &
     Record<'followedProjects' | 'changedRules', readonly string[]>;
 }
@@ -99,18 +113,28 @@ interface FeedSource {
   readonly page: FeedPage;
   readonly mark: ReadMark;
   readonly reader: FeedReader;
+  readonly mentions: readonly ReceivedView[];
+  readonly answers: readonly FlagAnswer[];
 }
 
 /** The feed as it was when the user started to browse it. */
 interface Hold {
   readonly arrivals: Map<string, Arrival>;
+  readonly groupPlaces: Map<string, Arrival>;
   readonly lastSequences: ReadonlyMap<SourceId, number>;
 }
 
-const NEW_SOURCE: FeedSource = { page: EMPTY_PAGE, mark: EVERYTHING_READ, reader: ANONYMOUS_READER };
+const NEW_SOURCE: FeedSource = {
+  page: EMPTY_PAGE,
+  mark: EVERYTHING_READ,
+  reader: ANONYMOUS_READER,
+  mentions: [],
+  answers: [],
+};
 
 /** Counting the groups stops here until the user loads more, because each entry has to be read from the cache. */
 const SCAN_PAGE_SIZE = 10_000;
+const CONCERN_ORDER = ['mention', 'answer', 'flag', 'proposal'] as const;
 /** Stands for the whole feed in {@link FeedModel.addPage}. */
 export const WHOLE_FEED = 'feed';
 
@@ -165,9 +189,9 @@ export class FeedModel {
   private readonly openedKeys = new Set<string>();
   private readonly importLimits = new Map<string, number>();
   private readonly groupLimits = new Map<string, number>();
-  private readonly groupPlaces = new Map<string, Arrival>();
   private readonly unreadTests = new Map<SourceId, (entry: ArrivedEntry) => boolean>();
   private unreadEntries: readonly CountedEntry[] | undefined;
+  private concernRows: readonly EntryRow[] | undefined;
   private scanLimit = SCAN_PAGE_SIZE;
   private currentFilter = SHOW_ALL;
   private pageCount = 1;
@@ -190,9 +214,19 @@ export class FeedModel {
     return [...this.sources.values()].every(({ page }) => page.counts.size === 0);
   }
 
-  /** The rows from top to bottom, without the deferred entries and those that need the user. */
+  /** The rows from top to bottom, without the deferred entries and those under "For you". */
   get rows(): readonly EntryRow[] {
-    return this.layOut(new Date()).groups.flatMap(({ rows }) => rows);
+    const groupRows = this.layOut(new Date()).groups.flatMap(({ rows }) => rows);
+    return [...groupRows, ...this.foldedTasks.rows];
+  }
+
+  /** Other projects' tasks, newest first. They ask nothing of the user, so they share one row. */
+  get foldedTasks(): Pick<FeedGroup, 'rows' | 'restCount'> {
+    const { isFolded } = this.layout;
+    const loaded = this.listEntryRows().filter(({ entry }) => isFolded(entry));
+    const unloaded = this.listUnloaded(loaded).filter(({ entry }) => isFolded(entry));
+    const rows = loaded.slice(0, this.getGroupLimit(FOLDED_TASKS)).map((row) => ({ ...row, namesProject: true }));
+    return { rows, restCount: loaded.length + unloaded.length - rows.length };
   }
 
   /** The imports, newest first. They share one row, so they don't count toward the limit. */
@@ -204,17 +238,10 @@ export class FeedModel {
     return this.listLoadedRows().some((row) => this.isDeferred(row));
   }
 
-  get flaggedRows(): readonly EntryRow[] {
-    const rows = [...this.sources].flatMap(([id, { page }]) => this.toRows(id, page.flagged));
-    const entryRows = dropDuplicates(rows).filter((row) => row.kind === 'entry');
-    return entryRows.map((row) => ({ ...row, needsAnswer: true }));
-  }
-
-  get proposalRows(): readonly EntryRow[] {
-    const flaggedKeys = new Set(this.flaggedRows.map(({ key }) => key));
-    const rows = [...this.sources].flatMap(([id, { page }]) => this.toRows(id, page.proposals));
-    const entryRows = dropDuplicates(rows).filter((row) => row.kind === 'entry');
-    return entryRows.filter(({ key }) => !flaggedKeys.has(key));
+  /** The shared entries under "For you", each once. Those that only have to be read come first. */
+  get forYouRows(): readonly EntryRow[] {
+    this.concernRows ??= this.listConcernRows();
+    return this.concernRows;
   }
 
   /** The last position that each source has loaded. */
@@ -227,17 +254,18 @@ export class FeedModel {
     return [...this.sources.values()].some(({ page }) => page.unread.length >= MAX_UNREAD_COUNT);
   }
 
-  /** Lists the groups from top to bottom, and keeps them in that order until {@link sortGroups}. */
+  /** Lists the groups from top to bottom. An arrival takes its group to the top, but not while the user browses. */
   showGroups(now: Date): { readonly groups: readonly FeedGroup[]; readonly hasMore: boolean } {
     const shown = this.layOut(now);
-    this.groupPlaces.clear();
-    for (const { name, place } of shown.groups) this.groupPlaces.set(name, place);
+    for (const { name, place } of shown.groups) this.hold?.groupPlaces.set(name, place);
     return shown;
   }
 
-  /** Lets the groups with the newest entries move to the top. Call this while the groups are out of view. */
-  sortGroups(): void {
-    this.groupPlaces.clear();
+  toEntryRow(id: SourceId, entry: ReceivedView): EntryRow {
+    const { page, reader } = this.getSource(id);
+    const needsUpdate = entry.kind === 'rule' && isChangedRule(entry, reader);
+    const key = `${page.hubId} ${entryKey({ origin: entry.origin, id: entry.first_id })}`;
+    return { kind: 'entry', key, source: id, entry, unread: this.isUnreadRow(id, entry), needsUpdate };
   }
 
   getGroupLimit(name: string): number {
@@ -276,11 +304,11 @@ export class FeedModel {
   }
 
   /** @returns whether the source's page has to be loaded again */
-  setReadState(id: SourceId, { mark, reader }: FeedReadState): boolean {
+  setReadState(id: SourceId, { mark, reader, mentions = [], answers = [] }: FeedReadState): boolean {
     const followedProjects = new Set(reader.followedProjects);
     const changedRules = new Set(reader.changedRules);
     const previous = this.getSource(id);
-    const current = { mark, reader: { ...reader, followedProjects, changedRules } };
+    const current = { mark, mentions, answers, reader: { ...reader, followedProjects, changedRules } };
     this.update(id, current);
     if (!isDeepStrictEqual(previous.reader, current.reader)) return true;
     if (!hasOnlyAdvanced(previous.mark, mark)) return true;
@@ -324,7 +352,8 @@ export class FeedModel {
     }
     if (this.hold !== undefined) return;
     const arrivals = new Map(this.rows.map((row) => [row.key, toRowArrival(row)]));
-    this.hold = { arrivals, lastSequences: this.lastSequences };
+    const groupPlaces = new Map(this.layOut(new Date()).groups.map(({ name, place }) => [name, place]));
+    this.hold = { arrivals, groupPlaces, lastSequences: this.lastSequences };
   }
 
   /** Lists the unread entries, newest first, including those that are deferred, filtered out or on later pages. */
@@ -334,6 +363,24 @@ export class FeedModel {
     entries.sort((a, b) => compareArrivals(toArrival(a.entry), toArrival(b.entry)));
     this.unreadEntries = entries;
     return entries;
+  }
+
+  /** Creates a function that tells whether an entry is under "For you". */
+  createForYouTest(): (entry: CountedEntry) => boolean {
+    const keys = new Set(
+      this.forYouRows.map(({ source, entry }) => `${this.getPage(source).hubId} ${entryKey(entry)}`),
+    );
+    return ({ key }) => keys.has(key);
+  }
+
+  listForYouUnread(): readonly CountedEntry[] {
+    return this.listUnread().filter(this.createForYouTest());
+  }
+
+  /** Lists the unread entries that aren't under "For you". */
+  listOtherUnread(): readonly CountedEntry[] {
+    const isForYou = this.createForYouTest();
+    return this.listUnread().filter((entry) => !isForYou(entry));
   }
 
   countUnread(): number {
@@ -349,16 +396,31 @@ export class FeedModel {
   markRead(versions: readonly Pick<EntryName, 'origin' | 'id'>[]): ReadonlyMap<SourceId, readonly ArrivedEntry[]> {
     const keys = new Set(versions.map(entryKey));
     const marked = new Map<SourceId, readonly ArrivedEntry[]>();
-    for (const [id, { page, mark, reader }] of this.sources) {
+    for (const [id, { page, mark, reader, mentions }] of this.sources) {
       const isUnread = createUnreadTest(mark, reader);
       const loaded = page.items.filter((item): item is ReceivedView => !isImport(item));
       const known = [...loaded, ...page.unloaded, ...page.unread];
-      const matches = known.filter((entry) => keys.has(entryKey(entry)) && isUnread(entry));
+      // Another project's task never counts as unread, but it may mention the user.
+      const candidates = [...known.filter(isUnread), ...mentions.filter(createUnseenTest(mark, reader))];
+      const matches = candidates.filter((entry) => keys.has(entryKey(entry)));
       const entries = new Map(matches.map((entry) => [entryKey(entry), entry]));
       if (entries.size === 0) continue;
       const newMark = mergeReadMarks(mark, { beyond: [...entries.keys()] });
       this.update(id, { mark: newMark });
       marked.set(id, [...entries.values()]);
+    }
+    return marked;
+  }
+
+  /** @returns for each source, its unread answers about these entries */
+  markAnswersRead(versions: readonly Pick<EntryName, 'origin' | 'id'>[]): ReadonlyMap<SourceId, readonly FlagAnswer[]> {
+    const keys = new Set(versions.map(entryKey));
+    const marked = new Map<SourceId, readonly FlagAnswer[]>();
+    for (const [id, { answers }] of this.sources) {
+      const matches = answers.filter(({ entry }) => keys.has(entryKey(entry)));
+      if (matches.length === 0) continue;
+      this.update(id, { answers: answers.filter((answer) => !matches.includes(answer)) });
+      marked.set(id, matches);
     }
     return marked;
   }
@@ -369,8 +431,13 @@ export class FeedModel {
   }
 
   private get layout(): GroupLayout {
-    const { pageCount, pageSize, groupLimits, groupPlaces } = this;
-    return { limit: pageCount * pageSize, pageSize, groupLimits, groupPlaces };
+    const { pageCount, pageSize, groupLimits, hold, filter } = this;
+    const groupPlaces = hold?.groupPlaces ?? new Map();
+    const ownProjects = new Set([...this.sources.values()].map(({ reader }) => reader.project));
+    const wantsTasks = filter.kinds.includes('task');
+    const isFolded: GroupLayout['isFolded'] = ({ kind, origin }) =>
+      kind === 'task' && !wantsTasks && !ownProjects.has(origin);
+    return { limit: pageCount * pageSize, pageSize, groupLimits, groupPlaces, isFolded };
   }
 
   private getSource(id: SourceId): FeedSource {
@@ -384,7 +451,41 @@ export class FeedModel {
 
   private forgetUnread(): void {
     this.unreadEntries = undefined;
+    this.concernRows = undefined;
     this.unreadTests.clear();
+  }
+
+  private listConcernRows(): EntryRow[] {
+    const listRows = (kind: Concern['kind']): EntryRow[] =>
+      dropDuplicates([...this.sources.keys()].flatMap((id) => this.listSourceConcerns(id, kind)));
+    // What has to be dealt with stays listed after it is read, so that reason takes precedence.
+    const kinds = ['flag', 'proposal', 'answer', 'mention'] as const;
+    const rowsByKey = new Map<string, EntryRow>();
+    for (const row of kinds.flatMap(listRows)) {
+      if (!rowsByKey.has(row.key)) rowsByKey.set(row.key, row);
+    }
+
+    const rows = [...rowsByKey.values()];
+    return CONCERN_ORDER.flatMap((kind) => rows.filter(({ concern }) => concern?.kind === kind));
+  }
+
+  private listSourceConcerns(id: SourceId, kind: Concern['kind']): EntryRow[] {
+    const { page, mark, reader, mentions, answers } = this.getSource(id);
+    switch (kind) {
+      case 'flag':
+        return page.flagged.map((entry) => ({ ...this.toEntryRow(id, entry), concern: { kind } }));
+      case 'proposal':
+        return page.proposals.map((entry) => ({ ...this.toEntryRow(id, entry), concern: { kind } }));
+      case 'answer':
+        return answers
+          .filter((answer) => isAnswerUnread(answer, mark))
+          .map((answer) => ({ ...this.toEntryRow(id, answer.entry), unread: true, concern: { kind, answer } }));
+      case 'mention':
+        return mentions
+          .filter(createUnseenTest(mark, reader))
+          .filter((entry) => !this.isSharedFromThisWindow(entry))
+          .map((entry) => ({ ...this.toEntryRow(id, entry), unread: true, concern: { kind } }));
+    }
   }
 
   /** Lists an entry that several projects have received once. */
@@ -409,7 +510,8 @@ export class FeedModel {
     const unloaded = this.listUnloaded(rows);
     const getArrival = (item: EntryRow | CountedEntry): Arrival =>
       isLoaded(item) ? this.getArrival(item) : toArrival(item.entry);
-    const allGroups = groupArrivals([...rows, ...unloaded], getArrival, layout, now);
+    const items = [...rows, ...unloaded].filter(({ entry }) => !layout.isFolded(entry));
+    const allGroups = groupArrivals(items, getArrival, layout, now);
     const uncountedPeriods = this.listUncountedPeriods();
     const groups = allGroups
       .slice(0, countFillingGroups(allGroups, layout))
@@ -422,7 +524,7 @@ export class FeedModel {
 
   /** Lists the entries that were only counted, unless they have a row elsewhere in the feed. */
   private listUnloaded(rows: readonly EntryRow[]): CountedEntry[] {
-    const listedRows = [...rows, ...this.flaggedRows, ...this.proposalRows];
+    const listedRows = [...rows, ...this.forYouRows];
     const listedKeys = new Set(listedRows.map(({ entry }) => entryKey(entry)));
     const isUnlisted = (entry: ArrivedEntry): boolean => !listedKeys.has(entryKey(entry));
     return this.listCounted((_, page) => page.unloaded.filter(isUnlisted));
@@ -465,15 +567,10 @@ export class FeedModel {
   }
 
   private toRows(id: SourceId, items: FeedPage['items']): FeedRow[] {
-    const source = this.getSource(id);
-    const { hubId } = source.page;
+    const { hubId } = this.getPage(id);
     return items.map((item) => {
       if (isImport(item)) return { kind: 'import', key: `${hubId} ${getImportKey(item)}`, source: id, ...item };
-      const needsUpdate = item.kind === 'rule' && isChangedRule(item, source.reader);
-      const firstVersion = { origin: item.origin, id: item.first_id };
-      const key = `${hubId} ${entryKey(firstVersion)}`;
-      const unread = this.isUnreadRow(id, item);
-      return { kind: 'entry', key, source: id, entry: item, unread, needsUpdate };
+      return this.toEntryRow(id, item);
     });
   }
 
@@ -496,13 +593,12 @@ export class FeedModel {
     return !isEditOfShownRow && !this.isSharedFromThisWindow(arrival);
   }
 
-  /** Lists the loaded rows, newest first, without the deferred rows and those that need the user. */
+  /** Lists the loaded rows, newest first, without the deferred rows and those under "For you". */
   private listShownRows(): FeedRow[] {
-    const needsYouRows = [...this.flaggedRows, ...this.proposalRows];
-    const needsYouKeys = new Set(needsYouRows.map(({ key }) => key));
+    const forYouKeys = new Set(this.forYouRows.map(({ key }) => key));
     const dueRows = this.listLoadedRows().filter((row) => !this.isDeferred(row));
     return dropDuplicates(dueRows)
-      .filter((row) => !needsYouKeys.has(row.key))
+      .filter((row) => !forYouKeys.has(row.key))
       .map((row) => ({ row, ...this.getArrival(row) }))
       .sort(compareArrivals)
       .map(({ row }) => row);

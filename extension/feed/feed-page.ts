@@ -14,8 +14,10 @@ import type { ReceivedView } from '../../core/view/entry-view';
 import { MAX_UNREAD_COUNT } from '../project/connection-status';
 import type { FeedFilter } from './feed-filter';
 import {
+  type ArrivalGroup,
   countFillingGroups,
   createArrivalPeriodFinder,
+  FOLDED_TASKS,
   getGroupLimit,
   groupArrivals,
   type GroupLayout,
@@ -170,6 +172,11 @@ function buildSelection(
   };
 }
 
+function groupUnfolded(entries: readonly ArrivedEntry[], layout: GroupLayout, now: Date): ArrivalGroup<ArrivedEntry>[] {
+  const unfolded = entries.filter((entry) => !layout.isFolded(entry));
+  return groupArrivals(unfolded, toArrival, layout, now);
+}
+
 /** Whether the entries fill the page without those of the last period, which may have more. */
 function fillsPage(entries: readonly ArrivedEntry[], layout: GroupLayout, now: Date): boolean {
   const findPeriod = createArrivalPeriodFinder(now);
@@ -178,16 +185,17 @@ function fillsPage(entries: readonly ArrivedEntry[], layout: GroupLayout, now: D
   const lastPeriod = findPeriod(toArrival(lastNews));
   const lastPeriodStart = entries.findIndex((entry) => isNews(entry) && findPeriod(toArrival(entry)) === lastPeriod);
   const wholeEntries = entries.slice(0, lastPeriodStart).filter(isNews);
-  const groups = groupArrivals(wholeEntries, toArrival, layout, now);
+  const groups = groupUnfolded(wholeEntries, layout, now);
   return countFillingGroups(groups, layout) !== undefined;
 }
 
-/** Picks the first rows of each group that is on the page. */
+/** Picks the first rows of each group that is on the page, and of the folded tasks. */
 function pickRows(entries: readonly ArrivedEntry[], layout: GroupLayout, now: Date): ReadonlySet<ArrivedEntry> {
-  const groups = groupArrivals(entries, toArrival, layout, now);
+  const groups = groupUnfolded(entries, layout, now);
   const shownGroups = groups.slice(0, countFillingGroups(groups, layout));
   const rows = shownGroups.flatMap(({ name, items }) => items.slice(0, getGroupLimit(layout, name)));
-  return new Set(rows);
+  const tasks = entries.filter(layout.isFolded).slice(0, getGroupLimit(layout, FOLDED_TASKS));
+  return new Set([...rows, ...tasks]);
 }
 
 /** Lists a feed's entries and imports together, newest first. */

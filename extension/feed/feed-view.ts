@@ -1,7 +1,8 @@
-/** Shows the {@link FeedModel} as an inbox: what needs the user, and then each entry once, newest first. */
+/** Shows the {@link FeedModel} as an inbox: what is for the user, and then each entry once, newest first. */
 
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
+import { pluralize } from '../../core/base/units';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import { getImportKey } from '../../core/lifecycle/news';
 import { getCountUri, MAX_BADGE_COUNT } from '../common/row-badges';
@@ -14,7 +15,8 @@ import type { SelectedEntry } from './entry-actions';
 import { addHover } from './entry-hover';
 import { createEntryItem, createLoadMoreItem } from './entry-item';
 import { describeFilter } from './feed-filter';
-import { type FeedGroup, FeedModel, type FeedRow, WHOLE_FEED } from './feed-model';
+import { FOLDED_TASKS } from './feed-groups';
+import { type EntryRow, type FeedGroup, FeedModel, type FeedRow, WHOLE_FEED } from './feed-model';
 import { type Group, GroupStates } from './group-states';
 import { type AllImportsRow, createAllImportsItem, createImportItem } from './import-items';
 import {
@@ -31,7 +33,15 @@ const REDRAW_THROTTLE_MS = 300;
 /** How long to defer new entries after the user selects a row, so that the list doesn't shift. */
 const DEFER_MS = 60_000;
 const AGE_REFRESH_MS = 60_000;
-const NEEDS_YOU = 'Needs you';
+const FOR_YOU = 'For you';
+
+export type ForYouRow = EntryRow | DocumentRow | UnsharedRow | SummaryRow;
+
+interface TasksNode {
+  readonly kind: 'tasks';
+  readonly count: number;
+  readonly nodes: readonly FeedNode[];
+}
 
 interface GroupNode extends Group {
   readonly kind: 'group';
@@ -44,12 +54,30 @@ type FeedNode =
   | GroupNode
   | ProjectGroupNode
   | FeedRow
+  | TasksNode
   | AllImportsRow
   | DocumentRow
   | UnsharedRow
   | SummaryRow
   | { readonly kind: 'more'; readonly group: string; readonly description?: string }
-  | { readonly kind: 'noMatches' };
+  | { readonly kind: 'noMatches' }
+  | { readonly kind: 'connect' };
+
+/** Its arrow takes the place of an icon, as in the row for the imports. */
+const createTasksItem = ({ count }: TasksNode): vscode.TreeItem => ({
+  id: FOLDED_TASKS,
+  label: `${pluralize(count, 'task')} in other projects`,
+  collapsibleState: vscode.TreeItemCollapsibleState.Collapsed,
+});
+
+/** The entries hide the welcome view, which has this button. */
+const createConnectItem = (): vscode.TreeItem => ({
+  id: 'connect',
+  label: 'Connect This Project…',
+  tooltip: 'You can read the feed without connecting. To share or flag an entry, connect this project.',
+  iconPath: new vscode.ThemeIcon('plug'),
+  command: { command: 'ctxHub.connectProject', title: 'Connect This Project…' },
+});
 
 const createNoMatchesItem = (): vscode.TreeItem =>
   Object.assign(new vscode.TreeItem('No matches. Show all entries'), {
@@ -91,6 +119,9 @@ export class FeedView implements vscode.Disposable {
   private readonly queryEmitter = new vscode.EventEmitter<void>();
   /** Fires when other rows have to be loaded, for example because the user has expanded an import. */
   readonly onDidChangeQuery = this.queryEmitter.event;
+  private readonly drawEmitter = new vscode.EventEmitter<void>();
+  /** Fires when the rows may have changed, also while the view is hidden. */
+  readonly onDidDraw = this.drawEmitter.event;
   private deferTimer: NodeJS.Timeout | undefined;
   private unsharedRows: readonly UnsharedRow[] = [];
   private documentRows: readonly DocumentRow[] = [];
@@ -114,6 +145,7 @@ export class FeedView implements vscode.Disposable {
       this.tree,
       this.changeEmitter,
       this.queryEmitter,
+      this.drawEmitter,
       this.tree.onDidChangeSelection(({ selection }) => this.select(selection)),
       // VS Code reports an empty selection for a click during a redraw, so that doesn't mean that the user is done.
       this.tree.onDidChangeSelection(({ selection }) => selection.length > 0 && this.setDeferring(true)),
@@ -121,10 +153,7 @@ export class FeedView implements vscode.Disposable {
       this.tree.onDidExpandElement(({ element }) => this.setExpanded(element, true)),
       this.tree.onDidChangeVisibility(({ visible }) => {
         if (visible) this.changed();
-        else {
-          this.model.sortGroups();
-          this.setDeferring(false);
-        }
+        else this.setDeferring(false);
       }),
       vscode.window.onDidChangeWindowState(({ focused }) => focused || this.setDeferring(false)),
       vscode.window.onDidChangeActiveTextEditor((editor) => editor && this.setDeferring(false)),
@@ -175,12 +204,25 @@ export class FeedView implements vscode.Disposable {
     this.setDeferring(false);
   }
 
+  /** Lists what is "For you". The tree, the What's New page and the status bar all show this list. */
+  listForYou(): readonly ForYouRow[] {
+    // Any row hides the welcome view, which an empty feed needs in order to explain a connection problem. But an
+    // unfinished document has no other place.
+    const needsWelcome = this.state !== 'empty' && this.state !== 'filling';
+    if (needsWelcome) return this.documentRows;
+    return [...this.model.forYouRows, ...this.documentRows, ...summarizeRows(this.unsharedRows)];
+  }
+
   getTreeItem(node: FeedNode): vscode.TreeItem {
     switch (node.kind) {
       case 'group':
         return this.createGroupItem(node);
       case 'entry':
         return createEntryItem(node, this.projects, true);
+      case 'tasks':
+        return createTasksItem(node);
+      case 'connect':
+        return createConnectItem();
       case 'allImports':
         return createAllImportsItem(node);
       case 'import':
@@ -199,7 +241,7 @@ export class FeedView implements vscode.Disposable {
   }
 
   getChildren(node?: FeedNode): FeedNode[] {
-    if (node === undefined) return [...this.buildNeedsYou(), ...this.buildPeriods(), ...this.buildImports()];
+    if (node === undefined) return this.buildRoots();
     if (node.kind !== 'import') return 'nodes' in node ? [...node.nodes] : [];
     const rows = this.model.listImportedRows(node);
     return rows.length > 0 && rows.length < node.count
@@ -220,29 +262,42 @@ export class FeedView implements vscode.Disposable {
 
   private createGroupItem(group: GroupNode | ProjectGroupNode): vscode.TreeItem {
     const { Expanded, Collapsed } = vscode.TreeItemCollapsibleState;
-    const { name, nodes } = group;
+    const { name } = group;
     const { id, isOpen } = this.groupStates.update(group);
     const item = Object.assign(new vscode.TreeItem(escapeLine(name), isOpen ? Expanded : Collapsed), { id });
     if ('origin' in group) return Object.assign(item, describeProjectGroup(group));
-    const count = nodes.reduce((sum, node) => sum + (node.kind === 'summary' ? node.count : 1), 0);
-    return Object.assign(item, { description: nodes.at(-1)?.kind === 'more' ? '' : String(count) });
+    return Object.assign(item, { description: String(this.listForYou().length), contextValue: 'forYou' });
   }
 
-  private buildNeedsYou(): GroupNode[] {
-    const { flaggedRows, proposalRows } = this.model;
-    const limit = this.model.getGroupLimit(NEEDS_YOU);
-    // Any row hides the welcome view, which an empty feed needs in order to explain a connection problem. But an
-    // unfinished document has no other place.
-    const needsWelcome = this.state !== 'empty' && this.state !== 'filling';
-    const sharingRows = needsWelcome ? [] : [...flaggedRows, ...proposalRows, ...summarizeRows(this.unsharedRows)];
-    const rows = [...this.documentRows, ...sharingRows];
-    const nodes = rows.length > limit ? [...rows.slice(0, limit), { kind: 'more', group: NEEDS_YOU } as const] : rows;
-    return nodes.length === 0 ? [] : [{ kind: 'group', name: NEEDS_YOU, nodes }];
+  private buildRoots(): FeedNode[] {
+    const { model, projects } = this;
+    const entryNodes = [...this.buildPeriods(), ...this.buildTasks()];
+    const isFilteredOut = entryNodes.length === 0 && !model.isEmpty && describeFilter(model.filter) !== '';
+
+    const nodes: FeedNode[] = [];
+    if (projects.hubReader !== undefined && projects.all.length > 0 && !model.isEmpty) nodes.push({ kind: 'connect' });
+    nodes.push(...this.buildForYou(), ...entryNodes);
+    if (isFilteredOut) nodes.push({ kind: 'noMatches' });
+    return [...nodes, ...this.buildImports()];
+  }
+
+  private buildForYou(): GroupNode[] {
+    const rows = this.listForYou();
+    if (rows.length === 0) return [];
+    const limit = this.model.getGroupLimit(FOR_YOU);
+    const nodes = rows.length > limit ? [...rows.slice(0, limit), { kind: 'more', group: FOR_YOU } as const] : rows;
+    return [{ kind: 'group', name: FOR_YOU, nodes }];
+  }
+
+  private buildTasks(): TasksNode[] {
+    const { rows, restCount } = this.model.foldedTasks;
+    if (rows.length === 0) return [];
+    const nodes = restCount === 0 ? rows : [...rows, { kind: 'more', group: FOLDED_TASKS } as const];
+    return [{ kind: 'tasks', count: rows.length + restCount, nodes }];
   }
 
   private buildPeriods(): FeedNode[] {
     const { model } = this;
-    if (!this.tree.visible) model.sortGroups();
     const { groups: feedGroups, hasMore } = model.showGroups(new Date());
     const groups = feedGroups.map(({ rows, ...group }): ProjectGroupNode => {
       const { name, restCount, isCounted } = group;
@@ -252,7 +307,7 @@ export class FeedView implements vscode.Disposable {
       const newestUnread = rows.find(({ unread }) => unread);
       return { ...group, kind: 'group', nodes, unreadTime: newestUnread && model.getArrival(newestUnread).time };
     });
-    if (groups.length === 0) return model.isEmpty || describeFilter(model.filter) === '' ? [] : [{ kind: 'noMatches' }];
+    if (groups.length === 0) return [];
     return hasMore ? [...groups, { kind: 'more', group: WHOLE_FEED, description: 'older groups' }] : groups;
   }
 
@@ -273,18 +328,19 @@ export class FeedView implements vscode.Disposable {
   }
 
   private redraw(): void {
-    const { hasDeferred, flaggedRows, filter } = this.model;
+    const { hasDeferred, filter } = this.model;
     const unreadCount = this.model.countUnread();
     const filterText = describeFilter(filter);
     const unreadText = unreadCount === 0 ? '' : formatUnreadCount(unreadCount);
     this.tree.badge = unreadCount === 0 ? undefined : { value: unreadCount, tooltip: unreadText };
     const notes = [filterText, hasDeferred ? 'new entries' : '', unreadText, toSingleLine(this.offlineReason ?? '')];
     this.tree.description = notes.filter((note) => note !== '').join(' · ');
-    this.showCounts({ unreadCount, flaggedCount: flaggedRows.length });
+    this.showCounts({ unreadCount, forYouCount: this.listForYou().length });
     setContext('ctxHub.hasUnread', unreadCount > 0);
     setContext('ctxHub.feedHeld', hasDeferred);
     setContext('ctxHub.feedFiltered', filterText !== '');
     const changedNodes = this.treeChanges.findChanged();
     if (changedNodes?.length !== 0) this.changeEmitter.fire(changedNodes);
+    this.drawEmitter.fire();
   }
 }

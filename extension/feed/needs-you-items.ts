@@ -1,4 +1,4 @@
-/** The rows under "Needs you" for entries on which a project's files and the hub differ. */
+/** The rows under "For you" for entries on which a project's files and the hub differ. */
 
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
@@ -128,7 +128,8 @@ function getContextValue(row: UnsharedRow): string {
   if (state === 'unmerged' || (state === 'deleted' && kind !== 'rule')) return `undecided${suffix}`;
   if (state === 'diverged') return `conflict${suffix}`;
   if (state === 'pending') return `pending${suffix}`;
-  return `unshared${suffix}${state === 'edited' && kind !== 'rule' ? '.comparable' : ''}`;
+  if (kind === 'rule' || state === 'rejected') return `unshared${suffix}`;
+  return `unshared${suffix}${state === 'edited' ? '.comparable' : ''}.keepable`;
 }
 
 /** A rule is opened in its file, because there is more to do there. */
@@ -141,18 +142,19 @@ function createRowCommand({ source, entry, location }: UnsharedRow): vscode.Comm
 const isOpenTask = ({ entry, state, canRetire: isOpen }: UnsharedRow): boolean =>
   entry.kind === 'task' && isOpen && ['local', 'edited', 'pending'].includes(state);
 
-export function createUnsharedItem(row: UnsharedRow): vscode.TreeItem {
-  const { entry, state, editor, project } = row;
+export function describeUnshared(row: UnsharedRow): RowDisplay {
   const display = getDisplay(row);
-  const rival = state === 'diverged' ? editor : undefined;
-  const [label, explanation] =
-    rival === undefined
-      ? [display.label, display.explanation]
-      : [`conflict with ${rival}`, `${display.explanation} by ${rival}`];
+  if (row.state !== 'diverged' || row.editor === undefined) return display;
+  return { ...display, label: `conflict with ${row.editor}`, explanation: `${display.explanation} by ${row.editor}` };
+}
+
+export function createUnsharedItem(row: UnsharedRow): vscode.TreeItem {
+  const { entry, project } = row;
+  const { icon, label, explanation, isProblem } = describeUnshared(row);
   const summary = `${getKindInfo(entry.kind).name}: ${toPlainTitle(entry.title)}. ${explanation}.`;
   return Object.assign(new vscode.TreeItem(toRowLabel(entry.title)), {
     description: [label, project].filter((detail) => detail !== undefined).join(' · '),
-    iconPath: new vscode.ThemeIcon(display.icon, display.isProblem && ATTENTION_COLOR),
+    iconPath: new vscode.ThemeIcon(icon, isProblem && ATTENTION_COLOR),
     contextValue: getContextValue(row) + (isOpenTask(row) ? '.openTask' : ''),
     tooltip: summary,
     accessibilityInformation: { label: summary },
@@ -165,7 +167,7 @@ export function createSummaryItem({ state, count }: SummaryRow): vscode.TreeItem
   return Object.assign(new vscode.TreeItem(`${pluralize(count, 'entry', 'entries')} ${label}`), {
     id: `summary:${state}`,
     iconPath: new vscode.ThemeIcon(icon),
-    contextValue: state === 'pending' ? 'pending' : 'summary',
+    contextValue: state === 'pending' ? 'pending' : 'summary.keepable',
     command:
       state === 'pending'
         ? { command: 'ctxHub.feed.retry', title: 'Retry' }

@@ -22,6 +22,7 @@ export const ACTION_COMMANDS = {
   share: 'ctxHub.feed.shareRecord',
   shareEntry: 'ctxHub.feed.shareEntry',
   finish: 'ctxHub.feed.finishTask',
+  answer: 'ctxHub.feed.answer',
 } as const;
 
 export const ACTION_TITLES = {
@@ -30,6 +31,7 @@ export const ACTION_TITLES = {
   share: 'Share',
   shareEntry: 'Share…',
   finish: 'Done',
+  answer: 'Answer…',
   accept: 'Accept…',
   restore: 'Restore…',
   replace: 'Replace…',

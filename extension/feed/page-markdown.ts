@@ -6,6 +6,7 @@ import { getTitle, type StoredEntry } from '../../core/entry/entry';
 import { getEntryKind, getKindInfo } from '../../core/entry/entry-kind';
 import { getDisplayedBody } from '../../core/entry/entry-tokens';
 import { type EntryReports, type EntryWarning, getWarnings } from '../../core/entry/entry-warnings';
+import { describeNote, describeOmittedNotes, type EntryNotes, formatNoteText, type Note } from '../../core/entry/notes';
 import { getShareNote, type ShareFields } from '../../core/entry/share-notes';
 import { getStage, getStateLabel, type RelatedEntry } from '../../core/entry/stage';
 import { formatDraftName, getStageNotes, listCredits } from '../../core/entry/stage-notes';
@@ -63,8 +64,9 @@ export interface PageParts extends Readonly<Record<'title' | 'byline' | 'banner'
   readonly sections: readonly PageSection[];
 }
 
-/** The parts that a hover leaves out. */
+/** The parts that aren't in the entry itself. */
 export interface PageExtras {
+  readonly flagNotes?: EntryNotes | undefined;
   readonly notice?: string | undefined;
   /** Set if a heading above the entry names its project. */
   readonly omitsProject?: boolean;
@@ -160,6 +162,20 @@ function describeDraft({ stage, draft, proposed }: ShownEntry, successorLink: st
   return note && escapeMarkdown(note.text).replace(/^Draft(?: edit| retirement)?/, '**$&**') + link;
 }
 
+function renderNote(note: Note): string {
+  const day = note.at === '' ? '' : ` · ${formatDay(note.at)}`;
+  const text = note.text === '' ? '' : `\\\n${escapeMarkdown(formatNoteText(note.text))}`;
+  return `**${escapeMarkdown(describeNote(note))}**${day}${text}`;
+}
+
+/** Lists the flags that were answered, and their answers. The banner has the open flags. */
+function renderClosedNotes({ flagNotes }: PageExtras): string {
+  const { notes = [], omitted = 0 } = flagNotes ?? {};
+  const paragraphs = notes.filter(({ isOpen }) => !isOpen).map(renderNote);
+  if (omitted > 0) paragraphs.unshift(describeOmittedNotes(omitted));
+  return paragraphs.join('\n\n');
+}
+
 /** Lists the stage unless it is current, then how the files differ, and then what others have reported. */
 function renderBanner(
   entry: ShownEntry,
@@ -168,6 +184,9 @@ function renderBanner(
 ): string {
   const { flag, replaced_for, archived, held, forgotten, doubt, retired_by, conflicts_with: rival } = entry;
   const shareText = [getShareNote(entry)?.text ?? [], notes.notice ?? []].flat().join(' ');
+  const openNotes = notes.flagNotes?.notes.filter(({ isOpen }) => isOpen) ?? [];
+  // An entry's own flag has only the start of the last note.
+  const briefFlag = openNotes.length === 0 ? flag : undefined;
   const paragraphs = [
     describeStage(entry, links),
     held === 'unpublished'
@@ -176,7 +195,8 @@ function renderBanner(
     notes.reason && escapeMarkdown(`Reason: ${escapeLine(notes.reason)}`),
     rival && `Restored, but its replacement is still current too: ${renderTitleLink(toLinked(rival), links)}`,
     escapeMarkdown(shareText),
-    ...getWarnings({ archived, held, forgotten, doubt, retired_by, flag, replaced_for }).map((warning) =>
+    ...openNotes.map(renderNote),
+    ...getWarnings({ archived, held, forgotten, doubt, retired_by, flag: briefFlag, replaced_for }).map((warning) =>
       renderWarning(warning, links),
     ),
     describeClockSkew(entry),
@@ -273,9 +293,11 @@ export function layOutEntry(entry: ShownEntry, links = NO_LINKS, extras: PageExt
     actions: (extras.actions ?? []).map(([label, href]) => toLink(label, href, label)).join(' '),
     lead: body.isRecord ? describeLead(entry, links) : undefined,
     body,
-    sections: [...listRelatedSections(extras.relations, links), { title: 'History', list: history }].filter(
-      ({ list }) => list !== '',
-    ),
+    sections: [
+      { title: 'Flags and answers', list: renderClosedNotes(extras) },
+      ...listRelatedSections(extras.relations, links),
+      { title: 'History', list: history },
+    ].filter(({ list }) => list !== ''),
   };
 }
 

@@ -313,7 +313,7 @@ export class ProjectsView implements vscode.Disposable {
   /** Lists the window's own projects first, and archived ones last. A project is read through the connection that has most of its entries. */
   private listProjects(): ProjectNode[] {
     const nodes = new Map<string, ProjectNode>();
-    for (const { id: source } of this.projects.all) {
+    for (const { id: source } of this.projects.readers) {
       const { counts, archivedProjects } = this.model.getPage(source);
       const guideCounts = this.guides.getCounts(source);
       for (const origin of new Set([...counts.keys(), ...guideCounts.keys()])) {

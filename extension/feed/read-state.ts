@@ -2,17 +2,14 @@
 
 import { getReadMarksPath, loadReadMark } from '../../core/client/cache/read-marks';
 import { Catalog } from '../../core/client/catalog/catalog';
-import { describeFlagAnswer, loadUserFeed } from '../../core/client/catalog/user-feed';
+import { loadUserFeed } from '../../core/client/catalog/user-feed';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { readConnection } from '../../core/client/state/connection-file';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
 import type { FeedReadState } from './feed-model';
 
 export interface LoadedReadState extends FeedReadState {
   /** The file that changes when the user reads an entry in another window or a terminal. */
   readonly markFile: string;
-  /** The unread answers to the user's flags, newest first. */
-  readonly answers: readonly { readonly sequence: number; readonly message: string }[];
 }
 
 /** @returns `undefined` if the project isn't connected, or hasn't synced yet */
@@ -24,13 +21,11 @@ export async function loadReadState(root: string): Promise<LoadedReadState | und
   const page = catalog && (await loadUserFeed(catalog, { limit: 0 }));
   const mark = await loadReadMark(paths, env);
   if (connection === undefined || page === undefined || mark === undefined) return undefined;
-  const { answers, reader } = page;
+  const { answers, mentions, reader } = page;
   return {
     markFile: getReadMarksPath(env, connection.hub_id),
-    answers: answers.map((answer) => ({
-      sequence: answer.sequence,
-      message: `"${toPlainTitle(answer.entry.title)}" from ${answer.entry.origin}: ${describeFlagAnswer(answer)}`,
-    })),
+    answers,
+    mentions,
     mark,
     reader: { ...reader, followedProjects: [...reader.followedProjects], changedRules: [...reader.changedRules] },
   };

@@ -7,7 +7,6 @@ import { updateReadMark } from '../../core/client/cache/read-marks';
 import type { ReadMark } from '../../core/entry/read-mark';
 import { watchFiles } from '../../core/machine/files/file-watch';
 import { throttle } from '../common/throttle';
-import { showInfo } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import type { FeedReadState } from './feed-model';
 import type { LoadedReadState } from './read-state';
@@ -84,16 +83,6 @@ export class ReadTracker {
     // This state is older than the change that is waiting to be written.
     if (this.pendingWriteCount === 0) this.show(state);
     this.hasLoaded = true;
-    await this.announceAnswers(state);
-  }
-
-  /** A cleared flag adds no row to the feed, so answers are shown as messages, once in each workspace. */
-  private async announceAnswers({ answers, markFile }: LoadedReadState): Promise<void> {
-    const { workspaceState } = this.services;
-    const key = `answered:${markFile}`;
-    const newAnswers = answers.filter(({ sequence }) => sequence > workspaceState.get(key, 0));
-    for (const { message } of newAnswers) void showInfo(message);
-    if (newAnswers[0] !== undefined) await workspaceState.update(key, newAnswers[0].sequence);
   }
 
   /** Version 0.3 kept a mark for each workspace. */

@@ -4,22 +4,29 @@ import type * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { isLeftToMirror } from '../../core/client/share-states/project-item';
 import { formatDraftState } from '../../core/entry/stage-notes';
+import { parseEntryText } from '../../core/text/parse';
 import { coalesce } from '../common/coalesce';
 import { throttle } from '../common/throttle';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
-import type { findUnsharedEntries } from '../share/unshared-entries';
+import type { findUnsharedEntries, UnsharedEntry } from '../share/unshared-entries';
 import { toDraftRow, toUnsharedRow, type UnsharedRow } from './needs-you-items';
 
 const SEARCH_THROTTLE_MS = 1_000;
 
 export interface UnsharedServices {
+  readonly workspaceState: vscode.Memento;
   readonly log: vscode.LogOutputChannel;
   readonly findUnshared: (project: Project) => ReturnType<typeof findUnsharedEntries>;
 }
 
 const getKey = ({ source, entry }: UnsharedRow): string => `${source} ${entry.id}`;
+
+const getKeptKey = (project: Project, id: string): string => `kept:${project.id}:${id}`;
+
+/** A shared entry needs the user again after its next edit. One that was never shared has no hash, and stays kept. */
+const getKeptValue = ({ shares }: Project, id: string): string => shares.states[id]?.sha256 ?? '';
 
 export class UnsharedSearch {
   rows: readonly UnsharedRow[] = [];
@@ -50,6 +57,21 @@ export class UnsharedSearch {
     this.searchThrottle.changed();
   }
 
+  async keep(project: Project, id: string): Promise<void> {
+    await project.refreshShares();
+    await this.services.workspaceState.update(getKeptKey(project, id), getKeptValue(project, id));
+    this.request();
+  }
+
+  async keepAll(): Promise<void> {
+    for (const { source, entry, state } of this.rows) {
+      const project = this.projects.byId(source);
+      if (project === undefined || (state !== 'local' && state !== 'edited')) continue;
+      await this.services.workspaceState.update(getKeptKey(project, entry.id), getKeptValue(project, entry.id));
+    }
+    this.request();
+  }
+
   close(): void {
     this.searchThrottle.close();
     this.searcher.close();
@@ -72,7 +94,9 @@ export class UnsharedSearch {
   private async listRows(project: Project, isOneOfMany: boolean): Promise<UnsharedRow[]> {
     const { entries, undecided, pending } = await this.services.findUnshared(project);
     // The Rules view marks unshared rules, but it has no row for a deleted one.
-    const listedEntries = entries.filter(({ kind, state }) => kind !== 'rule' || state === 'deleted');
+    const listedEntries = entries
+      .filter(({ kind, state }) => kind !== 'rule' || state === 'deleted')
+      .filter((entry) => !this.isMeantToStayLocal(project, entry));
     const checkout = await openEditorCheckout(project.paths);
     const drafts = await checkout.listOwnDrafts();
     const draftRows = drafts
@@ -82,6 +106,12 @@ export class UnsharedSearch {
       .filter((entry) => !isLeftToMirror(entry))
       .map((entry) => toUnsharedRow(project, entry, isOneOfMany));
     return [...entryRows, ...draftRows];
+  }
+
+  private isMeantToStayLocal(project: Project, { id, state, content = '' }: UnsharedEntry): boolean {
+    if (state !== 'local' && state !== 'edited') return false;
+    if (state === 'local' && parseEntryText(content).findAll('copied from').length > 0) return true;
+    return this.services.workspaceState.get(getKeptKey(project, id)) === getKeptValue(project, id);
   }
 
   /** A share writes its file before it queues the entry, so an entry counts as unshared only if two searches find it. */

@@ -2,6 +2,7 @@
 
 import { escapeHtml } from '../../core/page/print-html';
 import { formatCount, formatUnreadCount } from '../project/connection-status';
+import { FOR_YOU_PAGE_SIZE, type ForYouView } from './for-you-list';
 import { textToHtml } from './page-html';
 import { WHATS_NEW_PAGE_SIZE, type WhatsNewSection, type WhatsNewView } from './whats-new-list';
 
@@ -17,16 +18,27 @@ export type WhatsNewAction =
   | 'markEntryRead'
   | 'undo'
   | 'loadMore'
+  | 'loadMoreForYou'
   | 'showNew'
   | 'showAll';
 
 export interface WhatsNewNotes {
+  readonly forYou: ForYouView;
   /** Why entries may be missing. */
   readonly notice: string | undefined;
   readonly hiddenProjects: readonly string[];
   /** Whether the last thing that the user did here was to mark entries as read. */
   readonly canUndo?: boolean;
 }
+
+const KEY_HINTS = [
+  ['<kbd>J</kbd> <kbd>K</kbd>', 'move'],
+  ['<kbd>Enter</kbd>', 'open'],
+  ['<kbd>M</kbd>', 'mark as read'],
+  ['<kbd>F</kbd>', 'flag'],
+  ['<kbd>A</kbd>', 'answer'],
+  ['<kbd>.</kbd>', 'more actions'],
+] as const;
 
 const countEntries = (count: number, adjective: string): string =>
   `${formatCount(count)} ${adjective} ${count === 1 ? 'entry' : 'entries'}`;
@@ -40,9 +52,10 @@ function renderButton(label: string, action: WhatsNewAction, className: string, 
 /** Its height never changes, so that nothing below it moves. */
 function renderBar(
   { project, sections, newCount, otherCount }: WhatsNewView,
-  { notice, canUndo }: WhatsNewNotes,
+  { forYou, notice, canUndo }: WhatsNewNotes,
 ): Block {
-  const listedCount = sections.reduce((sum, { unreadCount }) => sum + unreadCount, 0);
+  const listedCount = sections.reduce((sum, { unreadCount }) => sum + unreadCount, forYou.unreadCount);
+  const canMark = listedCount > 0 || forYou.cards.some(({ isUnread }) => isUnread);
   const count = listedCount + newCount;
   const projectCount = sections.filter(({ unreadCount }) => unreadCount > 0).length;
   const details = [
@@ -63,9 +76,25 @@ function renderBar(
     '<span class="space"></span>',
     newCount > 0 ? renderButton(`Show ${formatCount(newCount)} New`, 'showNew', 'secondary') : '',
     otherCount > 0 ? renderButton('All Projects', 'showAll', 'secondary') : '',
-    listedCount > 0 ? markButton : '',
+    canMark ? markButton : '',
   ];
   return { key: 'bar', className: 'bar', html: html.join('') };
+}
+
+const toCardBlock = ({ key, html, isUnread }: WhatsNewSection['entries'][number]): Block => ({
+  key,
+  className: isUnread ? 'item entry unread' : 'item entry',
+  html,
+});
+
+function renderForYou({ cards, restCount }: ForYouView): Block {
+  const heading = `<h2 tabindex="-1">For you</h2><span class="count">${formatCount(cards.length + restCount)}</span>`;
+  const children: Block[] = [{ key: 'heading', className: 'heading', html: heading }, ...cards.map(toCardBlock)];
+  if (restCount > 0) {
+    const label = `Show ${Math.min(restCount, FOR_YOU_PAGE_SIZE)} More`;
+    children.push({ key: 'more', className: 'more', html: renderButton(label, 'loadMoreForYou', 'quiet') });
+  }
+  return { key: 'for you', className: 'project for-you', children };
 }
 
 function renderSection({ project, entries, unreadCount, restCount }: WhatsNewSection, hasHeading: boolean): Block {
@@ -80,11 +109,7 @@ function renderSection({ project, entries, unreadCount, restCount }: WhatsNewSec
   const more = renderButton(moreLabel, 'loadMore', 'quiet', project) + restText;
   const children = [
     ...(hasHeading ? [{ key: 'heading', className: 'heading', html: heading.join('') }] : []),
-    ...entries.map(({ key, html, isUnread }) => ({
-      key,
-      className: isUnread ? 'item entry unread' : 'item entry',
-      html: html + renderButton('Mark as Read', 'markEntryRead', 'quiet mark'),
-    })),
+    ...entries.map(toCardBlock),
     ...(restCount === 0 ? [] : [{ key: 'more', className: 'more', html: more }]),
   ];
   return { key: `project ${project}`, className: 'project', children };
@@ -115,12 +140,14 @@ export function layOutWhatsNew(fullView: WhatsNewView, notes: WhatsNewNotes): re
   const sections = fullView.sections.filter(({ project }) => !notes.hiddenProjects.includes(project));
   const view = { ...fullView, sections };
   const isEmpty = sections.every(({ entries, restCount }) => entries.length + restCount === 0);
-  if (isEmpty) return [renderBar(view, notes), renderEmptyPage(view, notes)];
-  const hint =
-    '<kbd>J</kbd> and <kbd>K</kbd> move between entries, <kbd>Enter</kbd> opens one, and <kbd>M</kbd> marks it as read.';
-  return [
-    renderBar(view, notes),
-    ...sections.map((section) => renderSection(section, view.project === undefined)),
-    { key: 'hint', className: 'hint muted', html: hint },
-  ];
+  const hasForYou = notes.forYou.cards.length > 0;
+  if (isEmpty && !hasForYou) return [renderBar(view, notes), renderEmptyPage(view, notes)];
+
+  const blocks = [renderBar(view, notes)];
+  if (hasForYou) blocks.push(renderForYou(notes.forYou));
+  // A page for one project has its name in the title, which is enough unless another list is above its entries.
+  const hasHeadings = view.project === undefined || hasForYou;
+  if (!isEmpty) blocks.push(...sections.map((section) => renderSection(section, hasHeadings)));
+  const hint = KEY_HINTS.map(([keys, action]) => `<span>${keys} ${action}</span>`).join('');
+  return [...blocks, { key: 'hint', className: 'hint muted', html: hint }];
 }

@@ -25,7 +25,7 @@ export interface WhatsNewSource {
   listUnread(): readonly CountedEntry[];
   /** @returns each entry's HTML by its key, except for an entry that was removed or has a newer version */
   render(entries: readonly CountedEntry[]): Promise<ReadonlyMap<string, string>>;
-  /** @returns the entries that were retracted or hidden */
+  /** @returns the entries that were retracted or hidden, or have moved to "For you" */
   listRemoved(entries: readonly CountedEntry[]): Promise<readonly CountedEntry[]>;
 }
 

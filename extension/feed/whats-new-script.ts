@@ -15,6 +15,8 @@ let findNextFocus;
 
 /** The page loads again after the user has opened an entry, and then continues at that entry. */
 function findLastItem() {
+  const focusedItem = document.activeElement?.closest('.item');
+  if (focusedItem) return focusedItem;
   const { itemKey } = editor.getState() ?? {};
   return [...page.querySelectorAll('.item')].find((item) => getKey(item) === itemKey);
 }
@@ -35,9 +37,9 @@ function setHtml(element, html) {
   const index = listControls(element).indexOf(focused);
   element.innerHTML = html;
   if (index === -1) return;
-  const { action } = focused.dataset;
+  const { action, command } = focused.dataset;
   const controls = listControls(element);
-  const target = action === undefined ? controls[index] : controls.find(({ dataset }) => dataset.action === action);
+  const target = action === undefined ? controls[index] : controls.find(({ dataset }) => dataset.action === action && dataset.command === command);
   (target ?? controls[0])?.focus({ preventScroll: true });
 }
 
@@ -57,9 +59,21 @@ function draw(parent, blocks) {
   }
 }
 
+/** A card that is dealt with leaves the page, and passes the focus on. */
+function drawAndKeepFocus(blocks) {
+  const items = [...page.querySelectorAll('.item')];
+  const lastItem = findLastItem();
+  draw(page, blocks);
+  if (lastItem === undefined || lastItem.isConnected) return;
+  const index = items.indexOf(lastItem);
+  const neighbor = [...items.slice(index), ...items.slice(0, index).reverse()].find((item) => item.isConnected);
+  saveState({ itemKey: neighbor && getKey(neighbor) });
+  restoreFocus();
+}
+
 addEventListener('message', ({ data: { blocks, state, isNewList, isAnswer } }) => {
   if (blocks === undefined) return;
-  draw(page, blocks);
+  drawAndKeepFocus(blocks);
   if (isNewList) scrollTo(0, 0);
   else if (isFirstDraw) scrollTo(0, editor.getState()?.scrollY ?? 0);
   if (isAnswer) (findNextFocus?.() ?? page.querySelector('.empty h2, .item .open'))?.focus({ preventScroll: true });
@@ -71,13 +85,13 @@ addEventListener('message', ({ data: { blocks, state, isNewList, isAnswer } }) =
 });
 addEventListener('scroll', () => isFirstDraw || saveState({ scrollY }));
 
-function prepareFocus({ dataset: { action }, parentElement: block }) {
+function prepareFocus(action, block) {
   const section = block.parentElement;
-  if (action === 'loadMore') {
+  if (action === 'loadMore' || action === 'loadMoreForYou') {
     const count = section.querySelectorAll('.item').length;
     return () => section.querySelectorAll('.item')[count]?.querySelector('.open');
   }
-  if (action === 'markEntryRead') return () => (findLastItem() ?? block).querySelector('.open');
+  if (action === 'markEntryRead') return () => findLastItem()?.querySelector('.open');
   if (!block.matches('.heading')) return undefined;
   return () => {
     if (!section.isConnected) return undefined;
@@ -90,8 +104,9 @@ function prepareFocus({ dataset: { action }, parentElement: block }) {
 page.addEventListener('click', (event) => {
   const button = event.target.closest('button');
   if (button !== null) {
-    findNextFocus = prepareFocus(button);
-    editor.postMessage({ ...button.dataset, key: getKey(button.parentElement) });
+    const block = button.closest('.item') ?? button.parentElement;
+    findNextFocus = prepareFocus(button.dataset.action, block);
+    editor.postMessage({ ...button.dataset, key: getKey(block) });
   }
   const anchor = event.target.closest('.item a[href^="#"]');
   if (anchor === null) return;
@@ -102,14 +117,20 @@ page.addEventListener('click', (event) => {
   [...anchor.closest('.item').querySelectorAll('[id]')].find((element) => element.id === id)?.scrollIntoView();
 });
 
-addEventListener('keydown', ({ key, ctrlKey, metaKey, altKey }) => {
-  const step = { j: 1, k: -1, m: 1 }[key];
+addEventListener('keydown', (event) => {
+  const { key, ctrlKey, metaKey, altKey } = event;
+  const step = { j: 1, k: -1, m: 1, f: 0, a: 0, '.': 0 }[key];
   if (step === undefined || ctrlKey || metaKey || altKey) return;
   const items = [...page.querySelectorAll('.item')];
   const top = page.querySelector('.bar').getBoundingClientRect().bottom;
   const isInView = (item) => item.getBoundingClientRect().bottom > top && item.getBoundingClientRect().top < innerHeight;
   const lastItem = findLastItem();
   const current = lastItem !== undefined && isInView(lastItem) ? lastItem : undefined;
+  if (step === 0 && current !== undefined) {
+    // The prompt that opens must not get this key as its first letter.
+    event.preventDefault();
+    return current.querySelector('button[aria-keyshortcuts="' + key + '"]')?.click();
+  }
   if (key === 'm' && current?.matches('.unread')) current.querySelector('.mark').click();
   const item = current === undefined ? items.find(isInView) : items[items.indexOf(current) + step];
   item?.scrollIntoView({ block: 'nearest' });

@@ -1,7 +1,7 @@
 /** The style of the What's New page, on top of that of an entry's page. */
 export const WHATS_NEW_STYLE = `
-body:has(.whats-new) { display: block; max-width: none; padding: 0 24px 32px; --rule: color-mix(in srgb, var(--vscode-foreground) 16%, transparent); --bar-height: 56px; }
-html { scroll-padding: 110px 0 24px; }
+body:has(.whats-new) { display: block; max-width: none; padding: 0 24px; --rule: color-mix(in srgb, var(--vscode-foreground) 16%, transparent); --bar-height: 56px; }
+html { scroll-padding: 110px 0 56px; }
 .whats-new { max-width: 860px; margin: 0 auto; }
 .whats-new:empty::before { content: 'Loading…'; line-height: var(--bar-height); color: var(--vscode-descriptionForeground); }
 .whats-new :is(h1, h2):focus { outline: none; }
@@ -27,14 +27,30 @@ html { scroll-padding: 110px 0 24px; }
 
 .item { position: relative; padding: 10px 16px 12px 32px; }
 .item + :is(.item, .more) { border-top: 1px solid var(--rule); }
-.item:has(:focus-visible) { box-shadow: inset 2px 0 var(--vscode-focusBorder); }
-.item.unread .title::before { content: '' / 'Unread: '; position: absolute; top: 17px; left: 15px; border: 4px solid var(--vscode-textLink-foreground); border-radius: 50%; }
-.item .title { margin: 0 110px 0 0; font-size: 1.08em; }
-.item .mark { position: absolute; top: 8px; right: 8px; visibility: hidden; }
-.item.unread:is(:hover, :focus-within) .mark { visibility: visible; }
+.item:has(:focus-visible) { box-shadow: inset 3px 0 var(--vscode-focusBorder); background: color-mix(in srgb, var(--vscode-focusBorder) 6%, transparent); }
+.item .title .open:focus { outline-offset: 2px; }
+.item .title { position: relative; margin: 0 190px 0 0; font-size: 1.08em; }
+.item.unread .title::before { content: '' / 'Unread: '; position: absolute; top: 7px; left: -17px; border: 4px solid var(--vscode-textLink-foreground); border-radius: 50%; }
+.item .title button, .item .title button:hover { padding: 0; border: 0; text-align: left; white-space: normal; background: none; }
+.item .title button:hover { color: var(--vscode-textLink-foreground); text-decoration: underline; }
+.item .tools { position: absolute; top: 8px; right: 8px; display: flex; visibility: hidden; }
+.item:is(:hover, :focus-within) .tools, .for-you .tools { visibility: visible; }
+.item:not(.unread) .mark { display: none; }
+.item .steps { display: flex; flex-wrap: wrap; gap: 8px; margin-top: 10px; }
+.item .diff { margin-top: 6px; }
+.item .note p { margin: 6px 0; }
+.for-you { border-color: color-mix(in srgb, var(--vscode-textLink-foreground) 55%, transparent); }
+.for-you .item .title { margin-right: 0; }
+.reason { margin: 0 0 2px; font-size: 0.92em; font-weight: 600; color: var(--vscode-textLink-foreground); }
+.reason::first-letter { text-transform: uppercase; }
+.reason.flag { color: var(--vscode-list-warningForeground, var(--vscode-editorWarning-foreground)); }
+.reason.own { color: var(--vscode-descriptionForeground); }
+.item .quote { margin: 6px 0; padding: 6px 10px; border-left: 3px solid var(--vscode-textLink-foreground); }
+.note.answer { border-color: var(--vscode-charts-green); }
+@media (max-width: 520px) { .item .title { margin-right: 0; } .item .tools { position: static; margin: 4px 0 0 -8px; } }
 .item .entry-actions, .item .entry-actions p { margin: 4px 0 0; }
 .item .title > .open:only-child:not(:hover) { color: var(--vscode-editor-foreground); }
-.item:not(.unread) .title { opacity: 0.7; }
+.project:not(.for-you) .item:not(.unread) .title { opacity: 0.7; }
 .item .byline { margin: 0; font-size: 0.92em; }
 .item .status { padding: 0 7px; font-weight: 400; }
 .item .note { margin: 6px 0; padding: 1px 10px; }
@@ -50,7 +66,7 @@ html { scroll-padding: 110px 0 24px; }
 .item .entry-text .open { white-space: nowrap; }
 .more { display: flex; gap: 8px; align-items: baseline; padding: 6px 24px; }
 
-.hint { font-size: 0.92em; text-align: center; }
+.hint { position: sticky; bottom: 0; z-index: 2; display: flex; gap: 18px; justify-content: center; padding: 7px 0; overflow: hidden; font-size: 0.92em; white-space: nowrap; background: var(--vscode-editor-background); }
 .hint kbd { padding: 0 5px; border: 1px solid var(--rule); border-radius: 4px; font: inherit; color: inherit; background: none; box-shadow: none; vertical-align: baseline; }
 .empty { padding-top: 18vh; text-align: center; }
 .empty h2 { margin: 16px 0 4px; font-size: 1.3em; }

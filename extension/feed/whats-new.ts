@@ -1,25 +1,20 @@
-/** The What's New page, on which the user catches up on the unread entries. A window has at most one. */
+/** The What's New page, the user's inbox: what is for them, and then the unread entries. A window has at most one. */
 
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
-import { groupBy } from '../../core/base/group-by';
 import { SerialQueue } from '../../core/base/serial-queue';
-import { escapeHtml } from '../../core/page/print-html';
-import type { ReceivedView } from '../../core/view/entry-view';
 import { coalesce } from '../common/coalesce';
 import { showError } from '../common/vscode-helpers';
-import type { Project } from '../project/project';
-import type { WorkspaceProjects } from '../project/projects';
-import type { SourceId } from './entry-actions';
-import type { Highlighter } from './entry-page-html';
-import { renderListedEntry } from './entry-renderer';
 import type { FeedController } from './feed-controller';
-import type { CountedEntry, FeedModel } from './feed-model';
+import type { FeedModel } from './feed-model';
+import type { ForYouRow } from './feed-view';
+import { ForYouList } from './for-you-list';
 import { highlightCode } from './highlight-code';
-import { textToHtml, toHtmlDocument } from './page-html';
-import { buildActionHref, PAGE_COMMANDS } from './page-links';
+import { toHtmlDocument } from './page-html';
+import { PAGE_COMMANDS } from './page-links';
+import { type CardServices, WhatsNewCards } from './whats-new-cards';
 import { layOutWhatsNew, type WhatsNewAction } from './whats-new-html';
-import { WhatsNewList, type WhatsNewSource, type WhatsNewState } from './whats-new-list';
+import { WhatsNewList, type WhatsNewState } from './whats-new-list';
 import { WHATS_NEW_SCRIPT } from './whats-new-script';
 import { WHATS_NEW_STYLE } from './whats-new-style';
 
@@ -32,54 +27,21 @@ const WEBVIEW_OPTIONS: vscode.WebviewOptions = {
   localResourceRoots: [],
 };
 
+/** These may wait for the user, so the page goes on updating meanwhile. */
+type CardAction = 'open' | 'run' | 'showMenu';
+
 interface PageMessage {
-  readonly action: WhatsNewAction | 'ready' | 'drawn';
+  readonly action: WhatsNewAction | CardAction | 'ready' | 'drawn';
+  readonly command?: string;
   readonly project?: string;
   /** That of the block that has the button. */
   readonly key?: string;
 }
 
-interface PageServices {
-  readonly projects: WorkspaceProjects;
-  readonly model: FeedModel;
+interface PageServices extends CardServices {
   readonly feed: FeedController;
   readonly log: vscode.LogOutputChannel;
   readonly extensionUri: vscode.Uri;
-}
-
-/** One entry that can't be rendered must not take the others with it. */
-function renderFailure(source: SourceId, entry: ReceivedView, error: unknown): string {
-  const href = escapeHtml(buildActionHref('open', { source, entry }));
-  const message = `Couldn't show the entry. ${textToHtml(getErrorMessage(error))}`;
-  return `<h3 class="title"><a class="open" href="${href}">${textToHtml(entry.title)}</a></h3><p class="muted">${message}</p>`;
-}
-
-function createSource({ projects, model }: PageServices, highlight: Highlighter): WhatsNewSource {
-  const listSequences = (entries: readonly CountedEntry[]): number[] => entries.map(({ entry }) => entry.sequence);
-  async function render(project: Project, entries: readonly CountedEntry[]): Promise<(readonly [string, string])[]> {
-    const keys = new Map(entries.map(({ key, entry }) => [entry.sequence, key]));
-    const views = await project.openCatalog().getShared(listSequences(entries));
-    const renderView = (view: ReceivedView): Promise<string> =>
-      renderListedEntry(project, view, highlight).catch((error: unknown) => renderFailure(project.id, view, error));
-    return Promise.all(views.map(async (view) => [keys.get(view.sequence) ?? '', await renderView(view)] as const));
-  }
-  return {
-    listUnread: () => model.listUnread(),
-    async render(entries) {
-      const batches = [...groupBy(entries, ({ source }) => source)].flatMap(([source, batch]) => {
-        const project = projects.byId(source);
-        return project === undefined ? [] : render(project, batch);
-      });
-      return new Map((await Promise.all(batches)).flat());
-    },
-    async listRemoved(entries) {
-      const batches = [...groupBy(entries, ({ source }) => source)].map(async ([source, batch]) => {
-        const stored = new Set(await projects.byId(source)?.openCatalog().listStoredSequences(listSequences(batch)));
-        return batch.filter(({ entry }) => !stored.has(entry.sequence));
-      });
-      return (await Promise.all(batches)).flat();
-    },
-  };
 }
 
 class WhatsNewPage {
@@ -91,7 +53,9 @@ class WhatsNewPage {
   /** A code block that is shown without colors, because the highlighter hasn't started. */
   private plainFence: string | undefined;
   private canHighlight = false;
-  private readonly source: WhatsNewSource;
+  private readonly model: FeedModel;
+  private readonly cards: WhatsNewCards;
+  private readonly forYou: ForYouList;
   private readonly renderAgain: () => void;
   private shownBlocks = '';
   /** Reverses the last time that the user marked entries as read here. */
@@ -101,13 +65,15 @@ class WhatsNewPage {
     readonly panel: vscode.WebviewPanel,
     private readonly services: PageServices,
   ) {
-    const { projects, feed, log } = services;
+    const { projects, view, feed, log } = services;
     const updates = coalesce(() =>
       this.queue
         .run(() => this.update())
         .catch((error: unknown) => log.warn(`can't update What's New: ${getErrorMessage(error)}`)),
     );
-    this.source = createSource(services, (fence) => this.highlight(fence));
+    this.model = view.model;
+    this.cards = new WhatsNewCards(services, (fence) => this.highlight(fence));
+    this.forYou = new ForYouList((row) => this.cards.renderRow(row));
     this.renderAgain = () => {
       this.needsRendering = true;
       updates.request();
@@ -118,8 +84,11 @@ class WhatsNewPage {
         if (!panel.visible) this.isReady = false;
       }),
       feed.onDidChange(updates.request),
+      view.onDidDraw(updates.request),
       // A retraction doesn't wait for the feed to load.
       projects.onFeedEvent(([, event]) => {
+        // The page's entries and positions were those of a project that has left the window.
+        if (event.kind === 'gone') void this.run(() => this.open(this.list?.project));
         if (event.kind === 'marked' && event.marks.length > 0) this.renderAgain();
       }),
     );
@@ -144,16 +113,15 @@ class WhatsNewPage {
   restore(state: WhatsNewState): Promise<void> {
     return this.run(async () => {
       await this.services.feed.loadOnce();
-      this.list = await WhatsNewList.open(this.source, state);
+      this.list = await WhatsNewList.open(this.cards, state);
     });
   }
 
   private async open(project: string | undefined): Promise<void> {
-    const { feed, model } = this.services;
-    await feed.loadOnce();
-    this.list = await WhatsNewList.open(this.source, {
+    await this.services.feed.loadOnce();
+    this.list = await WhatsNewList.open(this.cards, {
       project,
-      lastSequences: [...model.lastSequences],
+      lastSequences: [...this.model.lastSequences],
     });
     this.isNewList = true;
     this.undo = undefined;
@@ -183,9 +151,40 @@ class WhatsNewPage {
       this.shownBlocks = '';
       return this.draw();
     }
+    if (action === 'open' || action === 'run' || action === 'showMenu') {
+      this.runCardAction(action, target).catch((error: unknown) => showError(getErrorMessage(error)));
+      return;
+    }
     // The user has marked what they saw, even if an earlier click is about to show more.
     const { list } = this;
     if (list !== undefined) void this.run(() => this.perform(action, list, target), true);
+  }
+
+  private async runCardAction(action: CardAction, { key = '', command }: Omit<PageMessage, 'action'>): Promise<void> {
+    const row = await this.findRow(key);
+    if (action === 'showMenu') await this.cards.showMenu(row);
+    else if (action === 'run') await this.cards.run(row, command);
+    else if (row !== undefined) await this.cards.open(row);
+  }
+
+  private async findRow(key: string): Promise<ForYouRow | undefined> {
+    const entry = this.list?.findEntry(key);
+    if (entry === undefined) return this.forYou.find(key)?.row;
+    const rows = await this.cards.loadRows([entry]);
+    return rows.get(key);
+  }
+
+  private listForYou(): readonly ForYouRow[] {
+    const rows = this.services.view.listForYou();
+    const project = this.list?.project;
+    return project === undefined ? rows : rows.filter((row) => 'entry' in row && row.entry.origin === project);
+  }
+
+  /** Marks the unread cards under "For you", which may have arrived after the page opened. */
+  private async markForYouRead(): Promise<void> {
+    for (const row of this.listForYou()) {
+      if (row.kind === 'entry' && row.unread) await this.services.feed.markRead(row.entry);
+    }
   }
 
   private async perform(
@@ -198,18 +197,24 @@ class WhatsNewPage {
     switch (action) {
       case 'markAllRead':
         return this.markWithUndo(
-          () => feed.markAllRead(list.lastSequences),
+          () => feed.markAllRead(list.lastSequences).then(() => this.markForYouRead()),
           () => list.clear(),
         );
-      case 'markProjectRead':
-        return this.markWithUndo(
-          () => feed.markProjectRead(project, list.lastSequences),
-          () => list.clear(project),
-        );
-      case 'markEntryRead': {
-        const found = list.findEntry(key);
-        return found && this.markWithUndo(() => feed.markRead(found.entry));
+      case 'markProjectRead': {
+        const markAsRead = async (): Promise<void> => {
+          await feed.markProjectRead(project, list.lastSequences);
+          if (list.project !== undefined) await this.markForYouRead();
+        };
+        return this.markWithUndo(markAsRead, () => list.clear(project));
       }
+      case 'markEntryRead': {
+        const found = list.findEntry(key) ?? this.forYou.find(key)?.row;
+        if (found === undefined || !('entry' in found)) return undefined;
+        return this.markWithUndo(() => feed.markRead(found.entry));
+      }
+      case 'loadMoreForYou':
+        this.forYou.addPage();
+        return undefined;
       case 'undo': {
         const { undo } = this;
         this.undo = undefined;
@@ -236,7 +241,11 @@ class WhatsNewPage {
   private run(work: () => Promise<unknown>, isAnswer = false): Promise<void> {
     const { log } = this.services;
     return this.queue
-      .run(() => work().then(() => this.draw(isAnswer)))
+      .run(async () => {
+        await work();
+        await this.forYou.update(this.listForYou(), false);
+        this.draw(isAnswer);
+      })
       .catch((error: unknown) => {
         log.error(`What's New: ${getErrorMessage(error)}`);
         void showError(getErrorMessage(error));
@@ -245,10 +254,12 @@ class WhatsNewPage {
   }
 
   private async update(): Promise<void> {
-    await this.list?.dropRemoved();
-    this.draw();
-    if (!this.needsRendering) return;
+    const { needsRendering } = this;
     this.needsRendering = false;
+    await this.list?.dropRemoved();
+    await this.forYou.update(this.listForYou(), needsRendering);
+    this.draw();
+    if (!needsRendering) return;
     await this.list?.reload();
     this.draw();
   }
@@ -257,9 +268,14 @@ class WhatsNewPage {
   private draw(isAnswer = false): void {
     const { list, isNewList } = this;
     if (list === undefined || !this.isReady) return;
-    const { feed, model } = this.services;
+    const { model } = this;
+    const { cards, restCount } = this.forYou;
+    const unreadCount = model
+      .listForYouUnread()
+      .filter(({ entry }) => entry.origin === (list.project ?? entry.origin)).length;
     const blocks = layOutWhatsNew(list.describe(), {
-      notice: feed.notice,
+      forYou: { cards, restCount, unreadCount },
+      notice: this.services.feed.notice,
       hiddenProjects: model.filter.hidden,
       canUndo: this.undo !== undefined,
     });

@@ -14,8 +14,7 @@ export const formatUnreadCount = (count: number): string =>
 
 export interface FeedCounts {
   readonly unreadCount: number;
-  /** The project's own entries that have a flag to answer. */
-  readonly flaggedCount: number;
+  readonly forYouCount: number;
 }
 
 export interface ConnectionInfo {
@@ -163,14 +162,14 @@ export const describePhase = (status: ProjectStatus): string => getStatusDisplay
 export function formatStatusText(
   status: ProjectStatus | undefined,
   trusted: boolean,
-  { unreadCount, flaggedCount, pendingCount }: FeedCounts & { readonly pendingCount: number },
+  { unreadCount, forYouCount, pendingCount }: FeedCounts & { readonly pendingCount: number },
 ): { readonly text: string; readonly problem: boolean } | undefined {
   if (status === undefined || status.kind === 'noContext') return undefined;
   const { icon, problem = false } = trusted ? getStatusDisplay(status) : { icon: 'shield' };
   const stateLabels = isLocalHubStopped(status) ? ['stopped'] : isSignInExpired(status) ? ['sign-in expired'] : [];
   const counts = [
+    ...(forYouCount > 0 ? [`${formatCount(forYouCount)} for you`] : []),
     ...(unreadCount > 0 ? [formatUnreadCount(unreadCount)] : []),
-    ...(flaggedCount > 0 ? [`${flaggedCount} flagged`] : []),
     ...(pendingCount > 0 ? [`${pendingCount} pending`] : []),
   ];
   return { text: [`$(${icon}) ctx Hub`, ...stateLabels, ...counts].join(' · '), problem };

@@ -2,12 +2,16 @@
 
 import path from 'node:path';
 import * as vscode from 'vscode';
+import { getErrorMessage } from '../../core/base/errors';
+import { SerialQueue } from '../../core/base/serial-queue';
 import {
   findProject,
   chooseProjectRoot,
   projectPaths,
   type ProjectPaths,
 } from '../../core/client/project/project-directory';
+import { ensureReadOnlyProject } from '../../core/client/setup/reader-project';
+import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { userHome } from '../../core/machine/files/platform';
 import type { HubService } from '../hub/hub-service';
 import { type FeedEvent, OpenProject, type Project } from './project';
@@ -24,6 +28,16 @@ export class WorkspaceProjects implements vscode.Disposable {
   private readonly changeEmitter = new vscode.EventEmitter<Project | undefined>();
   private readonly feedEmitter = new vscode.EventEmitter<readonly [Project, FeedEvent]>();
   private readonly folderListener = vscode.workspace.onDidChangeWorkspaceFolders(() => this.update());
+  /** Another window or a terminal may have joined a hub. */
+  private readonly focusListener = vscode.window.onDidChangeWindowState(
+    ({ focused }) => focused && this.updateHubReader(),
+  );
+  private readonly readerQueue = new SerialQueue();
+  /** Until the folders have loaded, none of them looks connected. */
+  private loadingCount = 0;
+  private isClosed = false;
+  /** Reads a hub that the user has joined while no project in the window is connected. It has no files, and can't write. */
+  hubReader: Project | undefined;
   /** Fires with the project that changed, or with `undefined` when a project is added or removed. */
   readonly onDidChange = this.changeEmitter.event;
   readonly onFeedEvent = this.feedEmitter.event;
@@ -35,6 +49,11 @@ export class WorkspaceProjects implements vscode.Disposable {
 
   get all(): readonly Project[] {
     return [...this.byRoot.values()];
+  }
+
+  /** The projects whose entries the feed shows. */
+  get readers(): readonly Project[] {
+    return this.hubReader === undefined ? this.all : [...this.all, this.hubReader];
   }
 
   /** The project that contains the active editor's file. Falls back to the first project. */
@@ -55,7 +74,7 @@ export class WorkspaceProjects implements vscode.Disposable {
   }
 
   byId(id: string): Project | undefined {
-    return this.byRoot.get(id);
+    return id === this.hubReader?.id ? this.hubReader : this.byRoot.get(id);
   }
 
   /**
@@ -95,17 +114,15 @@ export class WorkspaceProjects implements vscode.Disposable {
     const addedProjects: Project[] = [];
     for (const { paths, name } of folderProjects) {
       if (this.byRoot.has(paths.root)) continue;
-      const project = new OpenProject(paths, name, {
-        log: this.log,
-        hub: this.hub,
-        changedProject: (changed) => this.changeEmitter.fire(changed),
-        emit: (sourceProject, event) => this.feedEmitter.fire([sourceProject, event]),
-      });
+      const project = this.open(paths, name);
       this.byRoot.set(paths.root, project);
       addedProjects.push(project);
     }
     this.changeEmitter.fire(undefined);
-    await Promise.all(addedProjects.map((project) => project.refresh().then(() => project.refreshRecords())));
+    this.loadingCount++;
+    const loads = addedProjects.map((project) => project.refresh().then(() => project.refreshRecords()));
+    await Promise.all(loads).finally(() => this.loadingCount--);
+    await this.updateHubReader();
   }
 
   /**
@@ -113,16 +130,64 @@ export class WorkspaceProjects implements vscode.Disposable {
    * @param reloadEntries see {@link Project.refresh}
    */
   async refreshAll(reloadEntries = false): Promise<void> {
-    await Promise.all(this.all.map((project) => project.refresh(reloadEntries)));
-    for (const project of this.all) project.syncNow();
+    await Promise.all(this.readers.map((project) => project.refresh(reloadEntries)));
+    await this.updateHubReader();
+    for (const project of this.readers) project.syncNow();
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.all.map((project) => project.close()));
+    this.isClosed = true;
+    await Promise.all(this.readers.map((project) => project.close()));
   }
 
   dispose(): void {
     void this.close();
-    vscode.Disposable.from(this.folderListener, this.changeEmitter, this.feedEmitter).dispose();
+    vscode.Disposable.from(this.folderListener, this.focusListener, this.changeEmitter, this.feedEmitter).dispose();
+  }
+
+  private open(paths: ProjectPaths, name: string): Project {
+    return new OpenProject(paths, name, {
+      log: this.log,
+      hub: this.hub,
+      changedProject: (changed) => {
+        this.changeEmitter.fire(changed);
+        if (changed !== this.hubReader) void this.updateHubReader();
+      },
+      emit: (sourceProject, event) => this.feedEmitter.fire([sourceProject, event]),
+    });
+  }
+
+  /** A project whose connection file was ignored needs the welcome view, which explains that. */
+  private get needsHubReader(): boolean {
+    const isUnconnected = ({ status }: Project): boolean =>
+      status.kind === 'noContext' || status.kind === 'notConnected';
+    return vscode.workspace.isTrusted && !this.isClosed && this.all.every(isUnconnected);
+  }
+
+  private async updateHubReader(): Promise<void> {
+    // A job that hasn't started yet will see this change too.
+    if (this.loadingCount > 0 || this.readerQueue.size > 1) return;
+    await this.readerQueue
+      .run(() => (this.needsHubReader ? this.openHubReader() : this.closeHubReader()))
+      .catch((error: unknown) => this.log.warn(`can't read the hub that you joined: ${getErrorMessage(error)}`));
+  }
+
+  private async openHubReader(): Promise<void> {
+    const hasJoined = (await readJoinedHubs(process.env)).length > 0;
+    const paths = hasJoined ? await ensureReadOnlyProject(process.env) : undefined;
+    if (paths === undefined) return this.closeHubReader();
+    if (this.hubReader !== undefined || !this.needsHubReader) return;
+
+    this.hubReader = this.open(paths, 'Your hub');
+    await this.hubReader.refresh();
+  }
+
+  private async closeHubReader(): Promise<void> {
+    const { hubReader } = this;
+    if (hubReader === undefined) return;
+    this.hubReader = undefined;
+    this.feedEmitter.fire([hubReader, { kind: 'gone' }]);
+    this.changeEmitter.fire(undefined);
+    await hubReader.close();
   }
 }

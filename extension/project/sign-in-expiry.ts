@@ -13,7 +13,7 @@ export function watchSignInExpiry(projects: WorkspaceProjects): vscode.Disposabl
     if (project?.status.kind !== 'connected') return;
     const { hubId } = project.status.connection;
     const isAnyExpired = (): boolean =>
-      projects.all.some(({ connection, status }) => connection?.hubId === hubId && isSignInExpired(status));
+      projects.readers.some(({ connection, status }) => connection?.hubId === hubId && isSignInExpired(status));
     if (project.status.sync.phase === 'live' && !isAnyExpired()) notifiedHubs.delete(hubId);
     if (!isSignInExpired(project.status) || notifiedHubs.has(hubId)) return;
     notifiedHubs.add(hubId);

@@ -1,4 +1,4 @@
-/** The status bar item. It shows the connection status and the numbers of unread, flagged and pending entries. */
+/** The status bar item. It shows the connection status and how many entries are for the user, unread and pending. */
 
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
@@ -22,7 +22,7 @@ export function describeConnection({
   status,
   shares,
 }: Project): readonly (readonly [label: string, value: string])[] {
-  const details = [['Project', origin] as const, ['Status', describePhase(status)] as const];
+  const details = [['Project', origin || 'none'] as const, ['Status', describePhase(status)] as const];
   const pendingDetails = shares.pending === 0 ? [] : [['Pending entries', String(shares.pending)] as const];
   if (status.kind !== 'connected') return [...details, ...pendingDetails];
   const { connection, sync } = status;
@@ -53,7 +53,7 @@ function buildTooltip(project: Project): vscode.MarkdownString {
 export class StatusBar implements vscode.Disposable {
   private readonly statusItem = vscode.window.createStatusBarItem('ctxHub.status', vscode.StatusBarAlignment.Left, 10);
   private readonly subscriptions: vscode.Disposable;
-  private counts: FeedCounts = { unreadCount: 0, flaggedCount: 0 };
+  private counts: FeedCounts = { unreadCount: 0, forYouCount: 0 };
 
   constructor(private readonly projects: WorkspaceProjects) {
     this.statusItem.name = 'ctx Hub';
@@ -78,8 +78,15 @@ export class StatusBar implements vscode.Disposable {
     vscode.Disposable.from(this.subscriptions, this.statusItem).dispose();
   }
 
+  /** The counts are the window's, so they stay while the user edits a folder that doesn't use ctx. */
+  private findShownProject(): Project | undefined {
+    const { current, readers } = this.projects;
+    if (current !== undefined && current.status.kind !== 'noContext') return current;
+    return readers.find(({ connection }) => connection !== undefined);
+  }
+
   private draw(): void {
-    const project = this.projects.current;
+    const project = this.findShownProject();
     const pendingCount = project?.shares.pending ?? 0;
     const display = formatStatusText(project?.status, vscode.workspace.isTrusted, {
       ...this.counts,
@@ -87,14 +94,14 @@ export class StatusBar implements vscode.Disposable {
     });
     if (project === undefined || display === undefined) return this.statusItem.hide();
     this.statusItem.text = display.text;
-    const { unreadCount, flaggedCount } = this.counts;
-    const readCommand = unreadCount > 0 ? 'ctxHub.showWhatsNew' : 'ctxHub.feed.focus';
+    const { unreadCount, forYouCount } = this.counts;
+    const readCommand = unreadCount + forYouCount > 0 ? 'ctxHub.showWhatsNew' : 'ctxHub.feed.focus';
     this.statusItem.command = isSignInExpired(project.status) ? 'ctxHub.signIn' : readCommand;
     this.statusItem.tooltip = buildTooltip(project);
     const labelParts = [
       describePhase(project.status),
+      `${forYouCount} for you`,
       formatUnreadCount(unreadCount),
-      `${flaggedCount} flagged`,
       `${pendingCount} pending`,
     ];
     this.statusItem.accessibilityInformation = { label: `ctx Hub: ${labelParts.join(', ')}` };

@@ -327,7 +327,7 @@ describe('layers', () => {
       surfaces.flatMap((file) => writers.exec(read(file))?.map((name) => `${file} uses ${name}`) ?? []),
       [],
     );
-    // Only "Needs you" retires an entry that was deleted by hand. After ctx deletes one, `Checkout.delete` plans that.
+    // Only "For you" retires an entry that was deleted by hand. After ctx deletes one, `Checkout.delete` plans that.
     assert.deepEqual(
       surfaces.filter((file) => read(file).includes("'share deletion'")),
       ['extension/commands/resolve-entry.ts'],

@@ -718,7 +718,7 @@ export const mutants = [
     edits: [['pickRows', 'getGroupLimit(layout, name)', 'Infinity']],
   },
   {
-    name: 'feed: an arrival reorders the groups',
+    name: 'feed: an arrival reorders the groups while the user browses',
     tests: ['test/unit/extension/feed/feed-model.test.ts'],
     edits: [['groupArrivals', 'groupPlaces.get(name) ?? newest', 'newest']],
   },
@@ -726,6 +726,16 @@ export const mutants = [
     name: 'feed: marking many entries as read also marks older ones',
     tests: ['test/unit/core/client/cache/read-marks.test.ts'],
     edits: [['markManyAsRead', 'unread.entries.slice(-1)', '[]']],
+  },
+  {
+    name: 'For you: keeps an answer that was read',
+    tests: ['test/unit/extension/feed/feed-model.test.ts'],
+    edits: [['FeedModel.markAnswersRead', '!matches.includes(answer)', 'true']],
+  },
+  {
+    name: "What's New: says that the user is caught up beside an open flag",
+    tests: ['test/unit/extension/feed/whats-new-list.test.ts'],
+    edits: [['layOutWhatsNew', 'isEmpty && !hasForYou', 'isEmpty']],
   },
   {
     name: "What's New: keeps a retracted entry",

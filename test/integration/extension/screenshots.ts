@@ -251,11 +251,19 @@ async function captureEditor(window: Camera, hub: HubProcess): Promise<void> {
   await window.row('Store timestamps in UTC').waitFor();
   await window.palette('Close All Editors', 'View');
   await window.capture({ name: 'feed', frame: 'sidebar' });
-  await window.palette("Show What's New");
-  await window.capture({ name: 'news', frame: 'window', themes: ['light'], isReady: previewShows(window, FEATURED) });
-  await window.palette('Close All Editors', 'View');
   await window.row(FEATURED).click();
   await window.capture({ name: 'entry', frame: 'window', themes: ['light'], isReady: previewShows(window, FEATURED) });
+}
+
+async function captureInbox(window: Camera, hub: HubProcess): Promise<void> {
+  await window.palette('Close All Editors', 'View');
+  const question = '@ada, can the shop stop sending floats by March?';
+  await shareSamples(hub, [['billing', 'decision', 0, 'Reject amounts with decimals', question]]);
+  await window.row('mentions you').waitFor();
+  await window.palette("Show What's New");
+  await window.capture({ name: 'news', frame: 'window', themes: ['light'], isReady: previewShows(window, 'floats') });
+  await window.webview.locator('.for-you').getByRole('button', { name: 'Mark as Read' }).click();
+  await window.row('mentions you').waitFor({ state: 'detached' });
 }
 
 async function captureDocument(window: Camera): Promise<void> {
@@ -348,6 +356,8 @@ async function captureSearch(window: Camera): Promise<void> {
 }
 
 export async function takeScreenshots({ shots, ...setup }: UiSetup): Promise<void> {
+  // The editor's user, whom a sample mentions.
+  process.env['USER'] = 'ada';
   const bench = await openWorkbench({ ...setup, settings: SETTINGS, deviceScaleFactor: 2 });
   let hub: HubProcess | undefined;
   try {
@@ -365,6 +375,7 @@ export async function takeScreenshots({ shots, ...setup }: UiSetup): Promise<voi
     const window = new Camera(await bench.openWindow({ open: folder }), shots);
     try {
       await captureEditor(window, hub);
+      await captureInbox(window, hub);
       await captureDocument(window);
       await captureWebUi(window, hub, shots);
       // Following rules adds their index to AGENTS.md, which would push the instructions out of the picture.

@@ -10,6 +10,7 @@ const menuItem = z.looseObject({
   command: z.string().optional(),
   submenu: z.string().optional(),
   when: z.string().optional(),
+  group: z.string().optional(),
 });
 const setting = z.looseObject({ default: z.unknown(), scope: z.string() });
 const picture = z.record(z.string(), z.string());
@@ -145,6 +146,13 @@ describe('manifest and code', () => {
     );
   });
 
+  it("the feed's ⋯ menu has at most six items", () => {
+    const items = (contributes.menus['view/title'] ?? []).filter(
+      ({ when = '', group = '' }) => when.includes(FEED_VIEW) && !group.startsWith('navigation'),
+    );
+    assert.ok(items.length > 0 && items.length <= 6, JSON.stringify(items));
+  });
+
   it('commands that the palette hides are in a menu, unless another command does their job', () => {
     const merged = [
       'ctxHub.shareSelection',
@@ -153,6 +161,7 @@ describe('manifest and code', () => {
       'ctxHub.publishChanged',
       'ctxHub.groupByDay',
       'ctxHub.showMenu',
+      'ctxHub.feed.markOutdated',
       'ctxHub.groupByProject',
       'ctxHub.thisFile.focus',
       'ctxHub.guidelines.focus',

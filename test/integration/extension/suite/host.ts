@@ -31,7 +31,7 @@ export async function extensionApi() {
     listNeedsYou: () =>
       view
         .getChildren()
-        .filter((group) => view.getTreeItem(group).label === 'Needs you')
+        .filter((group) => view.getTreeItem(group).label === 'For you')
         .flatMap((group) => view.getChildren(group)),
     statusBarText: () => statusBar.text,
     agentServers: () => agentServers.provideMcpServerDefinitions(),

@@ -53,7 +53,7 @@ describe('local hub', () => {
 
   it('shows the connection in the status bar', async () => {
     const api = await extensionApi();
-    assert.match(api.statusBarText(), /^\$\(broadcast\) ctx Hub( · \d+ unread)?$/);
+    assert.match(api.statusBarText(), /^\$\(broadcast\) ctx Hub( · \d+ for you)?( · \d+ unread)?$/);
   });
 
   it('leaves no token in settings, state or logs', async () => {

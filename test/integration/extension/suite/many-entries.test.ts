@@ -79,7 +79,7 @@ describe('10,000 entries of 30 projects', () => {
 
   it('loads only one page of the feed, and of a group in the Projects view', async () => {
     const { feed, projectsTree } = await extensionApi();
-    assert.equal(feed.getPage(dir).items.length, GROUPS_PER_PAGE * PAGE_SIZE);
+    assert.equal(feed.getPage(dir).items.length, (GROUPS_PER_PAGE + 1) * PAGE_SIZE, 'the groups and the folded tasks');
     const projects = (await projectsTree.getChildren()).filter((node) => node.kind === 'project');
     const services = projects.filter(({ origin }) => origin.startsWith('service-'));
     assert.deepEqual([services.length, services[0]?.count], [PROJECTS, ENTRIES_OF_EACH]);

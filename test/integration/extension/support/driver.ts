@@ -149,12 +149,18 @@ export class Driver {
   }
 
   /** Runs a command from the feed's menu. While the feed is the only view, that is the side bar's menu. */
-  async feedMenu(title: string): Promise<void> {
+  async feedMenu(...labels: readonly [string, ...string[]]): Promise<void> {
     const header = this.viewHeader('Feed');
     const isOnlyView = !(await header.isVisible());
     if (!isOnlyView) await header.hover();
     const bar = isOnlyView ? this.page.locator('.sidebar .title-actions') : header;
-    await this.useMenu(() => bar.locator('.action-label[aria-label*="More Actions"]').click(), title);
+    await this.useMenu(() => bar.locator('.action-label[aria-label*="More Actions"]').click(), ...labels);
+  }
+
+  /** Opens Remove from a row's menu, and picks one of its ways. */
+  async remove(row: Locator, way: string): Promise<void> {
+    await this.contextMenu(row, 'Remove…');
+    await this.choose(way);
   }
 
   /** Opens a link as if the user had clicked it in another application. */

@@ -189,7 +189,7 @@ story('the life of a decision', function () {
     // The text now contains Ada's change, so sharing it overwrites nothing.
     await bob.newEntry('This Decision');
     await bob.status(/Shared as #1/);
-    await bob.row('Needs you').waitFor({ state: 'detached' });
+    await bob.row('For you').waitFor({ state: 'detached' });
     assert.match(logOf(hub).at(-1)?.content ?? '', /Tell the customer\. Then retry once/);
   });
 

@@ -156,7 +156,7 @@ story("Share and an entry's own document", function () {
     await reader.screenshot('share-document-received');
     assert.equal(await tab(TITLE).count(), 0);
     assert.deepEqual(findDocuments(TITLE), []);
-    await ada.row('Needs you').waitFor({ state: 'detached' });
+    await ada.row('For you').waitFor({ state: 'detached' });
   });
 
   it('changes no byte if an entry is opened and kept, and leaves no copy if it is only closed', async () => {
@@ -243,7 +243,7 @@ story("Share and an entry's own document", function () {
     await ada.screenshot('share-from-page');
     await question.click();
     await until('it is shared', () => logOf(hub).at(-1)?.content.includes('Wait longer'), 60_000);
-    await ada.row('Needs you').waitFor({ state: 'detached' });
+    await ada.row('For you').waitFor({ state: 'detached' });
     await keepEdit('Then give up.');
     await ada.page.keyboard.press('Shift+Alt+S');
     await ada.page.locator('.quick-input-list .focused', { hasText: /This Learning.*Mail servers stall/ }).waitFor();

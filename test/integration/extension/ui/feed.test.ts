@@ -126,7 +126,7 @@ story('a feed with many projects', function () {
     await shop.resizeSideBar(300);
     assert.ok(((await page.locator('.part.sidebar').boundingBox())?.width ?? Infinity) <= 300);
     await page.mouse.move(600, 400);
-    await page.locator('.sidebar .monaco-list-row[data-index="0"]', { hasText: 'Needs you' }).waitFor();
+    await page.locator('.sidebar .monaco-list-row[data-index="0"]', { hasText: 'For you' }).waitFor();
     await shop.viewHeader('Feed').getByText(`${UNREAD_COUNT} unread`).waitFor();
     await shop.status(new RegExp(`${UNREAD_COUNT} unread`));
     await shop.screenshotThemes('43-feed');
@@ -226,9 +226,10 @@ story('a feed with many projects', function () {
 
   it('marks a received entry as outdated and retracts a local one', async () => {
     const { page } = shop;
-    await shop.contextMenu(shop.row('Crash reports need consent'), 'Mark as Outdated');
+    await shop.contextMenu(shop.row('Crash reports need consent'), 'Flag…');
+    await shop.choose('Outdated');
     await shop.answer([['What changed?', 'The app store asks for it now']]);
-    await shop.status(/Marked as outdated/);
+    await shop.status(/Flagged as outdated/);
     await shop.row('Crash reports need consent').filter({ hasText: 'outdated' }).waitFor();
     await shop.row('Crash reports need consent').locator('.codicon-warning').waitFor();
     await shop.hover('Crash reports need consent', 'The app store asks for it now');
@@ -367,10 +368,8 @@ story('a feed with many projects', function () {
 
   it('flags a search result from its document, regardless of the selected row', async () => {
     const { page } = shop;
-    await page.locator('.editor-actions .action-label[aria-label^="Mark as Outdated"]').click();
-    await page
-      .locator('.quick-input-widget:visible', { hasText: /Mark as Outdated: Postgres advisory locks/i })
-      .waitFor();
+    await page.locator('.editor-actions .action-label[aria-label^="Flag…"]').click();
+    await page.locator('.quick-input-widget:visible', { hasText: /Flag: Postgres advisory locks/i }).waitFor();
     await page.keyboard.press('Escape');
   });
 });

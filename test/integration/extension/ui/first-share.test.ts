@@ -167,15 +167,17 @@ story('the first share', function () {
     await until('ctx feed has one entry left', async () => (await readFeed('billing')).entries.length === 1);
 
     await billing.webview.locator('h1', { hasText: TITLE }).waitFor();
-    await billing.contextMenu(billing.row(TITLE), 'Mark as Outdated');
+    await billing.contextMenu(billing.row(TITLE), 'Flag…');
+    await billing.choose('Outdated');
     await billing.answer([['What changed?', 'The rewrite has landed']]);
-    const flagged = shop.page.locator('.statusbar-item', { hasText: '1 flagged' });
-    await shop.row('Needs you').waitFor();
+    const flagged = shop.page.locator('.statusbar-item', { hasText: '1 for you' });
+    await shop.row('For you').waitFor();
     await shop.row(TITLE).filter({ hasText: 'The rewrite has landed' }).waitFor();
     await flagged.waitFor();
     assert.equal((await readFeed('shop')).flags.length, 1);
     await shop.screenshotThemes('first-share-flagged');
-    await shop.contextMenu(shop.row(TITLE), 'Clear Flag');
+    await shop.contextMenu(shop.row(TITLE), 'Answer…');
+    await shop.answer([['This clears the flag', '']]);
     await flagged.waitFor({ state: 'detached' });
 
     await markReadUpTo(projectPaths(path.join(bench.dir, 'billing')), userEnv(bench.home), 2);
@@ -183,7 +185,7 @@ story('the first share', function () {
   });
 
   it('keeps a prompt open when a page takes the focus back', async () => {
-    await billing.feedMenu('Choose Subscriptions');
+    await billing.feedMenu('Set Up', 'Choose Subscriptions');
     await billing.page.locator('.quick-input-list .monaco-list-row', { hasText: 'Learnings' }).waitFor();
     // On a busy machine, a webview answers the palette's request to focus it only after the next prompt has opened.
     await billing.webview.locator('h1').evaluate('window.focus()');
@@ -196,7 +198,7 @@ story('the first share', function () {
     await shop.palette('Close All Editors', 'View');
     await shop.contextMenu(shop.row('Weeks start on Monday'), 'Edit');
     await shop.writesIn('Edit - ');
-    await shop.contextMenu(shop.row('Weeks start on Monday'), 'Retire…');
+    await shop.remove(shop.row('Weeks start on Monday'), 'Retire');
     await shop.answer([['The change will be shared with your projects on this machine', 'Finance uses Sunday']]);
     await billing.row('Retired · Weeks start on Monday').filter({ hasText: 'Finance uses Sunday' }).waitFor();
     await billing.hover('Weeks start on Monday', 'Reason: Finance uses Sunday');
@@ -206,7 +208,7 @@ story('the first share', function () {
       .locator('.quick-input-list .monaco-list-row', { hasText: /retired.*Finance uses Sunday/ })
       .waitFor();
     await shop.page.keyboard.press('Escape');
-    await shop.contextMenu(shop.row('Weeks start on Monday'), 'Delete');
+    await shop.remove(shop.row('Weeks start on Monday'), 'Delete');
     await shop.dialog('This removes the entry').waitFor();
     await shop.screenshot('first-share-delete');
     await shop.clickDialog('Delete');
@@ -232,7 +234,7 @@ story('the first share', function () {
       'document.hasFocus = () => false; document.dispatchEvent(new Event("visibilitychange"))',
     );
     // After a minute, the entry would appear anyway.
-    await billing.row('Upgrade httpx').waitFor({ timeout: 30_000 });
+    await billing.row('1 task in other projects').waitFor({ timeout: 30_000 });
   });
 
   it('shares with the keyboard alone, with the selected code, and leaves the user in that code', async () => {

@@ -66,8 +66,8 @@ story('follow-ups in a worktree', function () {
 
   it('offers to restore what a retired entry replaced', async () => {
     // VS Code's menu loses its row if the feed is redrawn meanwhile.
-    await window.row('Needs you').waitFor({ state: 'detached' });
-    await window.contextMenu(window.row('Use mongo'), 'Retire…');
+    await window.row('For you').waitFor({ state: 'detached' });
+    await window.remove(window.row('Use mongo'), 'Retire');
     await window.answer([['Why does it no longer apply?', 'It lost data']]);
     await window.clickToast('"Use postgres"', 'Restore');
     await until('readers get it back', () => /^Use postgres[^]*Accepted/.test(logOf(hub).at(-1)?.content ?? ''));
@@ -76,7 +76,7 @@ story('follow-ups in a worktree', function () {
 
   it('makes that offer for a replacement that was never shared, too', async () => {
     await run(tree, 'add', 'decision', 'Use deno', '-m', 'It has types.', '--replaces', 'node');
-    await window.contextMenu(window.row('Use deno'), 'Retire…');
+    await window.remove(window.row('Use deno'), 'Retire');
     await window.answer([['Why does it no longer apply?', 'Too new']]);
     await window.clickToast('no longer applies: "Use node"', 'Restore');
     await until('the file has it back', () => !tree.read('DECISIONS.md').includes('Superseded'));

@@ -244,7 +244,7 @@ story('guides in the editor', function () {
   });
 
   it("ranks another project's guide among the local ones, and opens its page at the passage", async () => {
-    await shop.feedMenu("Turn Other Projects' Guides On or Off");
+    await shop.feedMenu('Set Up', "Turn Other Projects' Guides On or Off");
     await shop.clickDialog('Turn On');
     await shop.status(/now includes other projects' guides/);
     assert.match(await readConsent(), /"agents": ?"unanswered"/);

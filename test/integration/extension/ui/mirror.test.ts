@@ -108,7 +108,7 @@ story('a repository with ADRs', function () {
 
   it('withdraws the draft from its row, and shares it again', async () => {
     const row = window.viewRow('Feed', 'Draft · Use Postgres');
-    await window.contextMenu(row, 'Withdraw Draft');
+    await window.remove(row, 'Withdraw Draft');
     await window.clickDialog('Withdraw');
     await row.waitFor({ state: 'detached' });
     await window.lens('Draft withdrawn · Share').click();

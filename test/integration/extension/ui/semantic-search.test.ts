@@ -88,7 +88,7 @@ story('semantic search in the editor (not run if the model cannot be downloaded)
 
   it('turns it off again', async () => {
     await shop.page.keyboard.press('Escape');
-    await shop.feedMenu('Turn Semantic Search On or Off');
+    await shop.feedMenu('Set Up', 'Turn Semantic Search On or Off');
     await shop.clickDialog('Turn Off');
     await shop.status(/Semantic search is off/);
     await search('daylight saving');

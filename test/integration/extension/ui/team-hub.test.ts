@@ -57,14 +57,14 @@ story('a team hub', function () {
   let pairs = 0;
   /**
    * Shares a numbered task, then a decision with the same number.
-   * @returns the number, if the decision arrived but the task didn't
+   * @returns whether the decision arrived but the task didn't
    */
-  async function tasksStayOut(): Promise<number | undefined> {
+  async function tasksStayOut(): Promise<boolean> {
     pairs += 1;
     await team.share('task', `Task ${pairs} of gamma`);
     await team.share('decision', `Decision ${pairs} of gamma`);
     await alpha.row(`Decision ${pairs} of gamma`).waitFor();
-    return (await alpha.row(`Task ${pairs} of gamma`).count()) === 0 ? pairs : undefined;
+    return (await alpha.row('in other projects').count()) === 0;
   }
 
   before(async () => {
@@ -177,27 +177,27 @@ story('a team hub', function () {
   });
 
   it('receives only subscribed types, and backfills after resubscribing', async () => {
-    await alpha.feedMenu('Choose Subscriptions');
+    await alpha.feedMenu('Set Up', 'Choose Subscriptions');
     await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: 'Tasks' }).waitFor();
     await alpha.screenshot('22-subscriptions');
     await alpha.toggle('Tasks');
     // Entries that were sent before the subscription changed may still arrive.
-    const last = await until('tasks stay out', async () => tasksStayOut(), 60_000);
+    await until('tasks stay out', async () => tasksStayOut(), 60_000);
     await alpha.screenshot('22-without-tasks');
-    await alpha.feedMenu('Choose Subscriptions');
+    await alpha.feedMenu('Set Up', 'Choose Subscriptions');
     await alpha.toggle('Tasks');
-    await alpha.row(`Task ${last} of gamma`).waitFor();
+    await alpha.row('in other projects').waitFor();
   });
 
   it('reports having no subscriptions, and still shares entries', async () => {
-    await alpha.feedMenu('Choose Subscriptions');
+    await alpha.feedMenu('Set Up', 'Choose Subscriptions');
     await alpha.toggle('Decisions', 'Learnings', 'Conventions', 'Tasks');
     await alpha.page.locator('.sidebar', { hasText: 'No subscriptions' }).waitFor();
     await alpha.newEntry('Task');
     await alpha.answer([['What needs to be done?', 'Subscribe to something']]);
     await until('it is shared', () => shared('Subscribe to something') === 1, 30_000);
     await alpha.screenshot('23-nothing-subscribed');
-    await alpha.feedMenu('Choose Subscriptions');
+    await alpha.feedMenu('Set Up', 'Choose Subscriptions');
     await alpha.toggle('Decisions', 'Learnings', 'Conventions', 'Tasks');
     await alpha.row('Decision 1 of gamma').waitFor();
   });

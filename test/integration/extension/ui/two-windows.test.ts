@@ -141,16 +141,17 @@ story('two windows', function () {
     assert.equal(await alpha.input.inputValue(), 'Look at the hub #priority:high');
     // Each new selection defers entries for a minute, so keep browsing for as long as the hub takes to restart.
     const browse = async (): Promise<boolean> => {
-      for (const title of ['Needs you', 'Needs you', 'Prefer boring technology']) await beta.clickRow(title);
+      for (const title of ['For you', 'For you', 'Prefer boring technology']) await beta.clickRow(title);
       return beta.viewHeader('Feed').getByText('new entries').isVisible();
     };
     await browse();
     await alpha.page.keyboard.press('Enter');
     // The user is browsing the feed, so new entries are announced but not shown until requested.
     await until('the feed announces the entry', browse, STEP_DEADLINE_MS / 2);
-    assert.equal(await beta.row('Look at the hub').count(), 0);
+    assert.equal(await beta.row('in other projects').count(), 0);
     await beta.screenshot('06-held');
     await beta.clickViewAction('Feed', 'Show New Entries');
+    await beta.clickRow('1 task in other projects');
     await beta.row('Look at the hub').waitFor();
     assert.match(textOf('alpha', 'TASKS.md'), /Look at the hub #priority:high/);
     const hub = readHub(bench.home);

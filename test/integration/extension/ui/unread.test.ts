@@ -31,7 +31,9 @@ story("a reader's window", function () {
       bob.page.locator('.statusbar-item[aria-label^="ctx Hub:"]'),
     ];
     const readNumbers = async (): Promise<string> =>
-      (await Promise.all(places.map((place) => place.innerText()))).map((text) => /\d+/.exec(text)?.[0] ?? 0).join();
+      (await Promise.all(places.map((place) => place.innerText())))
+        .map((text) => /^\s*(\d+)\s*$|(\d+) unread/i.exec(text)?.findLast(Boolean) ?? 0)
+        .join();
     await until(`all show ${count}`, async () => (await readNumbers()) === [count, count, count].join(), 60_000);
   }
 
@@ -86,7 +88,7 @@ story("a reader's window", function () {
     await bob.lens('Carts expire').click();
     await showsUnread(1);
     await share('Airships carry the mail', '--replaces', '2', '--status', 'Proposed');
-    await bob.row('Needs you').waitFor();
+    await bob.row('For you').waitFor();
     await showsUnread(2);
     await bob.clickRow('Airships');
     await bob.webview.getByRole('link', { name: 'Zeppelins carry the mail' }).click();
@@ -101,7 +103,7 @@ story("a reader's window", function () {
     await output(team.ada, 'accept', '5');
     pull();
     await bob.webview.locator('.note', { hasText: 'Replaced' }).waitFor();
-    await bob.row('Needs you').waitFor({ state: 'detached' });
+    await bob.row('For you').waitFor({ state: 'detached' });
     await bob.webview.getByRole('link', { name: 'Restore…' }).waitFor();
     const text = await bob.webview.locator('body').innerText();
     assert.deepEqual(text.match(/Airships|#\d+|Status|Superseded|Replaced/g), ['#2', 'Replaced', 'Airships']);

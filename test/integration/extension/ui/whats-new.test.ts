@@ -13,7 +13,6 @@ import { type CliProject, connect, newProject, projectAt } from '../../../suppor
 import { story } from '../../../support/story';
 import { json, output } from '../../../support/two-clones';
 import { Driver } from '../support/driver';
-import { makeProject } from '../support/fixture';
 import { shareAs } from '../support/team-hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
@@ -47,7 +46,7 @@ const TEXTS: readonly (readonly [EntryType, string, string])[] = [
   ],
 ];
 
-/** Runs in the window, and records each row that ever appears under "Needs you". */
+/** Runs in the window, and records each row that ever appears under "For you". */
 const RECORD_NEEDS_YOU = `{
   globalThis.needed = new Set();
   new MutationObserver(() => {
@@ -122,7 +121,9 @@ story("What's New", function () {
     fs.writeFileSync(clockFile, String(-3 * DAY_MS));
     const env = { ...preloading('faults/clock-jump.cjs'), CTX_TEST_CLOCK: clockFile };
     [bench, hub, kiosk] = await Promise.all([openWorkbench(setup), startHub({ env }), newProject('kiosk')]);
-    shop = projectAt(makeProject(path.join(bench.dir, 'shop')), bench.home);
+    shop = projectAt(path.join(bench.dir, 'shop'), bench.home);
+    fs.mkdirSync(shop.dir);
+    await output(shop, 'init');
     await connect(shop, hub);
     await shareForThreeDays(clockFile);
     await connect(kiosk, hub, ['--client', 'max@desk']);
@@ -155,7 +156,7 @@ story("What's New", function () {
     assert.match(await items('nightly').first().innerText(), /\sWrite one file for each customer\. Read more$/);
     await items().locator('.hljs-keyword').first().waitFor();
     assert.equal(await items('Undo').count(), 12);
-    assert.equal(await items().locator('button:not(.mark), a[href^="command:ctxHub.markAllRead"]').count(), 0);
+    assert.equal(await items().locator('button:not(.tools *), a[href^="command:ctxHub.markAllRead"]').count(), 0);
     await window.screenshotThemes('93-whats-new', async (theme) => {
       await window.webviewHasTheme(theme);
       await group('Today in platform').hover();
@@ -188,7 +189,7 @@ story("What's New", function () {
     assert.match(await output(shop, 'feed'), /^Nothing new/);
   });
 
-  it('offers arrivals without inserting them, and leaves the groups in their order', async () => {
+  it('offers arrivals without inserting them, and moves only their group to the top of the tree', async () => {
     await shareMany('billing', 130);
     await output(kiosk, 'add', 'learning', 'Screens burn in', '-m', 'Within a year.', '--share');
     await button('Show 131 New').click();
@@ -198,7 +199,7 @@ story("What's New", function () {
     await showsUnread(133);
     assert.equal(await items().count(), 100);
     await window.row('Note 2 of platform').waitFor();
-    const projects = ['kiosk', 'search-api', 'platform'];
+    const projects = ['platform', 'kiosk'];
     const indexes = await Promise.all(projects.map((name) => group(`Today in ${name}`).getAttribute('data-index')));
     assert.deepEqual(
       indexes,
@@ -270,7 +271,7 @@ story("What's New", function () {
     await until('the terminal agrees', async () => (await json<{ unread: number }>(shop, 'status')).unread === 3);
   });
 
-  it("doesn't list a share under Needs you while it is on its way", async () => {
+  it("doesn't list a share under For you while it is on its way", async () => {
     await window.page.evaluate(RECORD_NEEDS_YOU);
     await output(shop, 'add', 'convention', 'Queues have plural names', '--share');
     await window.row('Queues have plural names').and(window.page.locator('[aria-label*="from shop"]')).waitFor();

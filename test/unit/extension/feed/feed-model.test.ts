@@ -104,15 +104,54 @@ describe('feed model', () => {
     assert.deepEqual(listCounts(), ['333333', false]);
   });
 
-  it("doesn't reorder the groups in view when an entry arrives", () => {
-    const entries = [entry(1, { origin: 'old' }), entry(2)];
+  it("moves an arrival's group to the top, but not while the user browses", () => {
+    const entries = [entry(1, { origin: 'old' }), entry(2, { origin: 'shop' }), entry(3), entry(4, { origin: 'new' })];
     const model = createModel(...entries);
     const listProjects = (): string[] => model.showGroups(new Date()).groups.map(({ origin }) => origin);
-    assert.deepEqual(listProjects(), ['beta', 'old']);
-    model.setPage('a', page([...entries, entry(3, { origin: 'new' }), entry(4, { origin: 'old' })]));
-    assert.deepEqual(listProjects(), ['new', 'beta', 'old']);
-    model.sortGroups();
-    assert.deepEqual(listProjects(), ['old', 'new', 'beta']);
+    entries.push(entry(5, { origin: 'old' }));
+    model.setPage('a', page(entries));
+    assert.deepEqual(listProjects(), ['old', 'new', 'beta', 'shop']);
+    model.setDeferring(true);
+    model.setPage('a', page([...entries, entry(6, { origin: 'shop', client: READER.client })]));
+    assert.deepEqual(listProjects(), ['old', 'new', 'beta', 'shop']);
+    model.setDeferring(false);
+    assert.deepEqual(listProjects(), ['shop', 'old', 'new', 'beta']);
+  });
+
+  it("folds other projects' tasks, unless the user asks for tasks", () => {
+    const task = { type: 'task', kind: 'task' } as const;
+    const model = createModel(entry(1, task), entry(2), entry(3, { ...task, origin: 'shop' }));
+    const listGrouped = () =>
+      model.showGroups(new Date()).groups.flatMap(({ rows }) => rows.map((row) => row.entry.sequence));
+    assert.deepEqual([listGrouped(), model.foldedTasks.rows.map((row) => row.entry.sequence)], [[3, 2], [1]]);
+    model.setFilter({ ...SHOW_ALL, kinds: ['task'] });
+    assert.deepEqual([listGrouped(), model.foldedTasks.rows], [[3, 2, 1], []]);
+  });
+
+  it('keeps a mention and an answer for the user until they are read, and a flag beyond that', () => {
+    const [flagged, answered, plain, mention] = [entry(1), entry(2), entry(3), entry(4)] as const;
+    const taskMention = entry(5, { type: 'task', kind: 'task' });
+    const answer = {
+      entry: answered,
+      flag: 'wrong',
+      answer: 'cleared',
+      note: '',
+      client: '',
+      sequence: 6,
+      at: '',
+    } as const;
+    const model = new FeedModel(10);
+    model.setReadState('a', { ...NOTHING_READ, mentions: [taskMention, mention, flagged], answers: [answer] });
+    model.setPage('a', page([flagged, answered, plain, mention, taskMention], { flagged: [flagged] }));
+    const listForYou = () => model.forYouRows.map((row) => `${row.concern?.kind} ${row.entry.sequence}`);
+    assert.deepEqual(listForYou(), ['mention 5', 'mention 4', 'answer 2', 'flag 1']);
+    assert.deepEqual([listShown(model), model.listOtherUnread().length, model.countUnread()], [[3], 1, 4]);
+    model.markRead([taskMention]);
+    assert.deepEqual(listForYou(), ['mention 4', 'answer 2', 'flag 1']);
+    model.markReadUpTo('a', 5);
+    assert.deepEqual(listForYou(), ['answer 2', 'flag 1']);
+    model.markAnswersRead([answered]);
+    assert.deepEqual(listForYou(), ['flag 1']);
   });
 
   it('loads again after a change of the read mark only if that can bring other entries', () => {
@@ -187,13 +226,13 @@ describe('feed model', () => {
   it('lists a flagged entry of the project apart from the others', () => {
     const model = createModel();
     model.setPage('a', page([entry(2), entry(1)], { flagged: [entry(1)] }));
-    assert.deepEqual([listShown(model), model.flaggedRows.map((row) => row.entry.sequence)], [[2], [1]]);
+    assert.deepEqual([listShown(model), model.forYouRows.map((row) => row.entry.sequence)], [[2], [1]]);
   });
 
   it("lists a teammate's proposal apart too, but only once if it is flagged", () => {
     const model = createModel();
     model.setPage('a', page([entry(3), entry(2), entry(1)], { flagged: [entry(1)], proposals: [entry(2), entry(1)] }));
-    assert.deepEqual([listShown(model), model.proposalRows.map((row) => row.entry.sequence)], [[3], [2]]);
+    assert.deepEqual([listShown(model), model.forYouRows.map((row) => row.entry.sequence)], [[3], [1, 2]]);
   });
 
   it('tracks entries read individually and with Mark All as Read', () => {

@@ -2,10 +2,12 @@
 
 import assert from 'node:assert/strict';
 import type { CountedEntry } from '../../../../extension/feed/feed-model';
+import type { ForYouView } from '../../../../extension/feed/for-you-list';
 import { layOutWhatsNew } from '../../../../extension/feed/whats-new-html';
 import { WhatsNewList, type WhatsNewSource, type WhatsNewState } from '../../../../extension/feed/whats-new-list';
 
 describe("the What's New list", () => {
+  type ForYouCard = ForYouView['cards'][number];
   let unread: CountedEntry[];
   let removedKeys: Set<string>;
   let lastSequence: number;
@@ -67,10 +69,15 @@ describe("the What's New list", () => {
   });
 
   it("says that the user is caught up only if that is known, and keeps a project's name as text", async () => {
+    const forYou = { cards: [] as ForYouCard[], restCount: 0, unreadCount: 0 };
     const print = async (notice?: string, project?: string): Promise<string> =>
-      JSON.stringify(layOutWhatsNew((await open({ project })).describe(), { notice, hiddenProjects: [] }));
+      JSON.stringify(layOutWhatsNew((await open({ project })).describe(), { forYou, notice, hiddenProjects: [] }));
     assert.match(await print(), /all caught up/);
     assert.doesNotMatch(await print('The hub is unreachable.'), /caught up/);
+    forYou.cards.push({ key: 'flag', html: 'An open flag', isUnread: false });
+    assert.match(await print(), /For you.*An open flag/);
+    assert.doesNotMatch(await print(), /caught up|Mark All as Read/);
+    forYou.cards.pop();
     receive('"><i>', 1);
     assert.match(await print(undefined, 'web'), /caught up on web.*Other projects have 1 unread entry/);
     assert.doesNotMatch((await print()).replaceAll(/"key":"(?:\\.|[^"])*"/g, ''), /<i>/);

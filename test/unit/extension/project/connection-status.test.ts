@@ -46,7 +46,7 @@ function connected(
 
 const foreign: ProjectStatus = { kind: 'foreign', reason: 'another key' };
 const none: ProjectStatus = { kind: 'noContext' };
-const NOTHING = { unreadCount: 0, flaggedCount: 0, pendingCount: 0 };
+const NOTHING = { unreadCount: 0, forYouCount: 0, pendingCount: 0 };
 
 describe('feed state', () => {
   it('maps each connection status to a state', () => {
@@ -98,14 +98,14 @@ describe('status item', () => {
   it('shows the status and the new and pending counts', () => {
     assert.equal(formatStatusText(connected('live'), true, NOTHING)?.text, '$(broadcast) ctx Hub');
     assert.equal(
-      formatStatusText(connected('live'), true, { unreadCount: 3, flaggedCount: 0, pendingCount: 0 })?.text,
+      formatStatusText(connected('live'), true, { unreadCount: 3, forYouCount: 0, pendingCount: 0 })?.text,
       '$(broadcast) ctx Hub · 3 unread',
     );
     assert.equal(formatStatusText(connected('replaying'), true, NOTHING)?.text, '$(sync~spin) ctx Hub');
     assert.deepEqual(
-      formatStatusText(connected('waiting'), true, { unreadCount: 1, flaggedCount: 4, pendingCount: 2 }),
+      formatStatusText(connected('waiting'), true, { unreadCount: 1, forYouCount: 4, pendingCount: 2 }),
       {
-        text: '$(cloud) ctx Hub · 1 unread · 4 flagged · 2 pending',
+        text: '$(cloud) ctx Hub · 4 for you · 1 unread · 2 pending',
         problem: true,
       },
     );

@@ -1,0 +1,226 @@
+/** Renders the cards of the What's New page, and runs their actions, which are those of their rows in the feed. */
+
+import * as vscode from 'vscode';
+import { getErrorMessage } from '../../core/base/errors';
+import { groupBy } from '../../core/base/group-by';
+import { describeFlagAnswer } from '../../core/client/catalog/user-feed';
+import { getKindInfo } from '../../core/entry/entry-kind';
+import { formatNoteText } from '../../core/entry/notes';
+import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { escapeHtml } from '../../core/page/print-html';
+import { pickStep } from '../common/pick-step';
+import { showInfo } from '../common/vscode-helpers';
+import type { WorkspaceProjects } from '../project/projects';
+import { getEntryContextValue } from './entry-item';
+import type { Highlighter } from './entry-page-html';
+import { renderListedEntry } from './entry-renderer';
+import { MISSING_ENTRY_MESSAGE } from './entry-uri';
+import type { Concern, CountedEntry, EntryRow } from './feed-model';
+import type { FeedView, ForYouRow } from './feed-view';
+import { describeUnshared } from './needs-you-items';
+import { textToHtml } from './page-html';
+import { buildActionHref } from './page-links';
+import { formatDay } from './page-sections';
+import type { RowAction, RowActions } from './row-actions';
+import type { WhatsNewSource } from './whats-new-list';
+
+export interface CardServices {
+  readonly projects: WorkspaceProjects;
+  readonly view: FeedView;
+  readonly rowActions: RowActions;
+}
+
+type OwnRow = Exclude<ForYouRow, EntryRow>;
+
+const FLAG_COMMAND = 'ctxHub.feed.flag';
+const ANSWER_COMMAND = 'ctxHub.feed.answer';
+const PROMPT_COMMANDS = new Set([FLAG_COMMAND, ANSWER_COMMAND, 'ctxHub.feed.remove']);
+const MARK_READ_COMMAND = 'ctxHub.feed.markRead';
+
+/** The page's script presses a card's button when the user presses its key. */
+const KEYS: Readonly<Record<string, string>> = { [FLAG_COMMAND]: 'f', [ANSWER_COMMAND]: 'a' };
+
+const REASONS: Readonly<Record<Concern['kind'], string>> = {
+  mention: 'Mentions you',
+  answer: 'Answer to your flag',
+  flag: 'Flagged',
+  proposal: 'Proposal',
+};
+
+/** The page marks an entry itself, so that it can offer Undo. */
+const MARK_BUTTON =
+  '<button type="button" class="quiet mark" data-action="markEntryRead" aria-keyshortcuts="m">Mark as Read</button>';
+const MENU_BUTTON =
+  '<button type="button" class="quiet" data-action="showMenu" aria-keyshortcuts="." aria-label="More Actions…" title="More Actions…">⋯</button>';
+
+function renderButton({ command, title }: RowAction, className: string): string {
+  const key = KEYS[command] === undefined ? '' : ` aria-keyshortcuts="${KEYS[command]}"`;
+  return `<button type="button" class="${className}" data-action="run" data-command="${command}"${key}>${escapeHtml(title)}</button>`;
+}
+
+function renderSteps(steps: readonly RowAction[]): string {
+  const buttons = steps.map((step, index) => renderButton(step, index === 0 ? 'primary' : 'secondary'));
+  return buttons.length === 0 ? '' : `<div class="steps">${buttons.join('')}</div>`;
+}
+
+const renderReason = (kind: string, text: string): string => `<p class="reason ${kind}">${textToHtml(text)}</p>`;
+
+function renderAnswer(concern: Concern | undefined): string | undefined {
+  if (concern?.kind !== 'answer') return undefined;
+  const { answer } = concern;
+  const text = answer.note === '' ? '' : `<br>${escapeHtml(formatNoteText(answer.note))}`;
+  const sentence = textToHtml(describeFlagAnswer(answer).replace(/\.$/, ''));
+  return `<div class="note answer"><p><strong>${sentence}</strong> · ${formatDay(answer.at)}${text}</p></div>`;
+}
+
+/** One entry that can't be rendered must not take the others with it. */
+function renderFailure(row: EntryRow, error: unknown): string {
+  const href = escapeHtml(buildActionHref('open', row));
+  const message = `Couldn't show the entry. ${textToHtml(getErrorMessage(error))}`;
+  return `<h3 class="title"><a class="open" href="${href}">${textToHtml(row.entry.title)}</a></h3><p class="muted">${message}</p>`;
+}
+
+function describeOwnRow(row: OwnRow): { readonly reason: string; readonly details: readonly (string | undefined)[] } {
+  switch (row.kind) {
+    case 'document': {
+      const details = [getKindInfo(row.type).name, row.project, 'This text is only in its document'];
+      return { reason: row.isEdit ? 'Unfinished edit' : 'Unfinished', details };
+    }
+    case 'unshared': {
+      const { label, explanation } = describeUnshared(row);
+      return { reason: label, details: [getKindInfo(row.entry.kind).name, row.project, explanation] };
+    }
+    case 'summary':
+      return { reason: 'Your entries', details: ["Other projects don't have these texts yet"] };
+  }
+}
+
+const listSequences = (entries: readonly CountedEntry[]): number[] => entries.map(({ entry }) => entry.sequence);
+
+export class WhatsNewCards implements WhatsNewSource {
+  constructor(
+    private readonly services: CardServices,
+    private readonly highlight: Highlighter,
+  ) {}
+
+  listUnread(): readonly CountedEntry[] {
+    return this.services.view.model.listOtherUnread();
+  }
+
+  async render(entries: readonly CountedEntry[]): Promise<ReadonlyMap<string, string>> {
+    const rows = await this.loadRows(entries);
+    const cards = [...rows].map(async ([key, row]) => [key, await this.renderRow(row)] as const);
+    return new Map(await Promise.all(cards));
+  }
+
+  async listRemoved(entries: readonly CountedEntry[]): Promise<readonly CountedEntry[]> {
+    const isForYou = this.services.view.model.createForYouTest();
+    const batches = [...groupBy(entries, ({ source }) => source)].map(async ([source, batch]) => {
+      const catalog = this.services.projects.byId(source)?.openCatalog();
+      const stored = new Set(await catalog?.listStoredSequences(listSequences(batch)));
+      return batch.filter((counted) => !stored.has(counted.entry.sequence) || isForYou(counted));
+    });
+    return (await Promise.all(batches)).flat();
+  }
+
+  /** @returns each entry's row by the entry's key, except for an entry that was removed or has a newer version */
+  async loadRows(entries: readonly CountedEntry[]): Promise<ReadonlyMap<string, EntryRow>> {
+    const { projects, view } = this.services;
+    const rows = new Map<string, EntryRow>();
+    for (const [source, batch] of groupBy(entries, (counted) => counted.source)) {
+      const keys = new Map(batch.map(({ key, entry }) => [entry.sequence, key]));
+      const views = await projects.byId(source)?.openCatalog().getShared(listSequences(batch));
+      for (const entry of views ?? []) rows.set(keys.get(entry.sequence) ?? '', view.model.toEntryRow(source, entry));
+    }
+    return rows;
+  }
+
+  async renderRow(row: ForYouRow): Promise<string> {
+    if (row.kind !== 'entry') return this.renderOwnRow(row);
+    const { concern } = row;
+    const text = await this.renderEntry(row).catch((error: unknown) => renderFailure(row, error));
+    const flagButtons = this.listMenu(row)
+      .filter(({ command }) => command === FLAG_COMMAND)
+      .map((action) => renderButton(action, 'quiet'));
+    const tools = `<div class="tools">${MARK_BUTTON}${flagButtons.join('')}${MENU_BUTTON}</div>`;
+    if (concern === undefined) return text + tools;
+
+    const isOnlyToRead = concern.kind === 'mention' || concern.kind === 'answer';
+    const steps = isOnlyToRead ? '' : renderSteps(this.listSteps(row));
+    return renderReason(concern.kind, REASONS[concern.kind]) + text + steps + tools;
+  }
+
+  /** Does what a click on the row does. */
+  async open(row: ForYouRow): Promise<void> {
+    const { command } = this.services.view.getTreeItem(row);
+    const args: readonly unknown[] = command?.arguments ?? [];
+    if (command !== undefined) await vscode.commands.executeCommand(command.command, ...args);
+  }
+
+  /** Runs only a command that the row has now, because the page may be out of date. */
+  async run(row: ForYouRow | undefined, command: string | undefined): Promise<void> {
+    const action = row && [...this.listSteps(row), ...this.listMenu(row)].find((known) => known.command === command);
+    if (action === undefined) return void showInfo(MISSING_ENTRY_MESSAGE);
+    await vscode.commands.executeCommand(action.command, row);
+  }
+
+  async showMenu(row: ForYouRow | undefined): Promise<void> {
+    if (row === undefined) return void showInfo(MISSING_ENTRY_MESSAGE);
+    const items = this.listMenu(row).map(({ command, title }) => ({
+      label: title,
+      command,
+      opensPrompt: PROMPT_COMMANDS.has(command),
+    }));
+    const title = 'entry' in row ? toPlainTitle(row.entry.title, 60) : 'More Actions';
+    const options = { title, placeholder: 'Select an action' };
+    await pickStep(items, options, ({ command }) => vscode.commands.executeCommand(command, row));
+  }
+
+  private async renderEntry({ source, entry, concern }: EntryRow): Promise<string> {
+    const { projects, view } = this.services;
+    const project = projects.byId(source);
+    if (project === undefined) return '';
+    const { mark, reader } = view.model.getQuery(source);
+    return renderListedEntry(project, entry, {
+      highlight: this.highlight,
+      // A flag is about the whole text, and the last edit would only distract from it.
+      mark: concern?.kind === 'flag' ? undefined : mark,
+      omitsProject: concern === undefined,
+      note: renderAnswer(concern),
+      mentioned: concern?.kind === 'mention' ? reader.client : undefined,
+    });
+  }
+
+  private renderOwnRow(row: OwnRow): string {
+    const { reason, details } = describeOwnRow(row);
+    const { label } = this.services.view.getTreeItem(row);
+    const title = textToHtml(typeof label === 'string' ? label : '');
+    const byline = textToHtml(details.filter((detail) => detail !== undefined).join(' · '));
+    const steps = this.listSteps(row);
+    const stepButtons =
+      row.kind === 'document'
+        ? '<div class="steps"><button type="button" class="primary" data-action="open">Continue Writing</button></div>'
+        : renderSteps(steps);
+    return [
+      renderReason('own', reason),
+      `<h3 class="title"><button type="button" class="open" data-action="open">${title}</button></h3>`,
+      `<p class="byline muted">${byline}</p>`,
+      stepButtons,
+      row.kind === 'summary' ? '' : `<div class="tools">${MENU_BUTTON}</div>`,
+    ].join('');
+  }
+
+  private getContextValue(row: ForYouRow): string {
+    const { projects, view } = this.services;
+    return row.kind === 'entry' ? getEntryContextValue(row, projects) : (view.getTreeItem(row).contextValue ?? '');
+  }
+
+  private listSteps(row: ForYouRow): RowAction[] {
+    return this.services.rowActions.listButtons(this.getContextValue(row));
+  }
+
+  private listMenu(row: ForYouRow): RowAction[] {
+    const actions = this.services.rowActions.listMenu(this.getContextValue(row));
+    return actions.filter(({ command }) => command !== MARK_READ_COMMAND);
+  }
+}
