@@ -81,13 +81,16 @@ async function writeWithFiles(
   const { file, original } = document;
   const checkout = await openEditorCheckout(project.paths);
   return checkout.writeWithPastedFiles({ file, text, oldText: original?.text }, async (moved) => {
+    // A pasted image may still be on its way to a remote machine, and would be deleted with the document.
+    const detail = moved.warnings.join(' ');
+    if (detail !== '' && !(await showConfirmation('Continue without these files?', detail, 'Continue')))
+      return undefined;
+
     const entry = await (original === undefined
       ? writeNewEntry(project, document, moved.text)
       : writeEdit(project, document, original, moved.text));
-    if (entry === undefined) return undefined;
-
-    if (moved.warnings.length > 0) void showWarning(toMessageText(moved.warnings.join(' ')), DISMISS_ACTION);
-    if (moved.createdFiles.length > 0) void showIgnoredWarning(project.paths, moved.createdFiles);
+    if (entry !== undefined && moved.createdFiles.length > 0)
+      void showIgnoredWarning(project.paths, moved.createdFiles);
     return entry;
   });
 }

@@ -260,7 +260,7 @@ story("Share and an entry's own document", function () {
   });
 
   it('takes a typed title, and keeps a pasted image through a share and an edit, for a second clone', async () => {
-    const pasteImage = async (color: string, name: string): Promise<void> => {
+    const pasteImage = async (color: string): Promise<void> => {
       await ada.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
       await ada.page.evaluate(`(async () => {
         const canvas = new OffscreenCanvas(160, 60);
@@ -268,7 +268,8 @@ story("Share and an entry's own document", function () {
         await navigator.clipboard.write([new ClipboardItem({ 'image/png': await canvas.convertToBlob() })]);
       })()`);
       for (const key of ['Control+End', 'Enter', 'Enter', 'Control+V']) await ada.page.keyboard.press(key);
-      await line(new RegExp(`\\(${name}\\)`)).waitFor();
+      await line(/\(image\.png\)/).waitFor();
+      await until('the image is saved', () => findDocuments('IHDR').length === 1, 60_000);
     };
     const listImages = (): string[] =>
       logOf(hub)
@@ -286,7 +287,7 @@ story("Share and an entry's own document", function () {
     await lastPrompt(ada).waitFor();
     await continueInEditor(ada);
     await ada.page.keyboard.insertText('It is faster.');
-    await pasteImage('teal', 'image.png');
+    await pasteImage('teal');
     await ada.page.keyboard.press('Shift+Alt+S');
     await ada.toasts('Readers get the images from the code host').waitFor();
     assert.equal(listImages().length, 1);
@@ -297,7 +298,7 @@ story("Share and an entry's own document", function () {
     await ada.page.keyboard.press('Enter');
     await openEdit('Keep the sorted array');
     await ada.page.keyboard.insertText(' for now');
-    await pasteImage('orange', 'image.png');
+    await pasteImage('orange');
     await ada.page.keyboard.press('Shift+Alt+S');
     await until('the edit is shared', () => new Set(listImages()).size === 2, 60_000);
     // Earlier versions ignore the title that an extension gives to a page.
