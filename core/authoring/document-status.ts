@@ -54,6 +54,13 @@ const readStage = (title: string, body: string): DeclaredStage =>
 
 const toBody = (text: string): string => normalizeContent(text.slice(HEAD.length));
 
+/** A document that got its title from elsewhere still has its own heading, and states its status below that. */
+function outlineEntry(text: string): Outline {
+  const outline = outlineRecord(text);
+  const hasOwnHeading = text.startsWith('#', HEAD.length) && locateStatuses(outline).length === 0;
+  return hasOwnHeading ? outlineRecord(text.replace(HEAD, '\n'.repeat(HEAD.length))) : outline;
+}
+
 /** A section's heading goes too, if nothing else is below it. */
 function locateInSection({ text, sections }: Outline, statement: Statement): StatusPlace {
   const index = sections.findLastIndex(({ heading }) => heading.start < statement.start);
@@ -75,14 +82,14 @@ function locate(outline: Outline, statement: Statement): StatusPlace | undefined
   const nextLine = outline.text.slice(line.end + 1).split('\n', 1)[0] ?? '';
   if (form === 'row') return /^[-:| ]+$/.test(nextLine) ? undefined : { ...line, value };
   // The value may continue on the next line, or be followed by a comment.
-  if (form !== 'line' || value === '' || /^\s+\S|^\p{Ll}[^:]*$/u.test(nextLine)) return undefined;
+  if (form !== 'line' || value === '' || /^(?:\s+[^\s*+-]|\p{Ll})[^:]*$/u.test(nextLine)) return undefined;
   const rest = outline.text.slice(end, line.end);
   return { ...line, value: outline.text.slice(start, /\p{L}{3}/u.test(rest) ? line.end : end).trim() };
 }
 
 /** @returns undefined if one of the statements can't move */
 function listPlaces(text: string): StatusPlace[] | undefined {
-  const outline = outlineRecord(text);
+  const outline = outlineEntry(text);
   const statements = locateStatuses(outline).toSorted((a, b) => a.start - b.start);
   if (statements.length > MAX_MOVED_STATEMENTS) return undefined;
 
@@ -185,7 +192,7 @@ function readBesideField(type: EntryType, body: string): StatedStatus | undefine
   const text = HEAD + body;
   const field = findStatusField(text);
   if (field === undefined) return readStatedStatus(type, text);
-  const hasOtherStatement = locateStatuses(outlineRecord(text)).some(({ line }) => line.start !== field.span.start);
+  const hasOtherStatement = locateStatuses(outlineEntry(text)).some(({ line }) => line.start !== field.span.start);
   return hasOtherStatement ? readStatedStatus(type, removePlaces(text, [field.span])) : undefined;
 }
 

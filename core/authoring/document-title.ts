@@ -95,7 +95,7 @@ function readHeadingTitle({ title, id, body }: Opening): TitledText {
 }
 
 /** A note app names a file after its note, with spaces and capitals. `ADR-12-queues.md` is no such name. */
-const isNoteName = (file: string): boolean => /^\P{L}*\p{Lu}(?!\p{Lu}*[-_]?\d)| /u.test(getName(file));
+const isNoteName = (file: string): boolean => /^[^\p{L}\d]*\p{Lu}\D*$| /u.test(getName(file));
 
 /** @returns an empty string if the name says nothing */
 function readFileTitle(file: string): string {
@@ -116,7 +116,8 @@ function repeatsName(title: string, name: string): boolean {
 function chooseAtSection(markdown: string, opening: Opening, isTitle: boolean, file: string): TitledText {
   const own = readHeadingTitle(opening);
   const name = readFileTitle(file);
-  if (name !== '' && repeatsName(own.title, name)) return own;
+  const isSubsection = opening.heading.level > 1 && opening.hasSibling;
+  if (name !== '' && !isSubsection && repeatsName(own.title, name)) return own;
   // Many authors give the title and the sections the same `#`.
   const mayBeTitle = isTitle && opening.heading.level === 1 && !isNoteName(file);
   if (name === '' || mayBeTitle) return { ...own, guess: 'section' };
@@ -132,9 +133,12 @@ function chooseAtLine(markdown: string, hasFrontMatter: boolean, file: string): 
   if (hasFrontMatter || ['context', 'rationale', 'lesson'].includes(readLabelKey(line))) return named;
 
   const isTitleLine = line.length <= MAX_LINE_TITLE_LENGTH && !isDecoration(line) && !BLOCK_START.test(line);
-  const isLikely = isTitleLine && body !== '' && (!isNoteName(file) || repeatsName(line, name));
-  if (isLikely) return { title: line, body };
-  return name === '' ? { title: line, body, guess: isTitleLine ? undefined : 'first line' } : named;
+  if (name === '') return { title: line, body, guess: isTitleLine ? undefined : 'first line' };
+  if (!isTitleLine || body === '') return named;
+  if (repeatsName(line, name)) return { title: line, body };
+
+  const isPlainLine = /^[\p{L}\d].*[^.\n]\n\n/u.test(markdown.slice(0, MAX_LINE_TITLE_LENGTH + 2));
+  return isPlainLine && !isNoteName(file) ? { title: line, body, guess: 'first line' } : named;
 }
 
 /**

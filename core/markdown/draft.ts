@@ -10,6 +10,7 @@ import { getTypeInfo } from '../entry/entry-types';
 import { type UntrustedEntry, removeInvisible } from '../entry/untrusted-text';
 import { renderField } from '../text/labels';
 import { removeReferenceTitles } from '../text/reference-titles';
+import { classifyStatusText } from '../text/status';
 import { readBodyFields, replaceFields } from './body-fields';
 import { removeHtmlComments } from './comments';
 import { hasExplanation } from './completeness';
@@ -147,10 +148,13 @@ export function checkCompleteness(draft: Draft, formatLabel: FieldLabel): void {
     ([name, value]) =>
       Object.hasOwn(draft.fields, name) || (value.trim() !== '' && getTypeInfo(type).fields.includes(name)),
   );
+  // In a document, "Pending" is a status like any other.
+  const isStatedStatus = (key: string, text: string): boolean =>
+    key === 'status' && !Object.hasOwn(draft.fields, key) && classifyStatusText(text) !== undefined;
   if (title === '') throw createInvalidError(`A ${type} needs a title.`);
   if (isPlaceholder(getParsedTitle(draft)))
     throw createInvalidError(`A ${type} needs a meaningful title, not "${title}".`);
-  const [name, value = ''] = fields.find(([, fieldValue]) => isPlaceholder(fieldValue)) ?? [];
+  const [name, value = ''] = fields.find(([key, text]) => isPlaceholder(text) && !isStatedStatus(key, text)) ?? [];
   if (name !== undefined)
     throw createInvalidError(`${formatLabel(name)} is a placeholder ("${value}"). Write a sentence.`);
   if (!hasExplanation(parts)) {

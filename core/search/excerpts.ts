@@ -5,7 +5,7 @@ import { toSingleLine } from '../entry/untrusted-text';
 import { splitRecord } from '../records/formats/decision-record';
 import { findHeadings } from '../records/formats/section-tree';
 import { summarize } from '../records/summary';
-import { isBookkeepingField } from '../text/labels';
+import { isBookkeepingField, toFieldKey } from '../text/labels';
 import { parseEntryText } from '../text/parse';
 import { toPlainText, MAX_CONVERTED_CHARS, toPlainLine } from '../text/plain';
 import { listPageFields, parseRecordContent, toPageMarkdown } from '../text/record-content';
@@ -40,7 +40,7 @@ export function parseEntryFields(content: string) {
 
 /** The fields that best summarize an entry. */
 const CONCLUSION_FIELDS = ['decision', 'lesson'];
-const HEADING = /^#{1,6} /m;
+const HEADING = /^ {0,3}#{1,6} /m;
 
 const MAX_PASSAGE_CHARS = 200;
 const MAX_SUMMARY_CHARS = 400;
@@ -53,9 +53,16 @@ function selectLead(text: string): string {
   return [text.slice(0, headings[0]?.start), ...sections].find((lead) => lead.trim() !== '') ?? text;
 }
 
-/** Sums up a text with sections as an ADR. */
-const summarizeDocument = (title: string, body: string): string =>
-  HEADING.test(body) ? summarize(title, splitRecord(`# Title\n${body}`)) : '';
+/** Sums up a text with sections as an ADR, or else with its first words that are neither labels nor a table. */
+function summarizeDocument(title: string, body: string): string {
+  if (!HEADING.test(body)) return '';
+  const record = splitRecord(`# Title\n${body}`);
+  const sections = record.parts.filter(
+    ({ name, text }) => text.startsWith('\n') && !isBookkeepingField(toFieldKey(name)),
+  );
+  const texts = [record.body, ...sections.map(({ text }) => text)];
+  return summarize(title, record) || (texts.find((text) => /^[^|]/.test(text.trim())) ?? '');
+}
 
 /** Returns a one-line summary that doesn't repeat the entry's title. */
 export function extractSummary(content: string): string {

@@ -184,7 +184,11 @@ export async function shareDocument(app: App, args: readonly unknown[]): Promise
 
 export async function keepDocument(app: App, args: readonly unknown[]): Promise<void> {
   const written = await writeDocument(app, args, 'Not saved yet.');
-  if (written !== undefined) showSuccess(`Saved in .context, not shared: ${toPlainTitle(written.entry.title, 60)}`);
+  if (written === undefined) return;
+  const { project, entry } = written;
+  // Readers lack an edit that is only kept, so that stays under For you.
+  if (entry.isAddition === true) await app.feed.keepUnshared(project, entry.id);
+  showSuccess(`Saved in .context, not shared: ${toPlainTitle(entry.title, 60)}`);
 }
 
 export async function discardDocument(app: App, args: readonly unknown[]): Promise<void> {

@@ -146,7 +146,7 @@ export async function showShareChecklist(app: App, projects: readonly Project[],
   if (contestedEntries.length > 0) {
     const titles = listTitles(contestedEntries);
     void showWarning(
-      `These edits aren't based on the newest shared version, so they won't be shared: ${titles}. To compare the texts, see "Needs you" in the feed.`,
+      `These edits aren't based on the newest shared version, so they won't be shared: ${titles}. To compare the texts, see "For you" in the feed.`,
     );
   } else if (candidates.length === 0 && conflict === undefined && emptyMessage !== undefined) showSuccess(emptyMessage);
   if (choices.length === 0) return;

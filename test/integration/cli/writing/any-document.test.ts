@@ -52,6 +52,10 @@ describe('a document that people bring', () => {
     await add('Keep carts in Redis', '--file', 'carts.md', '--status', 'Proposed', '--id', 'option');
     assert.equal((await show(bob, 'file')).stage, 'obsolete');
     assert.equal((await show(bob, 'message')).stage, 'obsolete');
+    await add('Keep carts in files', '-m', text.replace('Rejected', 'Pending'), '--id', 'short');
+    writeFiles(ada, { 'open.md': `# Keep carts in memory\n\n${text.replace('Rejected', 'Pending')}` });
+    await add('--file', 'open.md', '--id', 'pending');
+    for (const id of ['short', 'pending']) assert.equal((await show(bob, id)).stage, 'proposed');
     const overridden = await show(bob, 'option');
     assert.equal(overridden.stage, 'proposed');
     assert.doesNotMatch(overridden.content, /Rejected/);

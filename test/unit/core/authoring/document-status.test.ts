@@ -36,6 +36,8 @@ const FORMS = [
   '# Carts\n\n**Date:** 2026-07-05\n**Status:** @',
   '# Carts\n\n> **Status**: @',
   '# Carts\n\n* Status: @\n* Deciders: the team',
+  '# Carts\n\n * Status: @\n * Deciders: the team',
+  '---\ntitle: Baskets\n---\n# ADR-12\n\n| | |\n|-|-|\n| Date | 2026-07-05 |\n| Status | @ |',
   '# Carts\n\n| Name | Value |\n|---|---|\n| Status | @ |\n| Date | 2026-07-05 |',
   '# Carts\n\n## Statut\n\n@\n\nAmends [ADR 2](0002.md).',
   '---\nstatus: @ # one of several\ndate: 2026-07-05\n---\n# Carts',
@@ -71,6 +73,11 @@ describe("a document's status", () => {
       assert.equal(readStage(edit(entry, '**Status**: Rejected', '**Status**: Accepted')), 'current');
       assert.equal(readStage(edit(entry, '| Rejected', '| Accepted')), 'current');
     }
+  });
+
+  it("doesn't take the place of a summary, and neither do other labels", () => {
+    const labels = '| | |\n|-|-|\n| Date | 2026-07-05 |\n| Status | Draft |\n\nDeciders: the team';
+    assert.equal(extractSummary(readContent(add(`# Carts\n\n${labels}\n\n## What\n\nA mesh.`))), 'A mesh.');
   });
 
   it("isn't that of an option or a phase", () => {
