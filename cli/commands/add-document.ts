@@ -37,12 +37,19 @@ export async function moveDocumentLinks<Entry extends NewEntry>(
   io: ProgramIo,
 ): Promise<Entry> {
   const file = findDocumentFile(flags, io);
-  if (file === undefined || entry.source === undefined) return entry;
-  const move = { from: path.dirname(file), to: adrFolder };
+  if (file === undefined) return entry;
+  const { isDraftFile } = await import('../common/draft-file');
+  const move = (text: string): ReturnType<Checkout['moveLinks']> => {
+    if (!isDraftFile(file)) return checkout.moveLinks(text, { from: path.dirname(file), to: adrFolder });
+    // The user continues a text that couldn't be saved, and may have pasted images into it.
+    return checkout.writeWithPastedFiles({ file, text, adrFolder }, (moved) => Promise.resolve(moved));
+  };
 
-  const body = await checkout.moveLinks(entry.body ?? '', move);
+  const body = await move(entry.body ?? '');
   for (const warning of body.warnings) createNoticePrinter(io)(warning);
-  const { text } = await checkout.moveLinks(entry.source.text, move);
+  if (entry.source === undefined) return { ...entry, body: body.text };
+
+  const { text } = await move(entry.source.text);
   const source = { ...entry.source, text, file: findPathWithin(checkout.paths.root, file) ?? path.basename(file) };
   return { ...entry, body: body.text, source };
 }
@@ -54,15 +61,18 @@ export function reportDocumentFacts(
   flags: AddFlags,
   io: ProgramIo,
 ): void {
-  if (entry.isWholeText !== true || !addition.added || addition.record !== undefined) return;
+  const isDocument = entry.isWholeText === true || /^#{1,6} /m.test(entry.body ?? '');
+  if (!isDocument || !addition.added) return;
   const { type, titleGuess } = entry;
   const editCommand = sanitizeLine(shellCommand`ctx edit ${addition.id}`);
-  if (titleGuess !== undefined && flags.edit !== true) {
+  // An ADR finds its own heading.
+  const isGuess = addition.record === undefined ? titleGuess !== undefined : titleGuess === 'file name';
+  if (titleGuess !== undefined && isGuess && flags.edit !== true) {
     const nextTime = `Next time, start the text with a single "# " heading, or run: ${formatTitleCommand(entry, flags)}`;
     io.stderr(`The title is ${GUESSES[titleGuess]}. To change it: ${editCommand}\n${sanitizeLine(nextTime)}\n`);
   }
 
   const stage = getDeclaredStage({ type, content: addition.entry.content });
-  if (stage !== 'current' && flags['status'] === undefined)
+  if (stage !== 'current' && addition.record === undefined && flags['status'] === undefined)
     io.stderr(`By its status, this ${type} is ${stage}. To change that: ${editCommand}\n`);
 }

@@ -118,9 +118,9 @@ async function readInputFile(
   const text = await readFileOrStdin(markdownSource, io);
   // The readers of documents are slow to load.
   const { parseNewBody, parseNewDocument } = await import('../../core/authoring/entry-document');
-  if (title !== undefined && title !== '-') return parseNewBody(type, text);
-  const documentFile = findDocumentFile({ file }, io) ?? '';
-  return parseNewDocument(type, text, documentFile.replaceAll(path.sep, '/'));
+  const documentFile = findDocumentFile({ file }, io)?.replaceAll(path.sep, '/');
+  if (title === undefined || title === '-') return parseNewDocument(type, text, documentFile);
+  return parseNewBody(type, text, documentFile);
 }
 
 /** @returns the path of the `--file` document, or undefined for a pipe, which has no name or folder of its own */

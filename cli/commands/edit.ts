@@ -12,6 +12,7 @@ import { isQueuedFromElsewhere, type ProjectItem } from '../../core/client/share
 import { requireConnection } from '../../core/client/state/connection-file';
 import { getEntryKind } from '../../core/entry/entry-kind';
 import { formatRetractionAdvice } from '../../core/entry/shared-versions';
+import { getDeclaredStage } from '../../core/entry/status';
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
@@ -64,6 +65,13 @@ async function unqueuePreviousText(checkout: Checkout, id: string, io: ProgramIo
   // Only the hub's response may have been lost, and no record of the attempt is kept.
   io.stderr('If sharing it timed out, the hub may have it anyway. "ctx status" then lists the entry.\n');
   return true;
+}
+
+/** A section that states a status starts to count with any edit, which its author may not expect. */
+function reportNewStage(oldItem: ProjectItem, newItem: ProjectItem, io: ProgramIo): void {
+  const getStage = ({ type, content = '' }: ProjectItem): string => getDeclaredStage({ type, content });
+  const stage = getStage(newItem);
+  if (stage !== getStage(oldItem)) io.stderr(`By its status, this ${getEntryKind(newItem)} is now ${stage}.\n`);
 }
 
 /** @param originalItem the item before the edit */
@@ -176,6 +184,7 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
     ...(updatedFiles.length === 0 ? [] : [`Updated ${sanitizeLine(updatedFiles.join(', '))}`]),
   ];
   if (flags.json !== true) io.stdout(`${lines.join('\n')}\n`);
+  reportNewStage(item, savedItem, io);
   const shouldShare = isChanged ? (flags.share ?? (await askToShare(savedItem, io, prompter))) : undefined;
   const refuse = (error: HubError): readonly ShareOutcome[] => [{ kind: 'refused', id, error }];
   const outcomes = shouldShare === true ? await shareEdit(checkout, item, flags, io).catch(onHubError(refuse)) : [];

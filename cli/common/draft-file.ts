@@ -13,13 +13,17 @@ import { type Editor, findEditor, runEditor } from '../../core/machine/terminal/
 import { detectBomEncoding, normalizeNewlines } from '../../core/rules/base/decode';
 import { sanitizeBlock, sanitizeLine } from './output';
 
+const DRAFT_PREFIX = 'ctx-draft-';
+
+export const isDraftFile = (file: string): boolean => path.basename(path.dirname(file)).startsWith(DRAFT_PREFIX);
+
 /**
  * Writes a file in a new folder that only this user can read.
  * @returns its path
  */
 export const writeDraftFile = (name: string, text: string): string =>
   withFileErrors('write to', os.tmpdir(), () => {
-    const file = path.join(fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-draft-')), name);
+    const file = path.join(fs.mkdtempSync(path.join(os.tmpdir(), DRAFT_PREFIX)), name);
     fs.writeFileSync(file, text);
     return file;
   });

@@ -13,7 +13,7 @@ import { locateStatuses } from '../records/writing/status-style';
 import type { Field, Span } from '../text/fields';
 import { renderField } from '../text/labels';
 import { parseEntryText } from '../text/parse';
-import type { DeclaredStage } from '../text/status';
+import { classifyStatusText, type DeclaredStage } from '../text/status';
 import { joinParagraphs } from './entry-parts';
 import { isIncidentState, retiresLearning } from './learning-status';
 
@@ -32,6 +32,8 @@ interface StatusPlace extends Span {
 const HEAD = '# Title\n\n';
 /** Front matter, a label and a section may each state the status. More statements are a history. */
 const MAX_MOVED_STATEMENTS = 3;
+/** One or two words. Anything longer may say more than the status. */
+const BARE_STATUS = /^\P{L}{0,4}\p{L}+(?: \p{L}+)?[*_.]{0,3}$/u;
 
 /**
  * Asks the ADR reader for a document's status.
@@ -41,7 +43,8 @@ export function readStatedStatus(type: EntryType, document: string, file = ''): 
   const name = getName(file) || 'entry.md';
   const path = findHome(getParent(file)) === undefined ? name : file;
   const [record] = readRecordFile({ path, name, mayBeLog: false }, document, () => false).records;
-  if (record?.status === undefined) return undefined;
+  // A label may only look like a status, as in "State: kept in Redis".
+  if (record?.status === undefined || classifyStatusText(record.status) === undefined) return undefined;
   if (type !== 'decision' && !retiresLearning(record.status)) return undefined;
   return { status: record.status, stage: record.stage };
 }
@@ -56,10 +59,15 @@ const toBody = (text: string): string => normalizeContent(text.slice(HEAD.length
 
 /** A document that got its title from elsewhere still has its own heading, and states its status below that. */
 function outlineEntry(text: string): Outline {
-  const outline = outlineRecord(text);
-  const hasOwnHeading = text.startsWith('#', HEAD.length) && locateStatuses(outline).length === 0;
-  return hasOwnHeading ? outlineRecord(text.replace(HEAD, '\n'.repeat(HEAD.length))) : outline;
+  const ownOutline = outlineRecord(text.replace(HEAD, '\n'.repeat(HEAD.length)));
+  const { level, start } = ownOutline.title?.heading ?? {};
+  return level === 1 && start === HEAD.length ? ownOutline : outlineRecord(text);
 }
+
+const listStatements = (outline: Outline): Statement[] =>
+  locateStatuses(outline)
+    .filter(({ value }) => classifyStatusText(value) !== undefined)
+    .toSorted((a, b) => a.start - b.start);
 
 /** A section's heading goes too, if nothing else is below it. */
 function locateInSection({ text, sections }: Outline, statement: Statement): StatusPlace {
@@ -90,7 +98,7 @@ function locate(outline: Outline, statement: Statement): StatusPlace | undefined
 /** @returns undefined if one of the statements can't move */
 function listPlaces(text: string): StatusPlace[] | undefined {
   const outline = outlineEntry(text);
-  const statements = locateStatuses(outline).toSorted((a, b) => a.start - b.start);
+  const statements = listStatements(outline);
   if (statements.length > MAX_MOVED_STATEMENTS) return undefined;
 
   const places: StatusPlace[] = [];
@@ -165,46 +173,56 @@ interface EntryBody {
   readonly body: string;
 }
 
-/** Returns a new entry's body, in which the stated status is the field that readers use. */
-export function settleStatus({ type, title, body }: EntryBody, stated: StatedStatus | undefined): string {
+/** Keeps the field of a postmortem, such as "Resolved (rolled back)", from retiring its learning. */
+function demoteIncidentState({ type, body }: EntryBody): string {
   const text = HEAD + body;
-  if (stated === undefined) {
-    const field = findStatusField(text);
-    return field !== undefined && isIncidentState(type, field.value) ? toBody(toPlainLabel(text, field)) : body;
-  }
-  for (const candidate of listBodies(text, stated)) {
+  const field = findStatusField(text);
+  return field !== undefined && isIncidentState(type, field.value) ? toBody(toPlainLabel(text, field)) : body;
+}
+
+/** Returns a new entry's body, in which the stated status is the field that readers use. */
+export function settleStatus(entry: EntryBody, stated: StatedStatus | undefined): string {
+  if (stated === undefined) return demoteIncidentState(entry);
+  const { title, body } = entry;
+  for (const candidate of listBodies(HEAD + body, stated)) {
     const isInPlace = candidate === body || endsOrStartsWithStatus(candidate);
     if (isInPlace && readStage(title, candidate) === stated.stage) return candidate;
   }
+  // No field can overrule a notice or a marker in the title.
   return body;
 }
 
-/** Removes the statements that an option such as `--status` overrides, apart from the field, which the option replaces. */
+/** Removes a bare status that an option such as `--status` overrides. The option replaces the field itself. */
 export function removeStatements(body: string): string {
   const text = HEAD + body;
   const field = findStatusField(text);
-  const places = (listPlaces(text) ?? []).filter(({ start }) => start !== field?.span.start);
+  const places = (listPlaces(text) ?? []).filter(
+    ({ start, value }) => start !== field?.span.start && BARE_STATUS.test(value),
+  );
   return places.length === 0 ? body : toBody(removePlaces(text, places));
 }
 
-/** Reads a status that is stated in addition to the field, as in a table. */
+/** Reads a status that is stated in another place than the field. One below any other heading may be an option's. */
 function readBesideField(type: EntryType, body: string): StatedStatus | undefined {
   const text = HEAD + body;
   const field = findStatusField(text);
-  if (field === undefined) return readStatedStatus(type, text);
-  const hasOtherStatement = locateStatuses(outlineEntry(text)).some(({ line }) => line.start !== field.span.start);
-  return hasOtherStatement ? readStatedStatus(type, removePlaces(text, [field.span])) : undefined;
+  const hasOtherStatement = listStatements(outlineEntry(text)).some(({ line }) => line.start !== field?.span.start);
+  if (!hasOtherStatement) return undefined;
+  return readStatedStatus(type, field === undefined ? text : removePlaces(text, [field.span]));
 }
 
 /** Like {@link settleStatus}, for an edit. The field counts, unless only another statement was changed or there is none. */
 export function settleEditedStatus(entry: EntryBody, oldBody: string): string {
-  const { type, body } = entry;
+  const { type, title, body } = entry;
   const text = HEAD + body;
   const field = findStatusField(text);
   const stated = readBesideField(type, body);
   if (field === undefined) return settleStatus(entry, stated);
-  if (field.value !== findStatusField(HEAD + oldBody)?.value) return settleStatus(entry, undefined);
-  if (stated === undefined || stated.status === readBesideField(type, oldBody)?.status) return body;
-  if (readStage(entry.title, body) === stated.stage) return body;
+
+  const isFieldChanged = field.value !== findStatusField(HEAD + oldBody)?.value;
+  if (isFieldChanged) return demoteIncidentState(entry);
+
+  const isStatementChanged = stated !== undefined && stated.status !== readBesideField(type, oldBody)?.status;
+  if (!isStatementChanged || readStage(title, body) === stated.stage) return body;
   return settleStatus({ ...entry, body: toBody(removePlaces(text, [field.span])) }, stated);
 }

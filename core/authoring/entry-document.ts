@@ -21,7 +21,7 @@ import { capitalize, renderField } from '../text/labels';
 import { settleEditedStatus } from './document-status';
 import { findOpening, type Opening, readStatedTitle, splitTitle, type TitledText } from './document-title';
 import { type EntryParts, joinParagraphs, splitEntry } from './entry-parts';
-import { unwrapFrontMatter } from './front-matter-appendix';
+import { type UnwrappedText, unwrapFrontMatter } from './front-matter-appendix';
 
 /** The text of an entry that is being started. */
 export type NewText = Pick<Draft, 'type' | 'title' | 'fields' | 'body' | 'isWholeText'>;
@@ -71,10 +71,17 @@ export function renderTemplate(entry: NewText, instructions: string): string {
 }
 
 /** A file's last code block may end with the file, but in `.context` it would swallow the next entry. */
-function closeLastFence(text: string): string {
-  const block = findFencedCode(text).at(-1);
+function closeLastFence(text: string, file: string): string {
+  // An author who is still in the editor can put the fence where it belongs.
+  const block = file === '' ? undefined : findFencedCode(text).at(-1);
   if (block?.isClosed !== false || block.depth > 0) return text;
   return `${text}\n${splitFence(text.slice(block.start).trimStart())?.fence ?? ''}`;
+}
+
+/** A task or convention may be only one line, so that line is its title whatever its file is called. */
+function splitItemTitle(text: UnwrappedText, file: string): TitledText {
+  const { title, body } = splitTitle(text, '');
+  return title === '' ? splitTitle(text, file) : { title, body };
 }
 
 /**
@@ -85,11 +92,10 @@ export function parseNewDocument(type: EntryType, text: string, file = ''): Pars
   const markdown = text.replace(HELP_COMMENT, '').trimStart().replace(UNUSED_HEADING, '');
   const isTemplate = HELP_COMMENT.test(text);
   const templateLabels = isTemplate ? getTypeInfo(type).requiredFields.map(capitalize) : [];
-  const unwrapped = unwrapFrontMatter(type, file === '' ? cleanText(markdown) : closeLastFence(cleanText(markdown)));
-
-  // A task or convention may be only one line, so that line is its title whatever its file is called.
-  const ownTitle = hasHeadingEntries(type) ? undefined : splitTitle(unwrapped, '');
-  const { title, body, guess } = ownTitle?.title ? { ...ownTitle, guess: undefined } : splitTitle(unwrapped, file);
+  const unwrapped = unwrapFrontMatter(type, closeLastFence(cleanText(markdown), file));
+  const { title, body, guess } = hasHeadingEntries(type)
+    ? splitTitle(unwrapped, file)
+    : splitItemTitle(unwrapped, file);
 
   const sourceText = isTemplate ? removeEmptyFields(type, markdown, templateLabels) : markdown;
   // An ADR knows more names for a title in front matter.
@@ -100,13 +106,13 @@ export function parseNewDocument(type: EntryType, text: string, file = ''): Pars
     fields: {},
     body: removeEmptyFields(type, joinParagraphs(body, unwrapped.appendix), templateLabels),
     isWholeText: true,
-    source: mayBeRecord ? { text: sourceText, hasTitle: true } : undefined,
+    source: mayBeRecord ? { text: sourceText, hasTitle: title === '' || guess !== 'file name' } : undefined,
   };
 }
 
 /** Parses a document whose title is given separately, so that all of it is the body. */
-export function parseNewBody(type: EntryType, text: string): Omit<ParsedDocument, 'title'> {
-  const { markdown, appendix } = unwrapFrontMatter(type, cleanText(text));
+export function parseNewBody(type: EntryType, text: string, file = ''): Omit<ParsedDocument, 'title'> {
+  const { markdown, appendix } = unwrapFrontMatter(type, closeLastFence(cleanText(text), file));
   const body = removeEmptyFields(type, joinParagraphs(markdown, appendix), []);
   return { fields: {}, body, isWholeText: true, source: { text, hasTitle: false } };
 }

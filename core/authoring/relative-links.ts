@@ -12,7 +12,7 @@ import {
 } from '../records/formats/rewrite-links';
 
 export interface RelativeLink {
-  /** From the document's folder. */
+  /** From the document's folder. Only an image's may be absolute. */
   readonly file: string;
   readonly isImage: boolean;
 }
@@ -20,6 +20,8 @@ export interface RelativeLink {
 /** Returns undefined to leave a link as it is. */
 type FindNewPath = (link: RelativeLink) => string | undefined;
 
+/** Some editors insert an image by its path on the author's machine. */
+const ABSOLUTE_PATH = /^(?:\/(?!\/)|[a-z]:[\\/])/i;
 const WIKI_IMAGE = /!\[\[([^[\]|#\n]{1,400}\.(?:png|svg|jpe?g|gif|webp|avif))(?:\|([^[\]\n]{0,200}))?\]\]/gi;
 
 function replaceOutsideCode(text: string, pattern: RegExp, replace: (match: RegExpExecArray) => string): string {
@@ -35,7 +37,8 @@ function replaceOutsideCode(text: string, pattern: RegExp, replace: (match: RegE
 /** @returns the new destination, with the old one's anchor */
 function moveDestination(destination: string, isImage: boolean, findNewPath: FindNewPath): string | undefined {
   const file = decodePath(destination);
-  if (file === '' || file.startsWith('/') || URL_START.test(destination)) return undefined;
+  const isRelative = file !== '' && !file.startsWith('/') && !URL_START.test(destination);
+  if (!isRelative && !(isImage && ABSOLUTE_PATH.test(file))) return undefined;
   const newPath = findNewPath({ file, isImage });
   if (newPath === undefined) return undefined;
   const anchor = /(?<!\\)[?#].*/.exec(destination.trim())?.[0] ?? '';

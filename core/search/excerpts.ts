@@ -5,6 +5,7 @@ import { toSingleLine } from '../entry/untrusted-text';
 import { splitRecord } from '../records/formats/decision-record';
 import { findHeadings } from '../records/formats/section-tree';
 import { summarize } from '../records/summary';
+import { omitFields } from '../text/edit';
 import { isBookkeepingField, toFieldKey } from '../text/labels';
 import { parseEntryText } from '../text/parse';
 import { toPlainText, MAX_CONVERTED_CHARS, toPlainLine } from '../text/plain';
@@ -75,10 +76,13 @@ export function extractSummary(content: string): string {
   const { raw, fields } = parseEntryText(content.slice(0, MAX_CONVERTED_CHARS));
   const title = getTitle(raw);
   const ownFields = fields.filter(({ key, span }) => span.start > 0 && !isBookkeepingField(key));
+  const shortMetadata = fields.filter(
+    ({ key, span, value }) => span.start > 0 && isBookkeepingField(key) && !value.includes('\n'),
+  );
   const listValues = (name: string): string[] => ownFields.filter(({ key }) => key === name).map(({ value }) => value);
   const texts = [
     ...CONCLUSION_FIELDS.flatMap(listValues),
-    summarizeDocument(title, raw.slice(title.length)),
+    summarizeDocument(title, omitFields(raw, shortMetadata).slice(title.length)),
     ...listValues('context'),
     raw.slice(title.length, fields.find(({ span }) => span.start > 0)?.span.start),
     // An author's own label, such as "Supersedes", is part of what the field says.

@@ -87,7 +87,7 @@ export async function pickAndContinue<Item extends vscode.QuickPickItem>(
     quickPick.onDidAccept(() => {
       const [item] = quickPick.selectedItems;
       if (item === undefined) return;
-      const isAnswer = item.alwaysShow === true && matchesNoItem(quickPick.value, items);
+      const isAnswer = item.alwaysShow === true && matchesNoItem(quickPick.value, [item]);
       resolve({ item, filter: isAnswer ? '' : quickPick.value });
     }),
   );

@@ -19,22 +19,20 @@ import type { Draft } from '../../markdown/model';
 import { nestDraft } from '../../markdown/nest-body';
 import { hasHeadingEntries } from '../../markdown/parse';
 import { renderDraft } from '../../markdown/render';
-import { classifyStatusText } from '../../text/status';
 import { getLayout } from '../project/context-file';
 import type { Change, EntryUpdate, NewEntry, Plan, Policy, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 
 /** Returns the body, with its status in the field that readers use. */
 async function settleBody({ type, title, body = '', fields = {}, source }: NewEntry): Promise<string> {
-  // The ADR reader is slow to load, and one sentence needs no conversion.
-  if (!hasHeadingEntries(type) || (source === undefined && !body.trim().includes('\n'))) return body;
+  // A reason without sections isn't a document, and may only quote a status.
+  const isDocument = source !== undefined || /^#{1,6} /m.test(body);
+  if (!hasHeadingEntries(type) || !isDocument) return body;
   const { readStatedStatus, removeStatements, settleStatus } = await import('../../authoring/document-status');
   const text = cleanText(body);
   if (fields['status'] !== undefined) return removeStatements(text);
 
   const stated = readStatedStatus(type, cleanText(source?.text ?? `# ${title}\n\n${text}`), source?.file);
-  // A reason may only mention a status, as in "State: kept in Redis".
-  if (source === undefined && classifyStatusText(stated?.status ?? '') === undefined) return body;
   return settleStatus({ type, title, body: text }, stated);
 }
 

@@ -1,6 +1,6 @@
 /**
  * Keeps a document's relative links working once its text is in another file. An entry's links then start at the
- * project's root, which works in both layouts, on a code host and for readers of any version.
+ * project's root, which works in both layouts and for readers of any version.
  */
 
 import fs from 'node:fs';
@@ -34,10 +34,11 @@ export function moveLinks({ root, contextDir }: ProjectPaths, text: string, move
   const newFolders = to === undefined ? [root, contextDir] : [root, path.join(root, to)];
 
   const findNewPath = ({ file, isImage }: RelativeLink): string | undefined => {
+    if (file.startsWith('/') && fs.existsSync(path.join(root, file))) return undefined;
     const target = path.resolve(from, file);
     const isPresent = fs.existsSync(target);
     // A new paste may have the name of a file that the entry already shows.
-    if (oldFiles.has(file) && (!isPresent || file.startsWith('..'))) return undefined;
+    if (oldFiles.has(file) && (!isPresent || file.startsWith('..') || path.isAbsolute(file))) return undefined;
     if (!isPresent) {
       const isMissing = !newFolders.some((folder) => fs.existsSync(path.join(folder, file)));
       if (isImage && isMissing) warnings.add(`The image ${file} wasn't found, so readers won't see it.`);

@@ -75,8 +75,10 @@ describe('a document that people bring', () => {
   it('keeps the targets of its links and images, and names those that readers lack', async () => {
     const outside = path.join(tempDir(), 'private.png');
     fs.writeFileSync(outside, 'private');
+    const shot = path.join(path.dirname(outside), 'shot.png').replaceAll(path.sep, '/');
+    fs.writeFileSync(shot, 'shot');
     const outsideLink = path.relative(path.join(ada.dir, 'jobs'), outside).replaceAll(path.sep, '/');
-    const links = `[Setup](README.md#locks) ![Chart](img/a.png) [Root](carts.md) ![Gone](gone.png) ![Own](${outsideLink})`;
+    const links = `[Setup](README.md#locks) ![Chart](img/a.png) [Root](carts.md) ![Gone](gone.png) ![Own](${outsideLink}) ![Shot](${shot})`;
     writeFiles(ada, {
       'README.md': 'Shop',
       'carts.md': 'Carts',
@@ -85,7 +87,12 @@ describe('a document that people bring', () => {
       'jobs/locks.md': `# Jobs take a lock\n\n${links}\n\n## Decision\n\nLock first.`,
     });
     const said = await output(ada, 'add', 'learning', '--file', 'jobs/locks.md', '--id', 'locks', '--share');
-    for (const text of [/gone\.png wasn't found/, /private\.png is outside the project/, /from the code host/])
+    for (const text of [
+      /gone\.png wasn't found/,
+      /private\.png is outside/,
+      /shot\.png is outside/,
+      /from the code host/,
+    ])
       assert.match(said, text);
     const { content } = await show(bob, 'locks');
     assert.match(
@@ -129,16 +136,31 @@ describe('a document that people bring', () => {
     });
   }
 
-  it('copies no pasted file if its entry is refused (needs a POSIX shell)', async () => {
+  it('copies a pasted file only once its entry is saved, also on a second attempt (needs a POSIX shell)', async () => {
     const project = await newProject('refused');
     const script = `echo a > "$(dirname "$1")/image.png"; printf '# \\n\\n![](image.png)\\n' > "$1"`;
     const env = { ...project.env, ...scriptEditor(script), TMPDIR: tempDir() };
-    assert.equal((await runCommand(['add', 'learning', '--edit'], { cwd: project.dir, env })).code, 65);
-    assert.deepEqual(fs.readdirSync(path.join(project.dir, '.context/images')), []);
+    const { code, stderr } = await runCommand(['add', 'learning', '--edit'], { cwd: project.dir, env });
+    assert.equal(code, 65);
+    const listImages = (): string[] => fs.readdirSync(path.join(project.dir, '.context/images'));
+    assert.deepEqual(listImages(), []);
+
+    const [, draft = ''] = /--edit --file (\S+)/.exec(stderr) ?? [];
+    await edit(
+      project,
+      `sed '1s/.*/# Heap/' "$1" > "$1.new"; mv "$1.new" "$1"`,
+      'add',
+      'learning',
+      '--edit',
+      '--file',
+      draft,
+    );
+    assert.equal(listImages().length, 1);
+    assert.ok(project.read('LEARNINGS.md').includes(`(/.context/images/${listImages().join()})`));
   });
 
   it('is decoded from a pipe, with a warning if its encoding is a guess', async () => {
-    const text = '# Größe\n\nGroße Pakete müssen \u001B[1;31mgeteilt\u001B[0m werden.\n';
+    const text = '# Größe\n\nGroße Pakete müssen \u001B[1;31m\u001B[38:5:196mgeteilt\u001B[0m werden.\n';
     const inputs = {
       utf8: Buffer.from(text),
       utf16: Buffer.from(`\uFEFF${text}`, 'utf16le'),

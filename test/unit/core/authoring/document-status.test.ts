@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readStatedStatus, settleStatus } from '../../../../core/authoring/document-status';
+import { readStatedStatus, removeStatements, settleStatus } from '../../../../core/authoring/document-status';
 import { fromEntryDocument, parseNewDocument, toEntryDocument } from '../../../../core/authoring/entry-document';
 import type { EntryType } from '../../../../core/entry/entry';
 import { getDeclaredStage } from '../../../../core/entry/status';
@@ -98,6 +98,18 @@ describe("a document's status", () => {
     assert.equal(readStage(edit(stored, 'large', 'huge')), 'obsolete');
     const retired = `${stored.replace('Rejected', 'Accepted')}\n\n**Status**: Retired on 2026-07-01`;
     assert.equal(edit(retired, 'large', 'huge'), retired.replace('large', 'huge'));
+  });
+
+  it("isn't taken from an option or another label, in an edit or beside a status", () => {
+    for (const body of ['### REST\n\nStatus: Rejected\n\n### gRPC\n\nIt is fast.', 'State: kept in Redis\nSpeed: fast'])
+      assert.equal(edit(`${HEAD}\n\n${body}`, 'fast', 'quick'), `${HEAD}\n\n${body.replace('fast', 'quick')}`);
+    assert.match(add('# Carts\n\nStatus: Draft\nState: kept in Redis\nSpeed: fast'), /\nState: kept in Redis\nSpeed/);
+  });
+
+  it('loses no sentence to an option that overrides it', () => {
+    const body = `## Status\n\nProposed. Legal must sign first.\n\n${SECTIONS}`;
+    assert.equal(removeStatements(body), body);
+    assert.equal(removeStatements(`## Status\n\nProposed.\n\n${SECTIONS}`), SECTIONS);
   });
 
   it('retires a learning only if it is about the text, and not about an incident', () => {
