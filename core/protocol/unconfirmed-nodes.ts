@@ -4,4 +4,5 @@ import { pluralize } from '../base/units';
 
 export const describeUnconfirmedNodes = (nodes: readonly string[]): string =>
   `${pluralize(nodes.length, 'node has', 'nodes have')} not confirmed this change yet: ${nodes.join(', ')}. ` +
-  'A node allows the old access until it catches up, or for 10 minutes (--max-auth-age). To end that now, stop it.';
+  'A node that is running allows the old access until it catches up, or until its --max-auth-age has passed. ' +
+  'A restart starts that time again. To end the access now, stop each one that is still running.';

@@ -138,7 +138,11 @@ function getStatusDisplay(status: ProjectStatus): StatusDisplay {
       return { icon: 'sync~spin', label: `catching up, ${getLag(sync)} remaining` };
     case 'live':
       if (sync.isLeaderless === true)
-        return { icon: 'warning', label: 'the hub has no leader, so newer entries may be missing', problem: true };
+        return {
+          icon: 'warning',
+          label: 'the hub has no leader or has fallen behind, so newer entries may be missing',
+          problem: true,
+        };
       return {
         icon: 'broadcast',
         label: sync.isAwaitingApproval === true ? 'waiting for operator approval' : 'connected',

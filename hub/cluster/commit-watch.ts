@@ -1,7 +1,8 @@
 /** Regularly finds out what the cluster has committed, and tells {@link Freshness} how much of that this node has. */
 
-import { isFlagKind } from '../../core/entry/entry';
+import { changesFlag } from '../../core/entry/entry';
 import type { Freshness, Moment } from '../engine/freshness';
+import type { ClientDirectory } from '../state/client-directory';
 import type { Command } from '../state/commands';
 import { decodeBatch } from './command-batch';
 import type { PeerMonitor } from './peer-monitor';
@@ -17,22 +18,36 @@ interface Check extends LogPosition {
   readonly moment: Moment;
 }
 
+type AppliedClients = Pick<ClientDirectory, 'findMirror' | 'machine'>;
+
 /** Whether a node may serve reads without having applied the command. A new kind of command counts as restricting. */
-function restrictsNothing(command: Command): boolean {
-  if (command.kind === 'mark') return isFlagKind(command.mark.mark.kind) || command.mark.mark.kind === 'shown';
-  return ['publish', 'seen', 'mirror_pass', 'mirror_claim'].includes(command.kind);
+export function restrictsNothing(command: Command, clients: AppliedClients): boolean {
+  switch (command.kind) {
+    case 'mark':
+      return changesFlag(command.mark.mark.kind) || command.mark.mark.kind === 'shown';
+    case 'mirror_pass':
+      // Another commit, or none, may withhold guides that this node still serves.
+      return command.shared?.guide_commit === clients.findMirror(command.project)?.last_pass?.shared?.guide_commit;
+    case 'renew':
+      // It only extends an expiry, unless the machine has none yet.
+      return clients.machine(command.machineId)?.expires_at !== undefined;
+    default:
+      return ['publish', 'seen', 'job', 'mirror_claim'].includes(command.kind);
+  }
 }
 
 export class CommitWatch {
   private timer: NodeJS.Timeout | undefined;
   /** The checks that this node hasn't caught up with, oldest first. */
   private openChecks: readonly Check[] = [];
+  /** A verdict stays valid, because an entry is only judged once all unapplied ones before it are harmless. */
   private readonly harmlessEntries = new WeakMap<RaftEntry, boolean>();
 
   constructor(
     private readonly freshness: Freshness,
     private readonly replica: Pick<Replica, 'leader' | 'status' | 'readCommitIndex' | 'listUnapplied'>,
     private readonly peerMonitor: Pick<PeerMonitor, 'requestInfos'>,
+    private readonly clients: AppliedClients,
     private readonly crash: (error: unknown) => void,
   ) {}
 
@@ -94,7 +109,9 @@ export class CommitWatch {
   /** A change of the members isn't harmless, because it changes what a majority is. */
   private isHarmless(entry: RaftEntry): boolean {
     if (entry.kind !== 'data') return entry.kind === 'no-op';
-    const isHarmless = this.harmlessEntries.get(entry) ?? decodeBatch(entry.data).commands.every(restrictsNothing);
+    const isHarmless =
+      this.harmlessEntries.get(entry) ??
+      decodeBatch(entry.data).commands.every((command) => restrictsNothing(command, this.clients));
     this.harmlessEntries.set(entry, isHarmless);
     return isHarmless;
   }

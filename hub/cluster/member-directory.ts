@@ -219,11 +219,20 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
   }
 
   requestMembers(localInfo: MemberInfo): Promise<readonly MemberResponse[]> {
-    return Promise.all(this.listMembers().map((member) => this.requestMemberInfo(member, localInfo)));
+    const request = async (member: Member): Promise<MemberResponse> => {
+      const { id, address } = member;
+      return id === localInfo.node
+        ? { id, address, info: localInfo, clockOffsetMs: 0 }
+        : this.requestMemberInfo(member);
+    };
+    return Promise.all(this.listMembers().map(request));
   }
 
-  private async requestMemberInfo({ id, uid, address }: Member, localInfo: MemberInfo): Promise<MemberResponse> {
-    if (id === localInfo.node) return { id, address, info: localInfo, clockOffsetMs: 0 };
+  requestOtherMembers(): Promise<readonly MemberResponse[]> {
+    return Promise.all(this.listOtherMembers().map((member) => this.requestMemberInfo(member)));
+  }
+
+  private async requestMemberInfo({ id, uid, address }: Member): Promise<MemberResponse> {
     const startMs = performance.now();
     try {
       const info = parseNodeInfo((await this.request(id, 'info', {}, [], INFO_TIMEOUT_MS)).head);

@@ -18,6 +18,8 @@ import type { StateMachine } from './state-machine';
 /** Long enough for an election with one split vote, so that a failover doesn't make every node unready. */
 const ELECTION_GRACE_MS = 5 * ELECTION_TIMEOUT_MS;
 
+const REMOVED_ADVICE = 'Stop it, or empty its data directory and add it again.';
+
 interface NodeHealthDeps {
   readonly store: Store;
   readonly directory: MemberDirectory;
@@ -34,14 +36,18 @@ interface NodeHealthDeps {
 export class NodeHealth {
   /** The monotonic time at which writes stopped reaching a leader. A node gets no grace before its first leader. */
   private cutOffSince: number | undefined = -Infinity;
+  /** Nothing is confirmed during an election, so a node that was current when it lost its leader stays ready until then. */
+  private graceEndsAt = -Infinity;
 
   constructor(private readonly deps: NodeHealthDeps) {}
 
   /** Call this when the leader or a connection changes. */
   update(): void {
-    const { replica, directory } = this.deps;
+    const { replica, directory, freshness } = this.deps;
     // A follower may hear from its leader and still be unable to forward writes to it.
     const reachesLeader = replica.role === 'leader' || directory.isOpen(replica.leader);
+    const hasLostLeader = !reachesLeader && this.cutOffSince === undefined;
+    if (hasLostLeader && freshness.isCurrent) this.graceEndsAt = performance.now() + ELECTION_GRACE_MS;
     this.cutOffSince = reachesLeader ? undefined : (this.cutOffSince ?? performance.now());
   }
 
@@ -55,7 +61,7 @@ export class NodeHealth {
     if (error !== undefined) return error.message;
     const isCutOff = this.cutOffSince !== undefined && performance.now() - this.cutOffSince > ELECTION_GRACE_MS;
     if (isCutOff) return 'This node cannot reach a leader.';
-    return freshness.isCurrent ? undefined : BEHIND_MESSAGE;
+    return freshness.isCurrent || performance.now() <= this.graceEndsAt ? undefined : BEHIND_MESSAGE;
   }
 
   getTokenTrustError(): HubError | undefined {
@@ -113,7 +119,10 @@ export class NodeHealth {
 
   /** A recovery splits a cluster that still has a majority, so only a node that reaches none suggests it. */
   private explainMissingLeader(): { what: string; next?: string; unreachableNext?: string } {
-    const { directory, machine, peerMonitor } = this.deps;
+    const { directory, machine, peerMonitor, removalCheck } = this.deps;
+    if (removalCheck.isRemoved)
+      return { what: 'There is no leader for this node, because it is no longer a member.', next: REMOVED_ADVICE };
+
     const { node, address } = directory.identity;
     const infos = peerMonitor.latestInfos;
     const { voters } = machine.clusterState.configuration;
@@ -144,10 +153,8 @@ export class NodeHealth {
     const { configuration, index } = machine.clusterState;
     const name = 'membership';
     if (index === 0) return [{ name, what: "This node has just joined and is waiting for the cluster's data." }];
-    if (removalCheck.isRemoved) {
-      const next = 'Stop it, or empty its data directory and add it again.';
-      return [{ name, what: 'This node was removed from the cluster.', next }];
-    }
+    if (removalCheck.isRemoved)
+      return [{ name, what: 'This node was removed from the cluster.', next: REMOVED_ADVICE }];
     const isVoter = configuration.voters.includes(directory.identity.node);
     return isVoter ? [] : [{ name, what: 'This node is catching up and cannot vote yet.' }];
   }

@@ -114,7 +114,7 @@ function buildNode(options: RaftEngineOptions, node: JoinedNode, nodeData: NodeD
   const checks = { incomingCheck, removalCheck, splitCheck, peerMonitor };
   const health = new NodeHealth({ ...components, ...checks });
   const watches = {
-    commitWatch: new CommitWatch(freshness, replica, peerMonitor, crash),
+    commitWatch: new CommitWatch(freshness, replica, peerMonitor, state.directory, crash),
     stalledLeaderCheck: new StalledLeaderCheck(replica, freshness, peerMonitor, admin, crash),
   };
   return { options, state, closeController, engine, admin, getInfo, health, ...components, ...checks, ...watches };

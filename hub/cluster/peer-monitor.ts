@@ -20,7 +20,7 @@ export class PeerMonitor {
   private history: readonly (readonly MemberResponse[])[] = [[], []];
 
   constructor(
-    private readonly directory: Pick<MemberDirectory, 'requestMembers'>,
+    private readonly directory: Pick<MemberDirectory, 'requestMembers' | 'requestOtherMembers'>,
     private readonly getLocalInfo: () => Promise<MemberInfo>,
     private readonly crash: (error: unknown) => void,
   ) {}
@@ -51,6 +51,11 @@ export class PeerMonitor {
   /** Asks the members now, and leaves the alerts as they are. */
   async requestInfos(): Promise<readonly MemberInfo[]> {
     return listInfos(await this.directory.requestMembers(await this.getLocalInfo()));
+  }
+
+  /** Leaves out this node, whose own answer waits for its disk. */
+  async requestOtherInfos(): Promise<readonly MemberInfo[]> {
+    return listInfos(await this.directory.requestOtherMembers());
   }
 
   listNotes(): readonly string[] {

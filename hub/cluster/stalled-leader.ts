@@ -11,7 +11,7 @@ export class StalledLeaderCheck {
   constructor(
     private readonly replica: Pick<Replica, 'role' | 'writeError' | 'status'>,
     private readonly freshness: Pick<Freshness, 'isStalled'>,
-    private readonly peerMonitor: Pick<PeerMonitor, 'requestInfos'>,
+    private readonly peerMonitor: Pick<PeerMonitor, 'requestOtherInfos'>,
     private readonly admin: Pick<ClusterAdmin, 'handOver'>,
     private readonly crash: (error: unknown) => void,
   ) {}
@@ -35,7 +35,7 @@ export class StalledLeaderCheck {
   /** A successor whose disk is just as full couldn't store its own vote, and the cluster would be left without a leader. */
   private async handOver(): Promise<void> {
     const { commit } = this.replica.status();
-    const infos = await this.peerMonitor.requestInfos();
+    const infos = await this.peerMonitor.requestOtherInfos();
     const successors = infos.filter(({ applied, write_fault }) => applied >= commit && write_fault === undefined);
     if (successors.length > 0 && this.isStuck()) await this.admin.handOver(successors.map(({ node }) => node));
   }

@@ -3,6 +3,7 @@
 import fs from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
+import * as z from 'zod';
 import { HubError, onHubError } from '../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
 import type { ProgramIo } from '../../core/base/program-io';
@@ -12,6 +13,7 @@ import { readConnection } from '../../core/client/state/connection-file';
 import { findJoinedHub } from '../../core/client/state/joined-hubs';
 import { openProjectSession } from '../../core/client/transport/address-failover';
 import { type HubSession, withSession } from '../../core/client/transport/hub-session';
+import { toSingleLine } from '../../core/entry/untrusted-text';
 import { userHome } from '../../core/machine/files/platform';
 import {
   findLocalHub,
@@ -51,7 +53,12 @@ interface Report {
   readonly mirrors?: MirrorList | undefined;
   readonly error?: HubError;
   readonly waitReason?: string | undefined;
+  /** Why the hub gave no details although it was sent a token. */
+  readonly refusal?: string;
 }
+
+const MAX_REFUSAL_LENGTH = 500;
+const refusalSchema = z.object({ error: z.object({ message: z.string() }) });
 
 const toHealthState = (isDegraded: boolean): 'degraded' | 'healthy' => (isDegraded ? 'degraded' : 'healthy');
 
@@ -144,12 +151,17 @@ async function getRemoteReport(address: string, { io, flags }: StatusRun): Promi
   if (statusResponse.status === 401)
     throw new HubError('unauthenticated', `The hub at ${location} rejected the token.`);
   // A node that has been behind for too long accepts only the admin token.
-  if (statusResponse.status === 503) return { state: 'degraded', location };
+  if (statusResponse.status === 503) {
+    const message =
+      refusalSchema.safeParse(statusResponse.body).data?.error.message ?? 'It gave no details (HTTP 503).';
+    return { state: 'degraded', location, refusal: toSingleLine(message, MAX_REFUSAL_LENGTH) };
+  }
   return { state, location, status: parseStatus(statusResponse.body) };
 }
 
-function formatReport({ status, waitReason, location, state, peers, mirrors }: Report): string {
+function formatReport({ status, waitReason, refusal, location, state, peers, mirrors }: Report): string {
   if (waitReason !== undefined) return `Hub at ${location}: not part of a cluster yet. ${waitReason}\n`;
+  if (refusal !== undefined) return `Hub at ${location}: ${state}. ${refusal}\n`;
   if (status === undefined) {
     return `Hub at ${location}: ${state === 'stopped' ? 'not running' : `${state} (use --token-file for details)`}\n`;
   }

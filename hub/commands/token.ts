@@ -48,9 +48,10 @@ const rotatedTokenSchema = z.object({
 
 function describeOtherNodes({ file, engine, other_nodes }: z.infer<typeof rotatedTokenSchema>): string {
   const nodes = other_nodes.join(', ');
+  const knownNodes = nodes === '' ? '' : `: ${nodes}`;
   return engine === 'raft'
     ? `Each node has its own admin token, and those of the other nodes still work: ${nodes}. After a leak, run this on each of them: ctx hub token rotate`
-    : `The old token still works on each other node that has its own copy of ${file}: ${nodes}. Replace that copy with this file, or run this there: ctx hub token rotate`;
+    : `The old token still works on each other node that has its own copy of ${file}${knownNodes}. Replace that copy with this file, or run this there: ctx hub token rotate`;
 }
 
 async function rotateToken({ io, dataDir, printResult }: CommandRun): Promise<void> {
@@ -59,7 +60,8 @@ async function rotateToken({ io, dataDir, printResult }: CommandRun): Promise<vo
   const hasOtherNodes = other_nodes.length > 0;
   const text = `New admin token (shown once, stored in ${file}): ${token}\n`;
   printResult('admin_token', { token, file, ...(hasOtherNodes && { other_nodes }) }, text);
-  if (hasOtherNodes) io.stderr(`ctx: warning: ${describeOtherNodes(rotated)}\n`);
+  // A database doesn't list a stopped hub, which accepts its old token again when it starts.
+  if (hasOtherNodes || rotated.engine === 'postgres') io.stderr(`ctx: warning: ${describeOtherNodes(rotated)}\n`);
 }
 
 export function addTokenCommands(hub: Command, context: HubCommandContext): void {

@@ -56,6 +56,8 @@ export interface LogEngine extends LogReader {
   readonly nodeId?: string | undefined;
   /** Lists the hub's processes with their versions. Absent if there are no other processes. */
   readonly listRunningNodes?: () => readonly RunningNode[];
+  /** Names the other processes, including those that are cut off. Absent if `listRunningNodes` includes those. */
+  readonly listOtherProcessNames?: () => readonly string[];
   /**
    * Waits briefly for every process to apply what is committed now. Absent if there are no other processes.
    * @returns the names of those that haven't confirmed it. Never rejects.

@@ -36,7 +36,8 @@ async function keepGuideLines(
   project: string,
   lines: ReadonlySet<string>,
 ): Promise<readonly Match[]> {
-  // Only a single hub has an index from before its start, and no other node can be ahead of that.
+  // This is undefined if the index was built before the hub started. Only a single hub keeps such an index, and it has
+  // no other node to be behind, so its lines count as kept.
   const indexedCommit = context.guides.indexedCommits.get(project);
   const found: (SharedLines & { readonly path: string })[] = [];
   for (const path of (await context.guides.listPaths(project)) ?? []) {

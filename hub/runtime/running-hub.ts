@@ -466,7 +466,7 @@ export class RunningHub {
       token: tokenText,
       file: adminTokenPath(config.secretsDir),
       engine: engine.status().engine,
-      other_nodes: [...new Set(otherNodes.map(({ address }) => address))],
+      other_nodes: [...new Set(engine.listOtherProcessNames?.() ?? otherNodes.map(({ address }) => address))],
     };
   }
 

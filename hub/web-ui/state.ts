@@ -297,6 +297,12 @@ const UNAVAILABLE = 503;
 const FORBIDDEN = 403;
 const NOT_FOUND = 404;
 
+/** A node that is past `--max-auth-age` sends this error without the header. A busy hub or a proxy sends others. */
+async function isBehindError(response: Response): Promise<boolean> {
+  const body = (await response.json().catch(() => undefined)) as { error?: { code?: string } } | undefined;
+  return body?.error?.code === 'no_leader';
+}
+
 let pendingCount = 0;
 
 /** Shows a bar at the top of the window while a request is on its way. */
@@ -320,7 +326,8 @@ async function getJson<T>(
     const body = response.ok ? ((await response.json()) as T) : undefined;
     offlineSince.value = undefined;
     isForbidden.value = response.status === FORBIDDEN;
-    isBehind.value = response.status === UNAVAILABLE || response.headers.has(BEHIND_HEADER);
+    isBehind.value =
+      response.headers.has(BEHIND_HEADER) || (response.status === UNAVAILABLE && (await isBehindError(response)));
     if (response.status === UNAUTHENTICATED) await handleUnauthenticated(response);
     if (response.status !== NOT_FOUND) return body;
     onNotFound?.((await response.json()) as object);

@@ -63,6 +63,8 @@ export class NodeRegistry implements HubProcesses {
   private allNodes: readonly NodeRow[] = [];
   /** The version of the client table that each process has last announced. */
   private readonly clientVersions = new Map<string, number>();
+  /** Every heartbeat repeats it, for a process that has started or reconnected since the last change. */
+  private announcement: string;
   /** How far this process's clock is ahead of the database's. */
   private clockOffsetMs = 0;
   private pool: PgConnectionPool | undefined;
@@ -78,6 +80,7 @@ export class NodeRegistry implements HubProcesses {
   ) {
     this.nodeId = localNode?.id;
     this.id = `${localNode?.id ?? ''}${randomUUID()}`;
+    this.announcement = this.id;
   }
 
   async recordHeartbeat(connection: PgConnection): Promise<void> {
@@ -104,7 +107,7 @@ export class NodeRegistry implements HubProcesses {
     // Errors can be ignored here: every other read would also fail and report the problem.
     const refresh = async (connection: PgConnection): Promise<void> => {
       await this.recordHeartbeat(connection);
-      await connection.query(`select pg_notify('${this.schema}', $1)`, [this.id]);
+      await connection.query(`select pg_notify('${this.schema}', $1)`, [this.announcement]);
       this.missedNotifications++;
     };
     this.refresh = () => pool.read(refresh).catch(() => undefined);
@@ -129,8 +132,9 @@ export class NodeRegistry implements HubProcesses {
 
   /** Tells the other processes that this one has applied a change to access. Without that, they only warn about it. */
   announceClients(version: number): void {
+    this.announcement = `${this.id} ${version}`;
     const query = `select pg_notify('${this.schema}', $1)`;
-    this.pool?.read((connection) => connection.query(query, [`${this.id} ${version}`])).catch(() => undefined);
+    this.pool?.read((connection) => connection.query(query, [this.announcement])).catch(() => undefined);
   }
 
   /** @param maxAuthAgeMs a process that has been silent for longer rejects all tokens anyway */
@@ -143,6 +147,10 @@ export class NodeRegistry implements HubProcesses {
     const liveOthers = others.filter((node) => this.liveNodes.includes(node));
     while (liveOthers.some(isUnconfirmed) && performance.now() < deadline) await delay(CONFIRM_POLL_MS);
     return others.filter(isUnconfirmed).map(getNodeName);
+  }
+
+  listOtherProcessNames(): readonly string[] {
+    return this.listOtherProcesses().map(getNodeName);
   }
 
   /** Leaves out the row that a killed process has left behind, once its node has restarted. */

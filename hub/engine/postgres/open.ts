@@ -70,10 +70,13 @@ export async function openPostgresEngine(options: PostgresEngineOptions): Promis
   await log.requireVersionFor(engine.clients.table).catch((error: unknown) => {
     warn(`Cannot record the minimum hub version in the database: ${getErrorMessage(error)}`);
   });
-  engine.onClients(() => processes.announceClients(engine.clients.table.version));
+  const announceClients = (): void => processes.announceClients(engine.clients.table.version);
+  engine.onClients(announceClients);
+  announceClients();
   return {
     ...engine,
     findUnconfirmedNodes: () => processes.findUnconfirmedNodes(engine.clients.table.version, maxAuthAgeMs),
+    listOtherProcessNames: () => processes.listOtherProcessNames(),
     notes: () => processes.notes(),
   };
 }

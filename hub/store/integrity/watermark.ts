@@ -1,5 +1,6 @@
 /** Truncates a cluster node's entry log to the watermark. The node then replays the Raft log from that point. */
 
+import { HubError } from '../../../core/base/errors';
 import { readEntryKey, LF, splitLine } from '../../../core/protocol/log-line';
 import { dataFiles } from '../../data-dir/data-directory';
 import type { Disk, DiskFile } from '../../data-dir/disk';
@@ -44,6 +45,17 @@ export async function readLastAfterWatermark(disk: Disk, folder: string): Promis
   return tail.lastLine;
 }
 
+/** A full disk must not stop the node from starting, because the Raft log has every entry that matters. */
+async function saveTornTail(disk: Disk, folder: string, log: DiskFile, from: number, to: number): Promise<string> {
+  try {
+    const savedFile = await cutTornTail({ disk, files: dataFiles(folder), now: new Date() }, log, from, to);
+    return `They have been saved to ${savedFile}, and`;
+  } catch (error) {
+    if (!(error instanceof HubError) || error.code !== 'disk_full') throw error;
+    return 'They were not saved, because the disk is full, but';
+  }
+}
+
 /** Saves and reports a torn last line first, as a single hub does. */
 export async function truncateToWatermark(disk: Disk, folder: string, warn: (message: string) => void): Promise<void> {
   const range = await findRangeAfterWatermark(disk, folder);
@@ -52,10 +64,10 @@ export async function truncateToWatermark(disk: Disk, folder: string, warn: (mes
     const { torn } = await readTail(log, range.from, range.to);
     if (torn !== undefined) {
       const { offset, reason } = torn;
-      const savedFile = await cutTornTail({ disk, files: dataFiles(folder), now: new Date() }, log, offset, range.to);
+      const outcome = await saveTornTail(disk, folder, log, offset, range.to);
       warn(
         `${range.file}: truncated ${range.to - offset} bytes at byte ${offset} (${reason}). ` +
-          `They have been saved to ${savedFile}, and the Raft log restores every acknowledged entry.`,
+          `${outcome} the Raft log restores every acknowledged entry.`,
       );
     }
     await log.truncate(range.from);

@@ -341,6 +341,14 @@ function describeWay<Node extends StallingNode, Nodes extends Deployment<Node>>(
           assert.equal(await requestStatusCode(node.hub, route, revoked.token), 503, route);
       });
 
+      itIfRunning('status: says why it rejects a client token', async () => {
+        const { dir: cwd, env } = await newProject(`status-${round}`);
+        const tokenFile = path.join(cwd, 'client.token');
+        fs.writeFileSync(tokenFile, author.token, { mode: 0o600 });
+        const args = ['hub', 'status', '--addr', node.hub.address, '--token-file', tokenFile];
+        assert.match(succeeded(await runCommand(args, { cwd, env })).stdout, /degraded\. .*--max-auth-age/);
+      });
+
       itIfRunning('retraction: lets no client read the text', async () => {
         await assert.rejects(
           ask(node.hub, author.token, (session) => session.syncPage({})),

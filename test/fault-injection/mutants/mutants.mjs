@@ -48,7 +48,7 @@ export const mutants = [
     name: 'stalled nodes: an unapplied revocation counts as harmless',
     tests: ['test/fault-injection/failure-modes/stalled-nodes.test.ts'],
     grep: 'a full disk',
-    edits: [['CommitWatch.isHarmless', '.every(restrictsNothing)', '.every(() => true)']],
+    edits: [['CommitWatch.isHarmless', 'restrictsNothing(command, this.clients)', 'true']],
   },
   {
     name: 'stalled nodes: time without CPU counts as lag',

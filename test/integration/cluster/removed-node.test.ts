@@ -31,6 +31,7 @@ describe('a node that missed its own removal', () => {
     await removed.open([]);
     const alert = await until('the node knows', () => findAlert(removed, 'membership'));
     assert.equal(alert.what, 'This node was removed from the cluster.');
+    assert.match(findAlert(removed, 'no_leader')?.what ?? '', /no longer a member/);
     assert.equal(findAlert(first, 'membership'), undefined);
   });
 });

@@ -182,6 +182,7 @@ describe('two hubs over one PostgreSQL (not run where there is none: install the
   it('a new admin token applies to all hubs', async () => {
     const { adminToken: old, address } = second;
     const rotated = await hubCommand(first, 'token', 'rotate', '--json');
+    assert.match(rotated.stderr, /The old token still works on each other node that has its own copy/);
     const { token } = JSON.parse(rotated.stdout) as { token: string };
     const session = await until('the new one is known', () => openSession({ address, token }).catch(() => undefined));
     await assert.rejects(openSession({ address, token: old }), { code: 'unauthenticated' });

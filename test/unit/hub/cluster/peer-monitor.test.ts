@@ -34,7 +34,10 @@ describe('FM-65: alerts about other nodes', () => {
   async function listAlerts(positions: readonly (readonly [number, number])[], isOlder = false): Promise<string> {
     const clock = stopClock();
     let responses: readonly MemberResponse[] = [];
-    const directory = { requestMembers: () => Promise.resolve(responses) };
+    const directory = {
+      requestMembers: () => Promise.resolve(responses),
+      requestOtherMembers: () => Promise.resolve([]),
+    };
     const monitor = new PeerMonitor(directory, () => Promise.resolve(LEADER), assert.ifError);
     monitor.start();
     for (const [head, position] of positions) {
