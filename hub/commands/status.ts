@@ -7,6 +7,7 @@ import * as z from 'zod';
 import { HubError, onHubError } from '../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
 import type { ProgramIo } from '../../core/base/program-io';
+import { tryParseJson } from '../../core/base/try-parse-json';
 import { findProject } from '../../core/client/project/project-directory';
 import { openJoinedSession } from '../../core/client/setup/join';
 import { readConnection } from '../../core/client/state/connection-file';
@@ -153,7 +154,8 @@ async function getRemoteReport(address: string, { io, flags }: StatusRun): Promi
   // A node that has been behind for too long accepts only the admin token.
   if (statusResponse.status === 503) {
     const message =
-      refusalSchema.safeParse(statusResponse.body).data?.error.message ?? 'It gave no details (HTTP 503).';
+      refusalSchema.safeParse(tryParseJson(statusResponse.body)).data?.error.message ??
+      'It gave no details (HTTP 503).';
     return { state: 'degraded', location, refusal: toSingleLine(message, MAX_REFUSAL_LENGTH) };
   }
   return { state, location, status: parseStatus(statusResponse.body) };

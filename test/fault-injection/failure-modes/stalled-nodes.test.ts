@@ -77,7 +77,6 @@ const RAFT_WAYS: readonly Way<RaftNode, RaftDeployment>[] = [
 const POSTGRES_WAYS: readonly Way<PostgresNode, Deployment<PostgresNode>>[] = [
   {
     title: 'a long catch-up',
-    isInCi: true,
     stall: ({ proxy }, _hubs, publish) => {
       proxy.pauseMs = 2_000;
       return publish(150, 60_000);
@@ -92,6 +91,7 @@ const POSTGRES_WAYS: readonly Way<PostgresNode, Deployment<PostgresNode>>[] = [
   },
   {
     title: 'a partition',
+    isInCi: true,
     stall: ({ proxy }) => {
       proxy.refuses = true;
       proxy.reset();
@@ -341,13 +341,15 @@ function describeWay<Node extends StallingNode, Nodes extends Deployment<Node>>(
           assert.equal(await requestStatusCode(node.hub, route, revoked.token), 503, route);
       });
 
-      itIfRunning('status: says why it rejects a client token', async () => {
-        const { dir: cwd, env } = await newProject(`status-${round}`);
-        const tokenFile = path.join(cwd, 'client.token');
-        fs.writeFileSync(tokenFile, author.token, { mode: 0o600 });
-        const args = ['hub', 'status', '--addr', node.hub.address, '--token-file', tokenFile];
-        assert.match(succeeded(await runCommand(args, { cwd, env })).stdout, /degraded\. .*--max-auth-age/);
-      });
+      // A hub on PostgreSQL may catch up while the command starts.
+      if (hasOwnLog)
+        itIfRunning('status: says why it rejects a client token', async () => {
+          const { dir: cwd, env } = await newProject(`status-${round}`);
+          const tokenFile = path.join(cwd, 'client.token');
+          fs.writeFileSync(tokenFile, author.token, { mode: 0o600 });
+          const args = ['hub', 'status', '--addr', node.hub.address, '--token-file', tokenFile];
+          assert.match(succeeded(await runCommand(args, { cwd, env })).stdout, /degraded\. .*--max-auth-age/);
+        });
 
       itIfRunning('retraction: lets no client read the text', async () => {
         await assert.rejects(
