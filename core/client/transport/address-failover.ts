@@ -145,7 +145,9 @@ export async function openFirstReachable(
     session = otherSession;
   };
   const elapsedMs = performance.now() - startMs;
-  const searchMs = Math.max(LEADER_SEARCH_MS, LEADER_SEARCH_FACTOR * elapsedMs);
+  // Time spent on silent addresses says nothing about the network, and the node needs the rest to report its state.
+  const responseMs = session.address === addresses[0] ? elapsedMs : 0;
+  const searchMs = Math.max(LEADER_SEARCH_MS, LEADER_SEARCH_FACTOR * responseMs);
   const betterSession = await openNodeWithLeader(
     listOtherNodes(session, addresses),
     { ...credentials, hub_id: session.hello.hub },
