@@ -139,13 +139,15 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
   // After an upgrade, the first mark must be placed before this sync, so that everything it brings is unread.
   await loadReadMark(reader, env);
   await syncBeforeRead(paths, io, SYNC_TIMEOUT_MS);
-  const isForPerson = io.stdoutIsTty && options.json !== true && options.markdown !== true;
+  const isText = options.json !== true && options.markdown !== true;
+  const isForPerson = io.stdoutIsTty && isText;
   const query = {
     ...filter,
     limit: filter.limit ?? (isForPerson ? TERMINAL_ROWS : PIPED_ROWS),
     // A script that asks for unread entries gets only those.
     listsImports: filter.since !== undefined || options.json !== true,
     listsReplaced: filter.since !== undefined || options.json === true,
+    listsMentions: isText,
   };
   const catalog = await openCatalog(paths, io, { reader });
   const page = await loadUserFeed(catalog, query);
@@ -188,8 +190,9 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
 const HELP = `
 Shows unread entries, newest first, the flags on your entries and rules, and the
 answers to your flags. An entry that says @ and your user name is labeled, and
-listed even beyond the limit. In a terminal, the entries then count as read,
-here and in the editor. Piped output, --json and --markdown leave them unread.
+text output lists it even beyond the limit. In a terminal, the entries then
+count as read, here and in the editor. Piped output, --json and --markdown leave
+them unread.
 
 With --since, shows what the hub received in that time, whether or not you have
 read it. An import of many old entries takes one line.

@@ -18,7 +18,7 @@ export async function loadReadState(root: string): Promise<LoadedReadState | und
   const env = process.env;
   const connection = await readConnection(paths, env);
   const catalog = connection && new Catalog({ paths, project: connection.project, env });
-  const page = catalog && (await loadUserFeed(catalog, { limit: 0 }));
+  const page = catalog && (await loadUserFeed(catalog, { limit: 0, listsMentions: true }));
   const mark = await loadReadMark(paths, env);
   if (connection === undefined || page === undefined || mark === undefined) return undefined;
   const { answers, mentions, reader } = page;

@@ -10,7 +10,7 @@ import {
   describeRepeats,
 } from '../../core/client/operations/find-quoting-entries';
 import { entryKey, isEntryId, isTimestamp } from '../../core/entry/entry';
-import { escapeLine } from '../../core/entry/untrusted-text';
+import { escapeLine, toSafeName } from '../../core/entry/untrusted-text';
 import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
 import type { MarkRequest } from '../../core/protocol/requests';
 import type { MarkReport } from '../../core/protocol/responses';
@@ -98,6 +98,14 @@ const NOTE_COPIES_NOTICE = `If it contained a secret, rotate it. Copies may rema
 and on machines that haven't synced yet or run a ctx before 0.12.0.
 `;
 
+function describeOtherNotes(notes: MarkReport['other_notes'] = [], omittedCount = 0): string {
+  if (notes.length === 0) return '';
+  const lines = notes.map(({ sequence, client }) => `  #${sequence} by ${toSafeName(client)}\n`);
+  const rest = omittedCount === 0 ? '' : `  and ${omittedCount} more\n`;
+  const heading = `The entry's other notes keep their text, even those that "ctx show" doesn't list. Redact any that may repeat it:`;
+  return `${heading}\n${lines.join('')}${rest}`;
+}
+
 const PAST_TENSE = { redacted: 'Redacted', hidden: 'Hid', shown: 'Unhid' } as const;
 
 const createMarkAction =
@@ -106,7 +114,7 @@ const createMarkAction =
     const { flags } = run;
     const request = { mark, reason: flags.reason ?? '', of: parseSelection(entryRef, flags) };
     const clusterAdvice = 'Start the node and run the command without --in.';
-    const { count, entries, copies, repeats, guides, warning, notes, remaining_notes } =
+    const { count, entries, copies, repeats, guides, warning, notes, remaining_notes, other_notes, omitted_notes } =
       flags.in === undefined
         ? await requestMark(run, request)
         : await new CommandRun(run, { dataDir: flags.in }).withStoppedHub(clusterAdvice, (engine) =>
@@ -121,7 +129,19 @@ const createMarkAction =
     if (warning !== undefined) run.io.stderr(`ctx: warning: ${escapeLine(warning)}\n`);
     if (guides?.notice !== undefined) run.io.stderr(`ctx: ${escapeLine(guides.notice)}\n`);
     if (guides?.unchanged === true && mark === 'hidden') run.exit.code = ERROR_CODE_INFO.config.exit;
-    const json = { mark, count, entries, copies, repeats, guides, warning, notes, remaining_notes };
+    const json = {
+      mark,
+      count,
+      entries,
+      copies,
+      repeats,
+      guides,
+      warning,
+      notes,
+      remaining_notes,
+      other_notes,
+      omitted_notes,
+    };
     const repeatNotice = describeRepeats(repeats, mark === 'hidden' ? 'hide' : 'redact');
     if (guides?.path !== undefined) {
       const text = `${PAST_TENSE[mark]} the guide ${escapeLine(`${request.of.origin}/${guides.path}`)}.\n${repeatNotice}`;
@@ -132,7 +152,7 @@ const createMarkAction =
       run.printResult(
         'hub_marked',
         json,
-        `Redacted the note ${escapeLine(request.of.id ?? '')}.\n${NOTE_COPIES_NOTICE}`,
+        `Redacted the note ${escapeLine(request.of.id ?? '')}.\n${describeOtherNotes(other_notes, omitted_notes)}${NOTE_COPIES_NOTICE}`,
       );
       return;
     }

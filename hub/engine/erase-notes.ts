@@ -1,7 +1,7 @@
 /** Erases the text of flags and answers (docs/reference/protocol/entries.md#erased-notes). */
 
 import { randomUUID } from 'node:crypto';
-import { HubError } from '../../core/base/errors';
+import { type HubError, onHubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
 import { MAX_MARK_IDS } from '../../core/base/limits';
 import { pluralize } from '../../core/base/units';
@@ -90,24 +90,34 @@ export async function eraseNote(eraser: NoteEraser, note: NoteLine): Promise<voi
   await proposeErasure(eraser, [note], () => ({ origin, id, was: { kind, version: entry.id, client, at } }));
 }
 
-/** Erases the notes on redacted versions. A failure doesn't undo their redaction, so the result reports it. */
+/** Lists the notes on some versions that still have text, oldest first. */
+export const listNotesWithText = async (summary: LogSummary, keys: readonly string[]): Promise<readonly NoteLine[]> =>
+  (await summary.findNotes(keys)).filter(({ hasText }) => hasText);
+
+/**
+ * Erases the notes on redacted versions. A failure doesn't undo their redaction, so the result reports it.
+ * @param reportedCodes limits that to these errors, and throws the others
+ */
 export async function eraseNotesOf(
   eraser: NoteEraser,
   versions: readonly Pick<StoredEntry, 'origin' | 'id'>[],
+  ...reportedCodes: readonly HubError['code'][]
 ): Promise<Pick<MarkReport, 'notes' | 'remaining_notes' | 'warning'>> {
-  const listNotes = async (): Promise<readonly NoteLine[]> =>
-    (await eraser.summary.findNotes(versions.map(entryKey))).filter(({ hasText }) => hasText);
-  const notes = await listNotes();
-  if (notes.length === 0) return {};
-
-  try {
+  let notes: readonly NoteLine[] = [];
+  const listNotes = (): Promise<readonly NoteLine[]> => listNotesWithText(eraser.summary, versions.map(entryKey));
+  const erase = async (): Promise<Pick<MarkReport, 'notes'>> => {
+    notes = await listNotes();
+    if (notes.length === 0) return {};
     await proposeErasure(eraser, notes, ({ origin, id }) => ({ origin, id }));
     return { notes: notes.length };
-  } catch (error) {
-    if (!(error instanceof HubError) || error.code !== 'unsupported_version') throw error;
-    const sequences = (await listNotes()).map(({ sequence }) => sequence);
+  };
+
+  const reportFailure = async ({ message }: HubError): Promise<Pick<MarkReport, 'remaining_notes' | 'warning'>> => {
+    const sequences = (await listNotes().catch(onHubError(() => notes))).map(({ sequence }) => sequence);
+    if (sequences.length === 0) return { warning: `Notes on it may remain in the hub's log. ${message}` };
     const count = pluralize(sequences.length, 'note on it remains', 'notes on it remain');
-    const warning = `${count} in the hub's log: ${sequences.map((sequence) => `#${sequence}`).join(', ')}. ${error.message}`;
+    const warning = `${count} in the hub's log: ${sequences.map((sequence) => `#${sequence}`).join(', ')}. ${message}`;
     return { remaining_notes: sequences, warning };
-  }
+  };
+  return erase().catch(onHubError(reportFailure, ...reportedCodes));
 }

@@ -28,7 +28,7 @@ import { parseRecordContent } from '../../core/text/record-content';
 import { createUnknownEntryError } from '../state/hub-state';
 import type { WithheldEntries } from '../store/import';
 import { type LogLine, readPages, StoredLine, parseLineTail, parseStoredEntry } from '../store/log-reader';
-import { eraseNote, eraseNotesOf } from './erase-notes';
+import { eraseNote, eraseNotesOf, listNotesWithText } from './erase-notes';
 import { executeCommand, type LogEngine } from './log-engine';
 import { LogSummary, type NoteLine } from './log-summary';
 import { rememberLines } from './remember-lines';
@@ -256,6 +256,27 @@ async function proposeMark(
   await executeCommand(engine, { kind: 'mark', mark }, 'marked');
 }
 
+function createWithheldError(key: string, warning = ''): HubError {
+  const message = `Entry ${key} was hidden or retracted, so it takes no flags or answers. ${warning}`;
+  return new HubError('invalid', message.trimEnd(), { subcode: 'unknown_entry' });
+}
+
+/**
+ * A retraction may have erased its entry's notes just before this one was stored.
+ * @throws HubError if it has
+ */
+async function eraseLateNote(
+  { engine, summary }: MarkContext,
+  version: Pick<StoredEntry, 'origin' | 'id'>,
+): Promise<void> {
+  await engine.catchUp();
+  const line = await engine.find(version);
+  if (line === undefined || parseSelectedEntry(line, {})?.isRedacted !== true) return;
+
+  const { warning } = await eraseNotesOf({ engine, summary, client: OPERATOR.client, content: 'redacted' }, [version]);
+  throw createWithheldError(entryKey(version), warning);
+}
+
 async function flagEntry(
   { engine, summary, author }: MarkContext,
   hiddenSequences: ReadonlySet<number>,
@@ -271,16 +292,30 @@ async function flagEntry(
 
   // This isn't up to the state machine, because the flags that older versions stored must replay unchanged.
   const line = await engine.find({ origin, id });
-  if (line?.type === type && hiddenSequences.has(line.sequence)) {
-    const message = `Entry ${origin}/${id} was hidden or retracted, so it takes no flags or answers.`;
-    throw new HubError('invalid', message, { subcode: 'unknown_entry' });
-  }
+  if (line?.type === type && hiddenSequences.has(line.sequence)) throw createWithheldError(entryKey({ origin, id }));
 
   const { client, content, mark } = (await summary.findLastMark(entryKey({ origin, id }))) ?? {};
   const isSameMark = mark?.kind === request.mark && mark.type === type && mark.ids.includes(id);
   const isRepeated = isSameMark && client === author.client && content === getMarkContent(request);
   if (!isRepeated) await proposeMark(engine, request, author, { origin, type, ids: [id] });
+  await eraseLateNote({ engine, summary, author }, { origin, id });
   return { count: 1, entries: [], others: [] };
+}
+
+/** No reader sees a note that its writer has replaced, or an old one, so nothing else tells an operator its number. */
+async function listOtherNotes(
+  { summary, author }: MarkContext,
+  note: NoteLine,
+): Promise<Pick<MarkReport, 'other_notes' | 'omitted_notes'>> {
+  const keys = await summary.findVersions(entryKey(note.entry));
+  const notes = (await listNotesWithText(summary, [...keys])).filter(
+    ({ sequence, entry }) => sequence !== note.sequence && canRead(author.readFilter, entry),
+  );
+  if (notes.length === 0) return {};
+
+  const listedNotes = notes.slice(0, MAX_LISTED_ENTRIES).map(({ sequence, client }) => ({ sequence, client }));
+  const omittedCount = notes.length - listedNotes.length;
+  return { other_notes: listedNotes, ...(omittedCount > 0 && { omitted_notes: omittedCount }) };
 }
 
 const toMarkedEntries = (entries: readonly SelectedEntry[]): readonly MarkedEntry[] =>
@@ -321,8 +356,9 @@ export async function markEntries(
   const eraser = { engine, summary, client: author.client, content: getMarkContent(request) };
   const note = mark === 'redacted' ? await findSelectedNote({ engine, summary, author }, selection) : undefined;
   if (note !== undefined) {
+    const otherNotes = await listOtherNotes({ engine, summary, author }, note);
     await eraseNote(eraser, note);
-    return { count: 0, entries: [], others: [], notes: 1 };
+    return { count: 0, entries: [], others: [], notes: 1, ...otherNotes };
   }
 
   const markedSequences = new Set<number>();
@@ -402,7 +438,7 @@ export async function withholdAgain(engine: LogEngine, withheld: WithheldEntries
     // A writer may have erased them, so these lines don't hold back rules.
     if (mark === 'redacted') await rememberLines(engine, unmarkedEntries, 'writer');
     for (const target of groupIntoMarks(unmarkedEntries)) await proposeMark(engine, request, OPERATOR, target);
-    if (mark === 'redacted') await eraseNotesOf(eraser, unmarkedEntries);
+    if (mark === 'redacted') await eraseNotesOf(eraser, unmarkedEntries, 'unsupported_version');
     count += unmarkedEntries.length;
   }
   for (const note of await eraser.summary.findNotes())

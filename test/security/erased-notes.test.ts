@@ -132,6 +132,11 @@ story('erased notes', function () {
   });
 
   it('can be erased in a backup', async () => {
+    const question = findSequence('Why is that?');
+    const answer = String(Number(question) + 2);
+    const { stdout } = succeeded(await hubCommand(hub.dataDir, 'redact', question, '--in', backup));
+    assert.match(stdout, new RegExp(`other notes[^]*\\n  #${answer} by ada@`));
+
     succeeded(await hubCommand(hub.dataDir, 'redact', findSequence('cedar lynx'), '--in', backup));
     assert.deepEqual(filesWith(backup, 'cedar lynx'), []);
   });

@@ -137,8 +137,8 @@ class FeedScan {
   private addArrivals(sql: Sqlite, range: FeedRange): void {
     const { kinds, since, isSelected, mentioned, limit } = this.query;
     const source = new CachedVersions(sql, { nowMs: Date.now() });
-    const text = mentioned && toMention(mentioned);
-    for (const row of scanArrivals(sql, { ...range, text })) {
+    const mention = mentioned && toMention(mentioned);
+    for (const row of scanArrivals(sql, { ...range, mention })) {
       if (this.arrivals.length > limit || Date.parse(row.entry.received_at) < (since?.getTime() ?? 0)) break;
       for (const entry of listPlacedEntries(source, row, mentioned)) {
         const isMatch = kinds?.includes(entry.kind) !== false && isSelected?.(entry) !== false;

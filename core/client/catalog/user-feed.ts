@@ -40,6 +40,8 @@ export interface UserFeedQuery
   extends Pick<EntryQuery, 'project' | 'kind'>, Pick<FeedQuery, 'listsImports' | 'listsReplaced'> {
   /** Selects the entries that the hub received since this time, whether or not they were read, instead of unread ones. */
   readonly since?: Date | undefined;
+  /** Finding the mentions beyond the limit takes a second scan. */
+  readonly listsMentions?: boolean | undefined;
   readonly limit: number;
 }
 
@@ -48,7 +50,7 @@ export interface UserFeed extends Feed {
   readonly backfill: readonly ReceivedView[];
   readonly isUnread: (entry: ArrivedEntry) => boolean;
   readonly flags: readonly OpenFlag[];
-  /** The unread entries that mention the user, however many newer ones there are. Empty for a time range. */
+  /** With `listsMentions`, the unread entries that mention the user, even beyond the limit. Empty for a time range. */
   readonly mentions: readonly ReceivedView[];
   /** The answers to the user's own flags. */
   readonly answers: readonly FlagAnswer[];
@@ -88,7 +90,7 @@ function listKinds({ connection }: CacheSummary, kind?: EntryKind): EntryKind[] 
  * @throws HubError if the connection or the cache is unusable
  */
 export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Promise<UserFeed | undefined> {
-  const { since, project, kind, limit, listsImports, listsReplaced } = query;
+  const { since, project, kind, limit, listsImports, listsReplaced, listsMentions } = query;
   const storedMark = await loadReadMark(catalog.reader, catalog.options.env);
   const mark = storedMark ?? EVERYTHING_READ;
   const reader = await loadFeedReader(catalog);
@@ -124,7 +126,7 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
     feed.hasMore
       ? (await catalog.feed(mentionQuery)).entries
       : feed.entries.filter(({ content }) => mentionsUser(content, reader.client)).slice(0, MAX_MENTIONS);
-  const mentions = since === undefined ? await listMentions() : [];
+  const mentions = listsMentions === true && since === undefined ? await listMentions() : [];
   return {
     ...feed,
     mentions,
@@ -184,7 +186,7 @@ const SCAN_STEP_SIZE = 500;
 
 /**
  * Like {@link markAsRead}, for thousands of entries. A mark holds a limited number of keys, so this moves it up to the
- * oldest entry or answer that stays unread.
+ * oldest entry, mention or answer that stays unread.
  * @throws HubError `too_large` if the keys still don't fit, because dropping any would make entries unread again
  */
 export async function markManyAsRead(catalog: Catalog, entries: readonly ArrivedEntry[]): Promise<void> {
@@ -196,21 +198,21 @@ export async function markManyAsRead(catalog: Catalog, entries: readonly Arrived
   const keys = entries.map(entryKey);
   if (beyond.length + keys.length <= MAX_UNCOMPACTED_KEYS) return markAsRead(readerProject, env, entries);
   const upToSequence = entries.reduce((last, entry) => Math.max(last, getFeedSequence(entry)), afterSequence);
-  const isSelected = createUnreadTest(
-    { upTo: afterSequence, beyond: [...beyond, ...keys] },
-    await loadFeedReader(catalog),
-  );
-  const unread = await catalog.scanFeed({
-    afterSequence,
-    upToSequence,
-    isSelected,
-    limit: Infinity,
-    stepSize: SCAN_STEP_SIZE,
+  const newMark = { upTo: afterSequence, beyond: [...beyond, ...keys] };
+  const reader = await loadFeedReader(catalog);
+  const range = { afterSequence, upToSequence, limit: Infinity, stepSize: SCAN_STEP_SIZE };
+  const unread = await catalog.scanFeed({ ...range, isSelected: createUnreadTest(newMark, reader) });
+  // Another project's task doesn't count as unread, but it is under "For you" if it mentions the user.
+  const tasks = await catalog.scanFeed({
+    ...range,
+    kinds: ['task'],
+    isSelected: createUnseenTest(newMark, reader),
+    mentioned: reader.client,
   });
   const answers = (await catalog.listFlagAnswers()).filter((answer) =>
     isAnswerUnread(answer, { upTo: afterSequence, beyond }),
   );
-  const oldestUnread = [...unread.entries.slice(-1), ...answers.slice(-1)];
+  const oldestUnread = [...unread.entries.slice(-1), ...tasks.entries.slice(-1), ...answers.slice(-1)];
   const upTo = Math.min(upToSequence, ...oldestUnread.map((item) => getFeedSequence(item) - 1));
   const isLaterKey = await createLaterKeyTest(readerProject, env, upTo);
   await updateReadMark(readerProject, env, (mark) => {

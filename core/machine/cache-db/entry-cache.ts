@@ -28,6 +28,7 @@ import {
   NOTES_ORIGIN,
   selectAllNotes,
   selectNotesCursor,
+  selectNotes,
 } from './note-table';
 import { CLEAR_STATEMENTS, CACHE_SCHEMA } from './schema';
 import { parseStoredEntry, serializeEntry } from './stored-line';
@@ -259,10 +260,27 @@ function relinkVersions(sql: Sqlite, origin: string): void {
   }
 }
 
+/**
+ * The hub doesn't send an erased note, so a new cache has to learn from the erasure what it did. Even a flag that
+ * doesn't count now may do so again, when its entry is restored.
+ */
+function restateErasedNotes(sql: Sqlite, erasure: SequencedMark): void {
+  const { origin, type, notes = [], sequences = [] } = erasure;
+  for (const [index, { id, was }] of notes.entries()) {
+    const sequence = sequences[index];
+    if (was === undefined || sequence === undefined) continue;
+    const { kind, version, client, at } = was;
+    // Early releases didn't record where a flag was cleared.
+    if (selectNotes(sql, origin, [version]).some((note) => note.sequence > sequence)) continue;
+    const restates = { sequence, at };
+    applyMark(sql, { id, sequence, kind, origin, type, ids: [version], client, at, reason: '', restates });
+  }
+}
+
 /** After a mark that removes entries, call {@link relinkVersions}. */
 function applyMark(sql: Sqlite, sequencedMark: SequencedMark): void {
   const { kind, origin, ids, notes, restates } = sequencedMark;
-  if (notes !== undefined) return;
+  if (notes !== undefined) return restateErasedNotes(sql, sequencedMark);
   const flag = markToFlag(sequencedMark);
   for (const id of ids) {
     // Another flag or answer may have arrived while the hub was erasing the note.

@@ -14,9 +14,9 @@ const MUTANTS = [
     edits: [['eraseNotesOf', 'notes.length === 0', 'true']],
   },
   {
-    name: 'notes: an erased answer revives its flag',
-    tests: ['test/security/erased-notes.test.ts'],
-    grep: 'leave the flag or the answer standing',
+    name: 'notes: an erased answer revives its flag in older clients',
+    tests: ['test/unit/hub/engine/mark-entries.test.ts'],
+    grep: 'an erased answer is repeated',
     edits: [['eraseNote', 'await isDeciding(eraser, note)', 'false']],
   },
   {

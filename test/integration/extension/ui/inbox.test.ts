@@ -229,7 +229,7 @@ story('the inbox', function () {
     await ada.page.close();
   });
 
-  it("shows a joined hub's feed in a folder that isn't connected, and offers to connect it for a flag", async () => {
+  it("shows a joined hub's feed in a folder that isn't connected, and connects it for a flag", async () => {
     const notes = createFolder('notes');
     await output(notes, 'join', await invited(hub, 'dan'));
     await output(notes, 'feed');
@@ -245,7 +245,9 @@ story('the inbox', function () {
     await ada.choose('Connect notes');
     await ada.clickDialog(`Connect to ${hub.address}`);
     await ada.choose('Wrong');
-    await ada.page.locator('.quick-input-widget:visible', { hasText: "What's wrong?" }).waitFor();
+    await ada.answer([["What's wrong?", 'Nobody is on call.']]);
+    await ada.status(/Flagged as wrong/);
+    await card(ada, 'Nobody is on call.').waitFor();
     await ada.row('Connect This Project').waitFor({ state: 'detached' });
   });
 });

@@ -53,6 +53,68 @@ describe('permissions for marking entries', () => {
   });
   afterEach(() => engine.close());
 
+  const sendNote = (person: string, kind: MarkRequest['mark'], id: string, reason: string): Promise<MarkReport> =>
+    markEntries(
+      engine,
+      hidden,
+      { mark: kind, reason, of: { origin: 'alpha', type: entry(id).type, id } },
+      clientOf(person),
+    );
+  const readLog = async (): Promise<string> =>
+    (await engine.readAfter(0, Infinity)).map(({ bytes }) => Buffer.from(bytes).toString()).join('');
+
+  it("erasing a note names the entry's other notes that have text, on any version", async () => {
+    await sendNote('cy', 'wrong', 'first', 'A secret that its writer replaces');
+    await sendNote('dan', 'wrong', 'third', '');
+    await sendNote('dan', 'wrong', 'other', 'About another entry');
+    await sendNote('cy', 'wrong', 'third', 'The same secret');
+    const erase = (id: string) => markEntries(engine, hidden, { mark: 'redacted', reason: '', of: { id } }, OPERATOR);
+    assert.deepEqual((await erase('#9')).other_notes, [{ sequence: 6, client: 'cy@laptop' }]);
+    assert.equal((await erase('#6')).other_notes, undefined);
+  });
+
+  it('an erased answer is repeated without its text, for older clients', async () => {
+    await sendNote('cy', 'wrong', 'other', 'Why?');
+    await sendNote('bob', 'unflagged', 'other', 'A secret');
+    await mark(OPERATOR, 'redacted', { id: '#7' });
+    assert.match(await readLog(), /"kind":"unflagged"[^}]*"restates":{"sequence":7,/);
+  });
+
+  it('a retraction whose notes could not be erased succeeds, names them, and can be repeated', async () => {
+    await sendNote('cy', 'wrong', 'other', 'A secret');
+    const real = engine;
+    engine = {
+      ...real,
+      propose: (command) =>
+        command.kind === 'mark' && command.mark.mark.notes !== undefined
+          ? Promise.reject(new HubError('no_leader', 'The cluster has no leader.'))
+          : real.propose(command),
+    };
+    const report = await mark(clientOf('bob'), 'redacted', { origin: 'alpha', id: 'other' });
+    assert.ok(typeof report !== 'string', JSON.stringify(report));
+    assert.deepEqual([report.count, report.remaining_notes], [1, [6]]);
+    assert.match(report.warning ?? '', /#6\. The cluster has no leader/);
+
+    engine = real;
+    await mark(clientOf('bob'), 'redacted', { origin: 'alpha', id: 'other' });
+    assert.doesNotMatch(await readLog(), /A secret/);
+  });
+
+  it('a flag that is stored just after a retraction is erased and refused', async () => {
+    const real = engine;
+    const retraction = { mark: 'redacted', reason: '', of: { origin: 'alpha', id: 'other' } } as const;
+    engine = {
+      ...real,
+      propose: async (command) => {
+        const isFlag = command.kind === 'mark' && command.mark.mark.kind === 'wrong';
+        if (isFlag) await markEntries(real, hidden, retraction, clientOf('bob'));
+        return real.propose(command);
+      },
+    };
+    await assert.rejects(sendNote('cy', 'wrong', 'other', 'A secret'), /hidden or retracted/);
+    assert.doesNotMatch(await readLog(), /A secret/);
+  });
+
   it('a user can retract their own versions of an entry from any machine, and is told about other versions', async () => {
     const report = await mark(clientOf('ada'), 'redacted', { origin: 'alpha', id: 'second' });
     assert.ok(typeof report !== 'string');

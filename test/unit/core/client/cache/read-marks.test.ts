@@ -70,6 +70,25 @@ describe('the stored read mark', () => {
     assert.match(fs.readFileSync(await getFile(), 'utf8'), /^{"format":1,.*"upTo":19,/);
   });
 
+  it("keeps another project's task that mentions the user when it is compacted", async () => {
+    await listUnread();
+    const task = { type: 'task', origin: 'web', client: 'bob@desk', timestamp: new Date().toISOString() } as const;
+    await mirrorEntries(paths.root, env, [
+      { ...task, id: 'plain', sequence: 3, content: 'Renew the domain' },
+      { ...task, id: 'asking', sequence: 4, content: 'Can @ada renew the certificate?' },
+    ]);
+    await receive([5], 0);
+    const beyond = Array.from({ length: MAX_READ_KEYS / 2 }, (_, index) => `web/gone-${index}`);
+    await updateReadMark(paths, env, (mark) => ({ ...mark, beyond }));
+    const catalog = new Catalog({ paths, project: 'shop', env });
+    await markManyAsRead(catalog, (await catalog.scanFeed({ afterSequence: 4, limit: 1 })).entries);
+    assert.deepEqual(await listUnread(), [4]);
+
+    const countMentions = async (listsMentions?: boolean): Promise<number | undefined> =>
+      (await loadUserFeed(catalog, { limit: 0, listsMentions }))?.mentions.length;
+    assert.deepEqual([await countMentions(true), await countMentions()], [1, 0]);
+  });
+
   it("takes over the editor's first mark instead of an estimate, and merges later ones", async () => {
     await receive([3, 4], 10);
     assert.deepEqual(await listUnread(), []);

@@ -25,7 +25,7 @@ const ENTRIES = Array.from({ length: 420 }, (_, index): StoredEntry => {
     sequence: index + 1,
     type: index % 3 === 0 ? 'learning' : 'decision',
     origin: index % 2 === 0 ? 'shop' : 'web',
-    content: index === 8 ? 'Idea\n\n**Status**: Proposed' : `Entry ${index}`,
+    content: index === 8 ? 'Idea\n\n**Status**: Proposed' : `Entry ${index}${index === 0 ? ' for @Cy' : ''}`,
     client: 'ada@laptop',
     timestamp: new Date(arrivalMs - (AGES_MS[index % AGES_MS.length] ?? 0)).toISOString(),
     received_at: new Date(arrivalMs).toISOString(),
@@ -47,6 +47,9 @@ const listSequences = (entries: readonly StoredEntry[]): number[] => entries.map
 
 /** Compares the queries with `isBacklog`. */
 function assertAnswers(sql: Sqlite): void {
+  const count = (mention: string): number => [...scanArrivals(sql, { ...WHOLE_LOG, mention })].length;
+  assert.deepEqual([count('@cy'), count('@laptop')], [1, 0]);
+
   for (const scope of SCOPES) {
     const inRange = ENTRIES.slice(scope.afterSequence, scope.upToSequence)
       .filter(({ type }) => scope.types.some((name) => name === type))
@@ -90,7 +93,9 @@ describe("the cache's partial indexes", () => {
 
   it('may be missing on a read-only disk', async () => {
     await cache.read((sql) =>
-      sql.exec('drop index arrivals; drop index imports; drop index drafted; drop index proposed'),
+      sql.exec(
+        'drop index arrivals; drop index mentioning; drop index imports; drop index drafted; drop index proposed',
+      ),
     );
     const sql = openSqlite(cache.file, true);
     try {
@@ -144,17 +149,19 @@ describe("the cache's partial indexes", () => {
       const watched = { ...sql, all };
       selectImported(watched, selectBacklogs(watched, WHOLE_LOG), 'written', 5);
       assert.equal(scanArrivals(watched, WHOLE_LOG).next().done, false);
+      assert.equal(scanArrivals(watched, { ...WHOLE_LOG, mention: '@cy' }).next().done, false);
     });
-    assert.match(plans.join('\n'), /INDEX imports[^]*INDEX arrivals/);
+    assert.match(plans.join('\n'), /INDEX imports[^]*INDEX arrivals[^]*INDEX mentioning/);
     assert.doesNotMatch(plans.join('\n'), /SCAN entries|rowid<|GROUP BY/);
   });
 
   it('keep their definitions, on which the versions of ctx that share a file rely', async () => {
-    const query = "select name, sql from sqlite_master where name in ('arrivals', 'imports', 'drafted', 'proposed')";
+    const query =
+      "select name, sql from sqlite_master where name in ('arrivals', 'mentioning', 'imports', 'drafted', 'proposed')";
     const rows = (await cache.read((sql) => sql.all(query))) ?? [];
     assert.deepEqual(
       rows.map(({ name, sql }) => `${name} ${sha256Hex(String(sql).replaceAll(/\s+/g, ' ')).slice(0, 8)}`),
-      ['arrivals 471fe89d', 'imports aa5cf4dc', 'drafted 6ea72b5c', 'proposed fca414c7'],
+      ['arrivals 471fe89d', 'mentioning 1b31f237', 'imports aa5cf4dc', 'drafted 6ea72b5c', 'proposed fca414c7'],
     );
   });
 });
