@@ -13,17 +13,19 @@ const canRunScript = process.platform === 'linux' && hasGit && spawnSync('jq', [
 /** Drafts expire, so a script that expects to see them runs at a time when they were still shown. */
 const SCRIPT_TIMES: Readonly<Record<string, string>> = { '9576f88': '2026-12-30T12:00:00Z' };
 
-function createDateEnv(time: string | undefined, clockFile: string): NodeJS.ProcessEnv {
-  if (time === undefined) return {};
-  fs.writeFileSync(clockFile, String(Date.parse(time) - Date.now()));
-  // The scripts unset every CTX_ variable, so each process has to set this one itself.
-  fs.writeFileSync(`${clockFile}.cjs`, `process.env.CTX_TEST_CLOCK = ${JSON.stringify(clockFile)};`);
-  const preloads = [`${clockFile}.cjs`, path.resolve('test/support/faults/clock-jump.cjs')];
-  return {
-    NODE_OPTIONS: [CACHED_CODE['NODE_OPTIONS'], ...preloads.map((file) => `--require ${JSON.stringify(file)}`)].join(
-      ' ',
-    ),
-  };
+/** The scripts unset every CTX_ variable, so each process has to set those of the tests itself. */
+function createScriptEnv(time: string | undefined, clockFile: string): NodeJS.ProcessEnv {
+  const variables: NodeJS.ProcessEnv = { CTX_CODE_CACHE: CACHED_CODE['CTX_CODE_CACHE'] };
+  const preloads = [`${clockFile}.cjs`];
+  if (time !== undefined) {
+    fs.writeFileSync(clockFile, String(Date.parse(time) - Date.now()));
+    variables['CTX_TEST_CLOCK'] = clockFile;
+    preloads.push(path.resolve('test/support/faults/clock-jump.cjs'));
+  }
+  fs.writeFileSync(`${clockFile}.cjs`, `Object.assign(process.env, ${JSON.stringify(variables)});`);
+
+  const options = preloads.map((file) => `--require ${JSON.stringify(file)}`);
+  return { NODE_OPTIONS: [CACHED_CODE['NODE_OPTIONS'], ...options].join(' ') };
 }
 
 for (const [release, checkCount] of [
@@ -75,7 +77,7 @@ for (const [release, checkCount] of [
         env: {
           ...env,
           ...CACHED_CODE,
-          ...createDateEnv(SCRIPT_TIMES[release], released.path('clock')),
+          ...createScriptEnv(SCRIPT_TIMES[release], released.path('clock')),
           CTX: `${process.execPath} ${CTX}`,
         },
       }).finished;
