@@ -18,6 +18,13 @@ import { openWorkbench, type Workbench } from '../support/workbench';
 
 const STEP_DEADLINE_MS = 300_000;
 
+/** Shows the task "Look at the hub", which another project's window folds into one row with its other tasks. */
+async function unfoldTask(window: Driver): Promise<void> {
+  const tasks = window.row('in other projects');
+  if ((await tasks.getAttribute('aria-expanded')) === 'false') await window.clickRow(tasks);
+  await window.row('Look at the hub').waitFor();
+}
+
 story('two windows', function () {
   this.timeout(STEP_DEADLINE_MS);
 
@@ -168,7 +175,7 @@ story('two windows', function () {
     await reloaded;
     await beta.ready();
     await beta.connected();
-    await beta.row('Look at the hub').waitFor();
+    await unfoldTask(beta);
     await beta.webview.locator('h1', { hasText: 'Prefer boring technology' }).waitFor();
     assert.deepEqual(readHub(bench.home), hub);
   });
@@ -309,7 +316,7 @@ story('two windows', function () {
     const before = await openSessions();
     const gamma = await open(copy, false);
     await gamma.openFeed();
-    await gamma.row('Look at the hub').waitFor();
+    await unfoldTask(gamma);
     await gamma.openFile('orders.sql');
     await gamma.openView('Rules');
     await gamma.viewRow('Rules', 'Use TIMESTAMPTZ').waitFor();
@@ -363,6 +370,7 @@ story('two windows', function () {
   });
 
   it('empties an open page when its entry is retracted (T16)', async () => {
+    await unfoldTask(beta);
     await beta.clickRow('Look at the hub');
     await beta.webview.locator('h1', { hasText: 'Look at the hub' }).waitFor();
     await alpha.contextMenu(alpha.viewRow('Feed', 'Look at the hub'), 'Retract');
