@@ -8,7 +8,6 @@ import { getEntryKind } from '../../entry/entry-kind';
 import { isRuleEntryId } from '../../entry/rule-id';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { findSuccessorReference } from '../../lifecycle/references';
-import { removeColorCodes } from '../../markdown/draft';
 import { isBlankRecord } from '../../records/writing/outline';
 import { VIA_NO_FILE } from '../history/provenance';
 import { buildVersion } from '../outbox/build-version';
@@ -232,7 +231,7 @@ const isAddition = (item: ProjectItem): boolean =>
   !item.hasUnsharedEdit && isNewAndCurrent(item) && item.isLocalGuideline !== true;
 
 export function planPublication({ type, content }: Change<'publish'>): Plan {
-  const text = { id: uuid(), type, content: normalizeContent(removeColorCodes(content)), versions: [] };
+  const text = { id: uuid(), type, content: normalizeContent(content), versions: [] };
   const version = { ...buildVersion(text, new Date()), meta: { via: VIA_NO_FILE } };
   checkPublishedEntry(version);
   return { steps: [toVersionStep(version)] };
