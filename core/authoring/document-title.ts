@@ -41,8 +41,19 @@ export interface TitledText {
   readonly guess?: 'section' | 'first line' | 'file name' | undefined;
 }
 
-/** Tags, badges, navigation and labels, which note apps and sites put above a title. */
-const DECORATION = /^(?:$|[-*_=]{3,}$|#[^\s#]|[<>|{%]|\[?!\[|\[\[|\[[^[\]]*\]\(|[\d\s:./-]+$|import\b.*['"];?$)|::\s/;
+/** Lines that note apps and sites put above a title. */
+const DECORATIONS = [
+  /^$/,
+  /^[-*_=]{3,}$/, // Horizontal rule
+  /^#[^\s#]/, // Tag
+  /^[<>|{%]/, // HTML, quote, table or template
+  /^\[?!\[/, // Image or badge
+  /^\[\[/, // Wiki link
+  /^\[[^[\]]*\]\(/, // Link
+  /^[\d\s:./-]+$/, // Date or time
+  /^import\b.*['"];?$/, // MDX import
+  /::\s/, // Property, as in "up:: Index"
+];
 const NOTE_LABEL =
   /^\W*(?:tags?|date|created|updated|status|authors?|sources?|links?|related|up|parent|type|topics?|aliases)\W{0,3}:/i;
 /** A longer first line is a paragraph. */
@@ -55,7 +66,8 @@ const GENERIC_NAME =
 const NOTE_SECTION =
   /^(?:description|definitions?|details|notes?|resources|links|references|sources|usage|examples?|basics|intro|steps|symptoms?|(?:root )?cause|fix|timeline|what happened|agenda|attendees)$/;
 
-const isDecoration = (line: string): boolean => DECORATION.test(line.trim()) || NOTE_LABEL.test(line);
+const isDecoration = (line: string): boolean =>
+  DECORATIONS.some((pattern) => pattern.test(line.trim())) || NOTE_LABEL.test(line);
 
 /** @returns undefined if there is no heading, or if the author's prose comes first */
 export function findOpening(markdown: string): Opening | undefined {
@@ -94,7 +106,7 @@ function readHeadingTitle({ title, id, body }: Opening): TitledText {
   return { title: unescapeTitle(id === undefined ? title : removeHeadingDate(title)), body };
 }
 
-/** A note app names a file after its note, with spaces and capitals. `ADR-12-queues.md` is no such name. */
+/** A note app names a file after its note, with spaces and capitals. `ADR-12-queues.md` doesn't count. */
 const isNoteName = (file: string): boolean => /^[^\p{L}\d]*\p{Lu}\D*$| /u.test(getName(file));
 
 /** @returns an empty string if the name says nothing */

@@ -22,6 +22,7 @@ type FindNewPath = (link: RelativeLink) => string | undefined;
 
 /** Some editors insert an image by its path on the author's machine. */
 const ABSOLUTE_PATH = /^(?:\/(?!\/)|[a-z]:[\\/])/i;
+/** Matches `![[file.png]]` and `![[file.png|label]]`. */
 const WIKI_IMAGE = /!\[\[([^[\]|#\n]{1,400}\.(?:png|svg|jpe?g|gif|webp|avif))(?:\|([^[\]\n]{0,200}))?\]\]/gi;
 
 function replaceOutsideCode(text: string, pattern: RegExp, replace: (match: RegExpExecArray) => string): string {

@@ -42,7 +42,7 @@ class HelpfulCommand extends Command {
     return super.addOption(option);
   }
 
-  /** Scripts may rely on the last value winning, so this is no error. A value may be a secret, so none is shown. */
+  /** Scripts may rely on the last value winning, so this isn't an error. A value may be a secret, so none is shown. */
   private warnIfRepeated(option: Option): void {
     const values = new Set<unknown>();
     const warning = `ctx: warning: ${option.long ?? option.flags} takes one value, so only the last one is used.\n`;

@@ -12,7 +12,7 @@ export const toMention = (client: string): string => `@${getPersonName(client)}`
 /**
  * Matches a whole name in lowercase text, because Unicode classes that ignore case are slow to compile.
  * An email address has a word before it, a URL has a slash or an equals sign, and a package name
- * or a team goes on after a slash. Two mentions may be joined, as in `@ada/@bob`.
+ * or a team continues after a slash. Two mentions may be joined, as in `@ada/@bob`.
  */
 const MENTION =
   /(?<![a-z0-9.+%=@\\-]|[a-z0-9]_)@([a-z0-9](?:[a-z0-9._-]{0,98}[a-z0-9])?)(?![._-]{0,9}[a-z0-9\u00C0-\u024F]|@|\/[^\s@])/g;

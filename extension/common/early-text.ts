@@ -59,7 +59,7 @@ export class EarlyText {
   }
 }
 
-/** Whether a text is no filter, but the answer to the list's question. */
+/** Whether the text answers the list's question instead of filtering the list. */
 function matchesNoItem(text: string, items: readonly vscode.QuickPickItem[]): boolean {
   const filter = text.trim().toLowerCase();
   const choices = items.filter(({ kind }) => kind !== vscode.QuickPickItemKind.Separator);

@@ -27,7 +27,7 @@ const WEBVIEW_OPTIONS: vscode.WebviewOptions = {
   localResourceRoots: [],
 };
 
-/** These may wait for the user, so the page goes on updating meanwhile. */
+/** These may wait for the user, so the page keeps updating in the meantime. */
 type CardAction = 'open' | 'run' | 'showMenu';
 
 interface PageMessage {
