@@ -1,4 +1,4 @@
-/** What `ctx add --file` does for a document besides reading it: its links move with it, and doubts are reported. */
+/** What `ctx add … --file` does for a document besides reading it: its links move with it, and doubts are reported. */
 
 import path from 'node:path';
 import type { ParsedDocument } from '../../core/authoring/entry-document';
