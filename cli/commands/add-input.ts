@@ -10,6 +10,7 @@ import type { EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { toFileError } from '../../core/machine/files/file-errors';
 import type { InputFlags } from '../../core/machine/terminal/prompts';
+import { hasColorCodes } from '../../core/markdown/draft';
 import type { Draft } from '../../core/markdown/model';
 import { detectBomEncoding } from '../../core/rules/base/decode';
 import { createNoticePrinter, sanitizeLine } from '../common/output';
@@ -139,6 +140,18 @@ function warnAboutDashes(type: EntryType, options: AddFlags, io: ProgramIo): voi
   for (const name of names) warn(`"${name} -" doesn't read standard input. To pipe the text in, use "--file -".`);
 }
 
+/** Reading the input to be sure would take it from a loop that runs ctx once for each of its lines. */
+function warnAboutUnreadInput({ fields, body }: EntryInput, io: ProgramIo): void {
+  const hasOnlyTitle = body === undefined && Object.keys(fields).length === 0;
+  if (hasOnlyTitle && io.stdinIsRedirected === true)
+    createNoticePrinter(io)(`Standard input wasn't read. If it has the entry's text, use "--file -".`);
+}
+
+function warnAboutColorCodes({ title, fields, body = '', source }: EntryInput, io: ProgramIo): void {
+  const texts = [title, body, source?.text ?? '', ...Object.values(fields)];
+  if (texts.some(hasColorCodes)) createNoticePrinter(io)('Color codes were removed from the text.');
+}
+
 export async function readEntryInput(
   type: EntryType,
   titleArgument: string | undefined,
@@ -158,7 +171,7 @@ export async function readEntryInput(
     const optionValue = options[name];
     if (typeof optionValue === 'string') fields[name] = optionValue;
   }
-  return {
+  const input = {
     type,
     title: title ?? '',
     titleGuess: fileInput.titleGuess,
@@ -173,4 +186,8 @@ export async function readEntryInput(
     about: options.about ?? fileInput.about ?? [],
     replaces: options.replaces ?? fileInput.replaces ?? [],
   };
+
+  if (options.jsonFile === undefined) warnAboutUnreadInput(input, io);
+  warnAboutColorCodes(input, io);
+  return input;
 }

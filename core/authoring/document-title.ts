@@ -66,6 +66,9 @@ const GENERIC_NAME =
 const NOTE_SECTION =
   /^(?:description|definitions?|details|notes?|resources|links|references|sources|usage|examples?|basics|intro|steps|symptoms?|(?:root )?cause|fix|timeline|what happened|agenda|attendees)$/;
 
+/** Notes often start with a link to their source, or to the note above them. */
+const ONLY_LINK = /^(?:\[[^[\]]*\]\([^\s]*\)|\[\[[^[\]]*\]\]|<?https?:\/\/\S+)$/;
+
 const isDecoration = (line: string): boolean =>
   DECORATIONS.some((pattern) => pattern.test(line.trim())) || NOTE_LABEL.test(line);
 
@@ -94,9 +97,9 @@ export function readStatedTitle(parts: readonly LabeledPart[]): string {
   return isPlaceholder(title) || /^untitled$/i.test(title) ? '' : title;
 }
 
-/** Whether the ADR reader takes the first heading for the title, and not for a section or a mere number. */
+/** Whether the ADR reader takes the first heading for the title, and not for a section, a link or a mere number. */
 function isTitleHeading(record: RecordParts, { heading, title }: Opening): boolean {
-  if (NOTE_SECTION.test(normalizeFieldName(title))) return false;
+  if (NOTE_SECTION.test(normalizeFieldName(title)) || ONLY_LINK.test(title)) return false;
   const hasWords = readTitle('', { ...record, parts: [] }).title !== '';
   return hasWords && readTitle('', record, heading.level).isInHeading;
 }
@@ -129,7 +132,7 @@ function chooseAtSection(markdown: string, opening: Opening, isTitle: boolean, f
   const own = readHeadingTitle(opening);
   const name = readFileTitle(file);
   const isSubsection = opening.heading.level > 1 && opening.hasSibling;
-  if (name !== '' && !isSubsection && repeatsName(own.title, name)) return own;
+  if (name !== '' && !isSubsection && repeatsName(toTitle(own.title), name)) return own;
   // Many authors give the title and the sections the same `#`.
   const mayBeTitle = isTitle && opening.heading.level === 1 && !isNoteName(file);
   if (name === '' || mayBeTitle) return { ...own, guess: 'section' };

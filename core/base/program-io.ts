@@ -8,6 +8,8 @@ export interface ProgramIo {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd: string;
   readonly stdinIsTty: boolean;
+  /** Whether standard input comes from a shell's `|` or `<`. */
+  readonly stdinIsRedirected?: boolean;
   readonly stdoutIsTty: boolean;
   /** The terminal's width, if standard output is one. */
   readonly stdoutColumns?: number | undefined;

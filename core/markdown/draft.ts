@@ -32,9 +32,11 @@ const CONTROL_CHARACTERS = /[\u0000-\u0008\u000B\u000C\u000E-\u001F\u007F-\u009F
 /** Node.js doesn't know the form with colons, such as `38:5:196`. */
 const COLOR_CODE = /\u001B\[[\d:;]*m/g;
 
+export const hasColorCodes = (text: string): boolean => text.includes('\u001B');
+
 /** Removing only the control character would leave the rest of a code, such as `[31m`, in the text. */
 export const removeColorCodes = (text: string): string =>
-  text.includes('\u001B') ? stripVTControlCharacters(text.replaceAll(COLOR_CODE, '')) : text;
+  hasColorCodes(text) ? stripVTControlCharacters(text.replaceAll(COLOR_CODE, '')) : text;
 
 export const cleanText = (text: string): string =>
   normalizeContent(toLf(removeColorCodes(text).toWellFormed()).replaceAll(CONTROL_CHARACTERS, ''));

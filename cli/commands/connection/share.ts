@@ -24,6 +24,7 @@ import { rethrowFileError } from '../../../core/machine/files/file-errors';
 import { parseIdentifier } from '../../../core/machine/lookup/find-entry';
 import { showProgress } from '../../../core/machine/terminal/process-io';
 import { createPrompter, type InputFlags } from '../../../core/machine/terminal/prompts';
+import { hasColorCodes } from '../../../core/markdown/draft';
 import { parseRecordReferences } from '../../../core/view/record-reference';
 import { parseKind, parseType } from '../../common/entry-options';
 import { offerToClearFlags } from '../../common/flag-offer';
@@ -312,6 +313,10 @@ async function shareText(typeName: string, content: string | undefined, context:
   const text = content === '-' ? await io.readStdin() : content;
   const type = parseType(typeName);
   const plan = await checkout.plan({ kind: 'publish', type, content: text });
+  if (hasColorCodes(text)) {
+    const advice = `To remove them, use: ctx add ${type} "…" --share`;
+    createNoticePrinter(io)(`The text has color codes, which this form sends as they are. ${advice}`);
+  }
   if (flags.json !== true)
     io.stderr(`This form writes no file. To also keep an entry in .context, use: ctx add ${type} "…" --share\n`);
   return sendAndPrintOutcomes(plan, context);

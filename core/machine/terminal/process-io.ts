@@ -1,6 +1,7 @@
 /** Implements {@link ProgramIo} for the current process, along with progress output and prompts. */
 
 import { isUtf8 } from 'node:buffer';
+import fs from 'node:fs';
 import type readline from 'node:readline';
 import { Writable } from 'node:stream';
 import { HubError } from '../../base/errors';
@@ -47,6 +48,16 @@ async function readStdin(waitOptions?: StdinWait): Promise<string> {
   return waitOptions === undefined ? decodeInput(Buffer.concat(chunks)) : getText();
 }
 
+function isStdinRedirected(): boolean {
+  try {
+    const stats = fs.fstatSync(0);
+    return stats.isFIFO() || (stats.isFile() && stats.size > 0);
+  } catch {
+    // A Windows program without a console has no standard input.
+    return false;
+  }
+}
+
 /** Exits when stdout fails. A closed pipe (`ctx list | head`) isn't an error, but a full disk is. */
 function exitOnOutputError(error: NodeJS.ErrnoException): void {
   // Keep the finished command's exit code, so that `ctx check | head` still fails if the check failed.
@@ -79,6 +90,9 @@ export function createProcessIo(): ProgramIo {
     // Use getters, because creating the standard streams up front would slow down startup.
     get stdinIsTty() {
       return process.stdin.isTTY;
+    },
+    get stdinIsRedirected() {
+      return isStdinRedirected();
     },
     get stdoutIsTty() {
       return process.stdout.isTTY;

@@ -171,8 +171,30 @@ describe('a document that people bring', () => {
       const { status, stderr } = spawnSync(process.execPath, args, { cwd: ada.dir, env: ada.env, input });
       assert.equal(status, 0, String(stderr));
       assert.equal(String(stderr).includes('Windows-1252'), id === 'legacy');
+      assert.match(String(stderr), /warning: Color codes were removed/);
       assert.equal((await show(ada, id)).content, 'Größe\n\nGroße Pakete müssen geteilt werden.');
     }
+  });
+
+  it('reports color codes in an option, and in text that is published as it is', async () => {
+    const colored = 'The \u001B[31mledger\u001B[0m test';
+    for (const args of [[colored], ['Run it twice', '-m', colored]])
+      assert.match(await output(ada, 'add', 'task', ...args), /Color codes were removed/);
+    assert.match(await output(ada, 'add', 'learning', 'Tests race', '--lesson', colored), /Color codes were removed/);
+    assert.match(await output(ada, 'share', 'task', colored), /warning: The text has color codes/);
+    assert.doesNotMatch(await output(ada, 'add', 'task', 'Run it once'), /warning/);
+  });
+
+  it('says that it has left piped text unread, if the entry has no other text (needs a POSIX shell)', () => {
+    const run = (script: string): string => {
+      const args = ['-c', `exec 2>&1; ${script}`, 'sh', process.execPath, CTX, 'add', 'task'];
+      return spawnSync('sh', args, { cwd: ada.dir, env: ada.env, encoding: 'utf8' }).stdout;
+    };
+    writeFiles(ada, { 'steps.txt': 'Drain first.\n' });
+    assert.match(run('cat steps.txt | "$@" Restart'), /Standard input wasn't read.*"--file -"[^]*Added task/);
+    assert.match(run('{ "$@" Reload; cat; } < steps.txt'), /Standard input wasn't read[^]*Drain first/);
+    for (const script of ['cat steps.txt | "$@" Stop -m Now', '"$@" Start < /dev/null'])
+      assert.match(run(script), /^Added task/);
   });
 
   it('loses no piped text to "-m -" without a warning', async () => {

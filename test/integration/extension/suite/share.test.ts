@@ -368,6 +368,26 @@ story('sharing', () => {
     assert.equal(fs.existsSync(document.uri.fsPath), false);
   });
 
+  it("shares a document that can't be deleted, and adds it only once", async () => {
+    const title = 'Scanners lock new files';
+    const { files } = project('alpha');
+    await show(files.task);
+    await run('newDecision', { title, context: 'They read each one.' });
+    const { uri } = vscode.window.activeTextEditor?.document ?? assert.fail();
+    // Permissions don't stop root, so fail as Windows does.
+    const { rmSync } = fs;
+    fs.rmSync = (target, options) => {
+      if (target === path.dirname(uri.fsPath)) throw Object.assign(new Error('locked'), { code: 'EBUSY' });
+      rmSync(target, options);
+    };
+    shared(await run('document.share', uri).finally(() => (fs.rmSync = rmSync)));
+    assert.equal(fs.existsSync(uri.fsPath), true);
+
+    await run('document.keep', uri);
+    assert.equal(fs.readFileSync(files.decision, 'utf8').split(title).length, 2);
+    assert.equal(fs.existsSync(uri.fsPath), false);
+  });
+
   it('marks everything as read', async () => {
     await run('markAllRead');
     assert.ok((await extensionApi()).listRows().every((row) => !row.unread));

@@ -286,9 +286,11 @@ story("Share and an entry's own document", function () {
     await ada.page.keyboard.press('Enter');
     await lastPrompt(ada).waitFor();
     await continueInEditor(ada);
-    await ada.page.keyboard.insertText('It is faster.');
+    await ada.page.keyboard.insertText('It is faster. ![Chart](late.png)');
     await pasteImage('teal');
     await ada.page.keyboard.press('Shift+Alt+S');
+    await ada.dialog('Continue without these files?').getByText('late.png').waitFor();
+    await ada.clickDialog('Continue');
     await ada.toasts('Readers get the images from the code host').waitFor();
     assert.equal(listImages().length, 1);
 

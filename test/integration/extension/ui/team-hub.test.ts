@@ -295,6 +295,7 @@ story('a team hub', function () {
     for (const folder of ['delta', 'epsilon']) {
       await both.newEntry('Task');
       await both.choose(folder);
+      await both.page.locator('.quick-input-title', { hasText: `Share a Task from ${folder}` }).waitFor();
       await both.answer([['What needs to be done?', `Only for the hub of ${folder}`]]);
     }
     const local = (): string => {
