@@ -58,8 +58,13 @@ async function readSettings(tree: FileTree): Promise<GuideSettings> {
   }
 }
 
+function formatProblem({ line, message }: SettingProblem): string {
+  const source = line === undefined ? '--add-guides' : `${SETTINGS_FILE}:${line}`;
+  return `${source}: ${message}`;
+}
+
 const formatProblems = (problems: readonly SettingProblem[]): string[] =>
-  problems.slice(0, MAX_MESSAGES).map(({ line, message }) => `${SETTINGS_FILE}:${line}: ${message}`);
+  problems.slice(0, MAX_MESSAGES).map(formatProblem);
 
 /**
  * Reads only the settings.

@@ -49,3 +49,6 @@ export interface Omission {
 export const getReasonLabel = (reason: Reason): string => REASONS[reason][0];
 
 export const explainReason = (reason: Reason): string => REASONS[reason][1];
+
+/** Whether a glob under `guides` can overrule the reason. */
+export const canBeAdded = (reason: Reason): boolean => explainReason(reason).endsWith(ADD);

@@ -7,12 +7,12 @@ import { compileGlobs, measureGlobs, type PathMatcher, splitGlobList, splitSpace
 
 export interface GuideGlob {
   readonly text: string;
-  readonly line: number;
+  /** Its line in `project.yml`. A glob from `--add-guides` has none. */
+  readonly line?: number | undefined;
   readonly matches: PathMatcher;
 }
 
-export interface SettingProblem {
-  readonly line: number;
+export interface SettingProblem extends Pick<GuideGlob, 'line'> {
   /** Whole sentences. */
   readonly message: string;
 }
@@ -30,7 +30,7 @@ const OFF = /^(?:false|no|off|none)$/i;
 const ON = /^(?:true|yes|on)$/i;
 
 /** Letter case is ignored, because it is on the file systems where many of these globs are written. */
-function compileGlob(text: string, line: number): GuideGlob {
+function compileGlob(text: string, line?: number): GuideGlob {
   const isMatch = compileGlobs([text.toLowerCase()]);
   // `docs/internal/*` means the subfolders too, as it does in `.gitignore`.
   const isInMatch = text.endsWith('*') ? compileGlobs([`${text.toLowerCase()}/`]) : isMatch;
@@ -39,7 +39,7 @@ function compileGlob(text: string, line: number): GuideGlob {
 }
 
 /** @throws HubError if the item isn't a list of globs */
-function splitItem(key: (typeof KEYS)[number], { text }: SettingItem): readonly string[] {
+function splitItem(key: (typeof KEYS)[number], { text }: Pick<SettingItem, 'text'>): readonly string[] {
   if (text === undefined)
     throw new HubError(
       'config',
@@ -52,6 +52,19 @@ function splitItem(key: (typeof KEYS)[number], { text }: SettingItem): readonly 
       '"excludeGuides" takes globs without "!". To leave out all guides, set "guides: false".',
     );
   return globs.filter((glob) => glob !== '');
+}
+
+/**
+ * Reads what a mirror's operator has added as if it were listed under `guides`.
+ * @throws HubError if an item isn't a list of globs
+ */
+export function parseAddedGuides(items: readonly string[]): readonly GuideGlob[] {
+  const globs = items.flatMap((text) => splitItem('guides', { text }));
+  // An older version ignores these globs, so a rollback would publish what one of them excludes.
+  if (globs.some((glob) => glob.startsWith('!')))
+    throw new HubError('usage', `--add-guides can't exclude pages. Use "ctx hub hide", or "excludeGuides".`);
+  measureGlobs(globs);
+  return globs.map((glob) => compileGlob(glob));
 }
 
 export function parseGuideSettings(bytes: Uint8Array): GuideSettings {

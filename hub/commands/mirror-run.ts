@@ -14,7 +14,9 @@ export type MirrorFlags = CommandFlags<
   'project' | 'branch' | 'folder' | 'remove' | 'archive' | 'org' | 'tokenFile',
   'now' | 'resume' | 'reread' | 'yes' | 'dryRun' | 'findRecords' | 'private' | 'guides' | 'images'
 > &
-  Readonly<Partial<Record<'records' | 'allow' | 'include' | 'exclude', readonly string[]>>>;
+  Readonly<
+    Partial<Record<'records' | 'addGuides' | 'dropGuides' | 'allow' | 'include' | 'exclude', readonly string[]>>
+  >;
 export type MirrorRun = CommandRun<MirrorFlags> & {
   /** What previews have said, which the result doesn't repeat. */
   readonly printedLines: Set<string>;

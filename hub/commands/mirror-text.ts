@@ -4,11 +4,8 @@ import { shellCommand } from '../../core/base/shell-quote';
 import { formatUtcTime, pluralize, shortenCommit } from '../../core/base/units';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import { hasLogin, hideLogins } from '../../core/git/remote-url';
-import {
-  formatFolderCounts,
-  formatOmissions as formatPageOmissions,
-  SETTINGS_ADVICE,
-} from '../../core/guides/page-summary';
+import { formatFolderCounts, formatOmissions as formatPageOmissions } from '../../core/guides/page-summary';
+import { canBeAdded } from '../../core/guides/reasons';
 import type { MirrorSettings } from '../data-dir/mirror-list';
 import type { CallFailure, FileProblem, GuideReport, PassReport } from '../mirror/messages';
 import type { MirrorStatus } from '../mirror/mirror-service';
@@ -85,12 +82,23 @@ export function formatImages({ images }: GuideReport, settings: MirrorSettings, 
 export const describeGuides = ({ count, folders }: GuideReport, maxFolders = MAX_PREVIEWED_FOLDERS): string =>
   folders === undefined ? pluralize(count, 'guide') : formatFolderCounts(folders, maxFolders);
 
-function formatGuideOmissions({ leftOut = [], awaitingCount = 0 }: GuideReport, project: string): string[] {
+/** Never names a path, because an operator might run the command without having looked at the pages. */
+export function adviseAddingGuides({ leftOut = [] }: GuideReport, project: string): string[] {
+  if (!leftOut.some(({ reason }) => canBeAdded(reason))) return [];
+  return [shellCommand`To publish some of them: ctx hub mirror --project ${project} --add-guides <path>`];
+}
+
+const formatAddedGuides = ({ addedGuides = [] }: MirrorSettings): string[] =>
+  addedGuides.length === 0 ? [] : [`Added with --add-guides: ${addedGuides.join(', ')}`];
+
+function formatGuideOmissions(report: GuideReport, project: string): string[] {
+  const { leftOut = [], awaitingCount = 0 } = report;
   const command = shellCommand`ctx hub mirror --project ${project} --guides`;
   const awaiting = `ctx now reads ${pluralize(awaitingCount, 'more page')} as guides. To preview and publish them: ${command}`;
   const others = leftOut.filter(({ reason }) => reason !== 'new_kind');
   return [
-    ...(others.length > 0 ? [`Pages left out: ${formatPageOmissions(others)}`, SETTINGS_ADVICE] : []),
+    ...(others.length > 0 ? [`Pages left out: ${formatPageOmissions(others)}`] : []),
+    ...adviseAddingGuides(report, project),
     ...(awaitingCount > 0 ? [awaiting] : []),
   ];
 }
@@ -104,6 +112,7 @@ function formatGuidePreview({ guides, settings }: MirrorPreview): string[] {
       : [`Not published without --guides: ${describeGuides(guides)}`, ...links, ...formatImages(guides, settings)];
   return [
     `Publishes ${describeGuides(guides)}`,
+    ...formatAddedGuides(settings),
     ...links,
     ...formatGuideOmissions(guides, settings.project),
     ...formatGuideFindings(guides),
@@ -229,6 +238,7 @@ function formatPass(status: MirrorStatus, printedLines: ReadonlySet<string>): re
     lastPass && settings ? formatOmissions(lastPass, settings) : [],
     lastPass ? formatFindings(lastPass, project) : [],
     guides ? [formatGuideCount(guides, printedLines)] : [],
+    guides && settings ? formatAddedGuides(settings) : [],
     guides ? formatGuideOmissions(guides, project) : [],
     guides ? formatGuideFindings(guides) : [],
     guides && settings ? formatImages(guides, settings) : [],
@@ -296,8 +306,9 @@ export const toErrorJson = ({ code, problem, advice = '' }: CallFailure): object
   message: `${problem} ${advice}`.trim(),
 });
 
-const toGuidesJson = (enabled: boolean | undefined, report: GuideReport | undefined): object => ({
-  enabled,
+const toGuidesJson = (settings: MirrorSettings, report: GuideReport | undefined): object => ({
+  enabled: settings.guides,
+  added: settings.addedGuides,
   ...(report && {
     count: report.count,
     more_than_readme: report.isMoreThanReadme,
@@ -368,7 +379,7 @@ export function toMirrorJson(status: MirrorStatus): object {
     node: status.node,
     warning: status.reachWarning,
     other_default_branch: status.otherDefaultBranch,
-    guides: settings?.guides === undefined ? undefined : toGuidesJson(settings.guides, findGuideReport(status)),
+    guides: settings?.guides === undefined ? undefined : toGuidesJson(settings, findGuideReport(status)),
     images: toImagesJson(settings?.images, findGuideReport(status)),
     last_pass: lastPass && toReportJson(lastPass),
   };
@@ -387,7 +398,7 @@ export function toPreviewJson(preview: MirrorPreview): object {
     replaces,
     readers,
     unrelated: preview.isUnrelated,
-    guides: toGuidesJson(settings.guides, preview.guides),
+    guides: toGuidesJson(settings, preview.guides),
     images: toImagesJson(settings.images, preview.guides),
     converted: preview.rereadCount,
     ...toReportJson(preview),

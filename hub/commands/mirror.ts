@@ -8,7 +8,8 @@ import { collectValues } from '../../core/command-line/program';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import { hasLogin, hideLogins, normalizeRemoteUrl } from '../../core/git/remote-url';
 import type { MirrorSettings } from '../data-dir/mirror-list';
-import { parseBranchName, parseMirrorAddress, parseRepositoryPath } from '../mirror/address';
+import { changesGuidePaths } from '../mirror/added-guides';
+import { parseBranchName, parseMirrorAddress, parseProjectPath, parseRepositoryPath } from '../mirror/address';
 import type { MirrorStatus } from '../mirror/mirror-service';
 import type { MirrorList } from '../mirror/organization/organization-actions';
 import type { MirrorPreview, PreviewRequest } from '../mirror/preview';
@@ -38,6 +39,7 @@ async function requestPreview(run: MirrorRun, source: PreviewRequest): Promise<M
   const preview = await request<MirrorPreview>(run, 'preview', source);
   if (source.guides === true && preview.settings.allGuides !== true) throw createOldHubError();
   if (source.images === true && preview.settings.images !== true) throw createOldHubError();
+  if (changesGuidePaths(source) && preview.settings.addedGuides === undefined) throw createOldHubError();
   if (source.reread !== true || preview.baseline !== undefined) return preview;
   throw createOldHubError();
 }
@@ -122,7 +124,7 @@ async function stopPublishing(run: MirrorRun, project: string, kind: Extra): Pro
 }
 
 async function runAdd(run: MirrorRun, address: string): Promise<void> {
-  const { branch, dryRun, findRecords, reread, guides, images } = run.flags;
+  const { branch, dryRun, findRecords, reread, guides, addGuides, dropGuides, images } = run.flags;
   const stopped = findStopped(run.flags);
   const records = findRecords === true ? [] : run.flags.records;
   const url = parseAddress(run, address);
@@ -148,20 +150,19 @@ async function runAdd(run: MirrorRun, address: string): Promise<void> {
     folder: root,
     reread,
     guides,
+    addGuides,
+    dropGuides,
     images,
     project,
     branch: branch === undefined ? undefined : parseBranchName(branch),
-    // People also give the path from the repository's root.
-    records: records
-      ?.map((text) => parseRepositoryPath(text, '--records'))
-      .map((file) => (root !== '' && file.startsWith(`${root}/`) ? file.slice(root.length + 1) : file)),
+    records: records?.map((text) => parseProjectPath(text, root, '--records')),
   });
   if (dryRun !== true) printMirrors(run, { mirrors }, true);
 }
 
-/** Handles `--guides`, `--images` and their opposites for a mirror that is named by its project. */
+/** Handles `--guides`, `--add-guides`, `--images` and their opposites for a mirror that is named by its project. */
 async function runExtras(run: MirrorRun, name: string): Promise<void> {
-  const { guides, images } = run.flags;
+  const { guides, addGuides, dropGuides, images, dryRun } = run.flags;
   const stopped = findStopped(run.flags);
   const project = requireProjectName(name);
   const mirror = (await requestMirrors(run, 'list')).find((status) => status.project === project);
@@ -179,8 +180,9 @@ async function runExtras(run: MirrorRun, name: string): Promise<void> {
       'config',
       `Nothing was changed, because ${project} is ${mirror.state}. For details: ctx hub mirror`,
     );
-  const source = { ...toRepeatRequest(mirror.settings), guides, images };
-  printMirrors(run, { mirrors: await addMirror(run, source) }, true);
+  const source = { ...toRepeatRequest(mirror.settings), guides, addGuides, dropGuides, images };
+  const mirrors = await addMirror(run, source);
+  if (dryRun !== true) printMirrors(run, { mirrors }, true);
 }
 
 /** Reports a failure that doesn't stop the command. */
@@ -294,10 +296,25 @@ async function runNow(run: MirrorRun): Promise<void> {
   run.exit.code = ERROR_CODE_INFO.config.exit;
 }
 
+const count = (...values: readonly unknown[]): number => values.filter((value) => value !== undefined).length;
+
+function checkGuidePathFlags(flags: MirrorFlags, address: string | undefined): void {
+  const { org, now, resume, reread, allow, archive, remove, project } = flags;
+  if (count(address, project) === 0 || count(org, now, resume, reread, allow, archive, remove) > 0)
+    throw new HubError(
+      'usage',
+      '--add-guides and --drop-guides are for one repository. Use them with its address, or with only --project.',
+    );
+  const stopped = findStopped(flags);
+  if (stopped !== undefined)
+    throw new HubError('usage', `Nothing was changed. Give --no-${stopped} a command of its own.`);
+}
+
 function checkFlags(flags: MirrorFlags, address: string | undefined): void {
   const { org, now, resume, reread, allow, archive, remove, project, branch, folder, records, findRecords, dryRun } =
     flags;
-  const count = (...values: readonly unknown[]): number => values.filter((value) => value !== undefined).length;
+  const changesPaths = changesGuidePaths(flags);
+  if (changesPaths) checkGuidePathFlags(flags, address);
   if (count(records, findRecords) > 1) throw new HubError('usage', 'Use only one of --records and --find-records.');
   if (count(address ?? reread, org, now, resume, allow, archive, remove) > 1)
     throw new HubError(
@@ -306,7 +323,7 @@ function checkFlags(flags: MirrorFlags, address: string | undefined): void {
     );
   if (org === undefined && count(flags.tokenFile, flags.include, flags.exclude, flags.private) > 0)
     throw new HubError('usage', '--token-file, --include, --exclude and --private need --org.');
-  if (dryRun === true && count(address, org, reread) === 0)
+  if (dryRun === true && count(address, org, reread) === 0 && !changesPaths)
     throw new HubError('usage', '--dry-run works only with an address, --org or --reread. Nothing was changed.');
   if (flags.guides === false && flags.images === true) throw new HubError('usage', '--images needs --guides.');
   const extra = flags.guides ?? flags.images;
@@ -320,13 +337,8 @@ function checkFlags(flags: MirrorFlags, address: string | undefined): void {
       'usage',
       `Use --${extraName} and --no-${extraName} with an address, with --org, or with only --project.`,
     );
-  const settings = [
-    (allow ?? reread ?? (org === undefined ? extra : undefined)) === undefined ? project : undefined,
-    branch,
-    folder,
-    records,
-    findRecords,
-  ];
+  const takesProject = changesPaths || count(allow, reread) > 0 || (extra !== undefined && org === undefined);
+  const settings = [takesProject ? undefined : project, branch, folder, records, findRecords];
   if (address === undefined && count(...settings) > 0)
     throw new HubError(
       'usage',
@@ -341,7 +353,8 @@ async function runMirror(commandRun: CommandRun<MirrorFlags>, address?: string):
   if (org !== undefined) return runOrganization(run, org);
   if (archive !== undefined) return runArchive(run, archive);
   if (address !== undefined) return runAdd(run, address);
-  if (project !== undefined && (guides ?? images) !== undefined) return runExtras(run, project);
+  const changesExtras = (guides ?? images) !== undefined || changesGuidePaths(run.flags);
+  if (project !== undefined && changesExtras) return runExtras(run, project);
   if (allow !== undefined) return runAllow(run, allow);
   if (remove !== undefined) return runRemove(run, remove);
   if (reread === true) return runReread(run);
@@ -374,6 +387,8 @@ export function addMirrorCommand(hub: Command, context: HubCommandContext): void
     .option('--find-records', 'Read the usual ADR folders again, after --records')
     .option('--guides', 'Also publish guides, such as READMEs and runbooks')
     .option('--no-guides', 'Stop publishing guides')
+    .option('--add-guides <path>', 'Also publish these left-out pages (repeatable)', collectValues)
+    .option('--drop-guides <path>', 'Undo --add-guides (repeatable)', collectValues)
     .option('--images', 'With guides, also publish the images in guides and ADRs')
     .option('--no-images', 'Stop publishing images')
     .option('--org <url>', 'Mirror a GitHub or Gitea organization, or a GitLab group')

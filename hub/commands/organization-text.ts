@@ -12,6 +12,7 @@ import type { OrganizationPreview, OrganizationStatus } from '../mirror/organiza
 import type { Addition, OrganizationPlan } from '../mirror/organization/plan';
 import { PAUSE_REASONS } from '../mirror/pauses';
 import {
+  adviseAddingGuides,
   describeGuides,
   formatGuideFindings,
   formatImages,
@@ -108,6 +109,7 @@ function listGuideDetails({ preview: { settings, guides } }: Addition): string[]
       [isMoreThanReadme, describeGuides(guides)],
       [leftOut.length > 0, `Pages left out: ${formatOmissions(leftOut, MAX_DETAILS)}`],
     ),
+    ...adviseAddingGuides(guides, settings.project),
     ...formatGuideFindings(guides, MAX_DETAILS),
     ...formatImages(guides, settings, MAX_DETAILS),
   ];

@@ -50,6 +50,8 @@ export const mirrorSettingsSchema = z.object({
   guides: z.boolean().optional(),
   /** Whether the operator's yes covers every guide. Version 0.9.0 stores none, and drops it. */
   allGuides: z.boolean().optional(),
+  /** The paths and globs from `--add-guides`. Version 0.11.0 stores none, and drops it. */
+  addedGuides: z.array(z.string()).readonly().optional(),
   /** Like `guides`, for the images in guides and ADRs. Version 0.10.0 stores none, and drops it. */
   images: z.boolean().optional(),
   /** The commit in which a pass last checked `excludeGuides`. */

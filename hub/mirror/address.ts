@@ -52,6 +52,12 @@ export function parseRepositoryPath(text: string, flag: string): string {
   throw new HubError('usage', `${flag} must be a path inside the repository.`);
 }
 
+/** Like {@link parseRepositoryPath}, for a path in the project. People also give it from the repository's root. */
+export function parseProjectPath(text: string, folder: string, flag: string): string {
+  const file = parseRepositoryPath(text, flag);
+  return folder !== '' && file.startsWith(`${folder}/`) ? file.slice(folder.length + 1) : file;
+}
+
 /** @throws HubError `usage` for a name that Git doesn't allow, or would take for a pattern */
 export function parseBranchName(text: string): string {
   const branch = text.trim().replace(/^refs\/heads\//, '');

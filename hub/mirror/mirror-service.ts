@@ -415,6 +415,9 @@ export class MirrorService {
     const isWidened = previous !== undefined && hasFormerGuides(previous) && !hasFormerGuides(settings);
     if (guides !== (previous?.guides === true) || isWidened)
       this.context.hub.audit.note('mirror_guides', { by: 'control', project, guides: guides ? 'on' : 'off' });
+    const added = settings.addedGuides?.join(', ') ?? '';
+    if (added !== (previous?.addedGuides?.join(', ') ?? ''))
+      this.context.hub.audit.note('mirror_added_guides', { by: 'control', project, added });
     if ((settings.images === true) !== (previous?.images === true)) this.noteImages(project, settings.images);
   }
 
@@ -488,9 +491,22 @@ export class MirrorService {
   }
 
   private describe(mirror: StoredMirror, knownInfo: MirrorInfo | undefined): MirrorStatus {
-    const { project, url, branch, followsDefault, folder, records, member, guides, allGuides, images } = mirror;
+    const { project, url, branch, followsDefault, folder, records, member } = mirror;
+    const { guides, allGuides, addedGuides, images } = mirror;
     const info = knownInfo ?? { project, branch, stale: true };
-    const settings = { project, url, branch, followsDefault, folder, records, member, guides, allGuides, images };
+    const settings = {
+      project,
+      url,
+      branch,
+      followsDefault,
+      folder,
+      records,
+      member,
+      guides,
+      allGuides,
+      addedGuides,
+      images,
+    };
     if (info.archived) return { ...info, state: 'archived', settings };
     const { lastPass, failure, otherDefaultBranch, succeededAt = info.checked_at } = this.passes.find(project) ?? {};
     const pause = describePause(mirror);

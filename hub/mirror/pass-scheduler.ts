@@ -55,11 +55,13 @@ const formatSettings = ({
   records,
   guides,
   allGuides,
+  addedGuides,
   images,
   allowed,
   paused,
   member,
-}: StoredMirror): string => JSON.stringify([url, folder, records, guides, allGuides, images, allowed, paused, member]);
+}: StoredMirror): string =>
+  JSON.stringify([url, folder, records, guides, allGuides, addedGuides, images, allowed, paused, member]);
 
 function hasFindings({ held, problems, leftOut = [], waiting = [] }: PassReport): boolean {
   return held.length + problems.length + leftOut.length + waiting.length > 0;

@@ -6,6 +6,7 @@ import { isRepositoryClient } from '../../core/protocol/roles';
 import { projectSchema } from '../../core/protocol/schemas';
 import { hasFormerGuides, type Membership, type MirrorSettings, type StoredMirror } from '../data-dir/mirror-list';
 import type { ClientDirectory } from '../state/client-directory';
+import { changeGuidePaths, changesGuidePaths } from './added-guides';
 import { createUnrelatedError, parseBranchName } from './address';
 import { chooseProject, type Newcomer } from './choose-project';
 import type { CloneSource } from './clones';
@@ -24,6 +25,8 @@ export const previewRequestSchema = z.object({
   guides: z.boolean().optional(),
   /** False if `guides` only passes on what an operator told 0.9.0 about an organization. */
   allGuides: z.boolean().optional(),
+  addGuides: z.array(z.string()).readonly().optional(),
+  dropGuides: z.array(z.string()).readonly().optional(),
   images: z.boolean().optional(),
   reread: z.boolean().optional(),
   /** Whether the mirror only continues. An operator hasn't named the address, and so hasn't confirmed a new history. */
@@ -131,6 +134,10 @@ export async function previewMirror(
   if (request.images === true && guides !== true)
     throw new HubError('usage', 'Nothing was changed, because --images needs --guides.');
   const images = request.images ?? (isUnrelated || guides !== true ? undefined : existing?.images);
+  if (request.addGuides !== undefined && guides !== true)
+    throw new HubError('usage', 'Nothing was changed, because --add-guides needs --guides.');
+  const keptPaths = isUnrelated ? undefined : existing?.addedGuides;
+  const addedGuides = changesGuidePaths(request) ? changeGuidePaths(keptPaths ?? [], request) : keptPaths;
   const repository = repositories.at(-1);
   const keepsFormerGuides =
     request.guides === undefined && existing !== undefined && !isUnrelated && hasFormerGuides(existing);
@@ -144,6 +151,7 @@ export async function previewMirror(
     baseline,
     guides,
     allGuides: request.allGuides ?? !keepsFormerGuides,
+    addedGuides,
     images,
     guideCommit: isUnrelated ? undefined : existing?.guideCommit,
     pinnedPaths: isUnrelated ? undefined : existing?.pinnedPaths,

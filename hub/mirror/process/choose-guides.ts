@@ -6,7 +6,7 @@ import { readBlobSizes } from '../../../core/git/committed-tree';
 import { fitToLimits } from '../../../core/guides/budget';
 import type { Publishing } from '../../../core/guides/classify-page';
 import { findGuides, type FoundGuides, type PageReader, type Pages, listPages } from '../../../core/guides/find-guides';
-import type { GuideGlob } from '../../../core/guides/settings';
+import { type GuideGlob, parseAddedGuides } from '../../../core/guides/settings';
 import { readRecords } from '../../../core/records/read-records';
 import { hasFormerGuides } from '../../data-dir/mirror-list';
 import type { GuideRequest, PlanRequest } from '../messages';
@@ -26,6 +26,13 @@ export const withPublishing = (pages: Pages, publishing: Publishing): Pages => (
   ...pages,
   settings: { ...pages.settings, publishing },
 });
+
+/** Lists the tip's pages, with the operator's globs beside the repository's own. */
+export async function listMirroredPages({ tip, request }: PassFacts): Promise<Pages> {
+  const pages = await listPages(tip.files.toTree(), tip.records.files.taken);
+  const added = [...parseAddedGuides(request.settings.addedGuides ?? []), ...pages.settings.added];
+  return { ...pages, settings: { ...pages.settings, added } };
+}
 
 /** `--records` may be there to keep other records from readers, and a glob in the repository can't overrule that. */
 export async function createRecordGuard({ tip, request, unpublishedFiles }: PassFacts): Promise<RecordGuard> {

@@ -7,7 +7,7 @@ import { readLastChanges } from '../../../core/git/change-days';
 import { buildFilesUrl, HOST_FILES } from '../../../core/git/code-host';
 import { listTreeEntries } from '../../../core/git/committed-tree';
 import { requireHead } from '../../../core/git/revisions';
-import { listPages, type Pages } from '../../../core/guides/find-guides';
+import type { Pages } from '../../../core/guides/find-guides';
 import type { Guide } from '../../../core/guides/guide';
 import { MAX_GUIDE_BYTES } from '../../../core/guides/limits';
 import { countByFolder, countOmissions } from '../../../core/guides/page-summary';
@@ -27,7 +27,7 @@ import {
   WITHHELD,
   type PlanRequest,
 } from '../messages';
-import { chooseGuides, type ChosenGuides, createRecordGuard } from './choose-guides';
+import { chooseGuides, type ChosenGuides, createRecordGuard, listMirroredPages } from './choose-guides';
 import { listChapters, type PassFacts, traceGuides } from './guide-sources';
 import { findGuideHold } from './hold-guide';
 import { KeptLineTracker } from './kept-line-tracker';
@@ -128,7 +128,7 @@ async function findGuideFilesUrl({ clone, settings }: PlanRequest): Promise<stri
 
 async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
   const { request, tip } = facts;
-  const pages = await listPages(tip.files.toTree(), tip.records.files.taken);
+  const pages = await listMirroredPages(facts);
   if (pages.errors.length > 0) return publishNone(known, pages.errors);
   const guard = await createRecordGuard(facts);
   const chosen = await chooseGuides(facts, pages, guard, known);

@@ -12,11 +12,15 @@ import type { ListKind } from './stored-list';
  * first pass drops this from the template's lines, and so rewrites the item without the fields that it doesn't know.
  */
 const KEPT_LINES_MARK = 'kept-lines';
+/** Makes 0.11.0 drop the added guides in the same way, so that the next upgrade doesn't publish them again. */
+const ADDED_GUIDES_MARK = 'added-guides';
 
 function toSharedMirror({ position: _position, ...mirror }: StoredMirror): object {
-  if (mirror.keptLines === undefined) return mirror;
-  const lines = (mirror.templateLines ?? []).filter((line) => line !== KEPT_LINES_MARK);
-  return { ...mirror, templateLines: [...lines, KEPT_LINES_MARK] };
+  if (mirror.keptLines === undefined && mirror.addedGuides === undefined) return mirror;
+  const lines = (mirror.templateLines ?? []).filter((line) => line !== KEPT_LINES_MARK && line !== ADDED_GUIDES_MARK);
+  if (mirror.addedGuides !== undefined) lines.push(ADDED_GUIDES_MARK);
+  if (mirror.keptLines !== undefined) lines.push(KEPT_LINES_MARK);
+  return { ...mirror, templateLines: lines };
 }
 
 export function createMirrorKind({ engine, nodeId }: SharedState): ListKind<StoredMirror> {

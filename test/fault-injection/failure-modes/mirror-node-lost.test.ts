@@ -86,7 +86,7 @@ for (const engine of ENGINES)
       for (const name of ['off', 'removed'])
         await runner.run('mirror', newUpstream(name, toPages('a')).dir, '--guides', '--yes');
       acme.fillerCount = 0;
-      acme.create('web', toPages('a'));
+      acme.create('web', toPages('a', 'contracts/terms'));
       const tokenFile = path.join(tempDir('ctx-token'), 'token');
       const token = acme.createToken();
       fs.writeFileSync(tokenFile, token);
@@ -199,6 +199,12 @@ for (const engine of ENGINES)
       await nodes.waitForGuides('shop/a shop/key web/a');
     });
 
+    it('serve the pages that an operator has added to a repository of an organization', async () => {
+      await runner.run('mirror', '--project', 'web', '--add-guides', 'docs/contracts', '--yes');
+      await runner.run('mirror', '--org', acme.url, '--yes');
+      await nodes.waitForGuides('shop/a shop/key web/a web/terms');
+    });
+
     it('are all in the backup of a node that runs none', async () => {
       const backup = backupTarget();
       const dataDir = path.join(tempDir('ctx-restored'), 'data');
@@ -209,6 +215,7 @@ for (const engine of ENGINES)
         const { stdout } = await hubCommand(dataDir, 'mirror');
         assert.deepEqual(stdout.match(/^\w+(?=: paused)/gm), ['off', 'shop', 'web']);
         assert.ok(stdout.includes(acme.url), stdout);
+        assert.match((await hubCommand(dataDir, 'mirror', '--json')).stdout, /"added":\s*\[\s*"docs\/contracts"/);
         succeeded(await hubCommand(dataDir, 'mirror', shop.dir, '--yes'));
         assert.equal(await listServedGuides(hub), 'shop/docs/a.md');
       } finally {
@@ -217,6 +224,7 @@ for (const engine of ENGINES)
     });
 
     it('FM-79: outlive their node, and nothing that was taken away returns', async () => {
+      await runner.run('mirror', '--project', 'web', '--drop-guides', 'docs/contracts', '--yes');
       await nodes.waitForGuides('shop/a shop/key web/a');
       await runner.kill();
       fs.rmSync(runner.dataDir, { recursive: true });
