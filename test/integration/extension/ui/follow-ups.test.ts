@@ -111,6 +111,6 @@ story('follow-ups in a worktree', function () {
   it("shows the answer to the user's own flag", async () => {
     await run(tree, 'flag', 'billing/ruby', 'wrong', 'It is 19');
     await run(billing, 'flag', 'ruby', 'none');
-    await window.toasts('bob cleared the flag').waitFor();
+    await window.row('Use ruby').filter({ hasText: 'bob cleared the flag' }).waitFor();
   });
 });
