@@ -12,6 +12,8 @@ interface Heading {
 }
 
 const MIN_OUTLINE_ITEMS = 3;
+/** The class of an item, by how far it is indented. */
+const ITEM_KINDS = [undefined, 'minor', 'least'];
 
 export const buildOutlineItem = (id: string, text: string, kind?: string): PageNode =>
   element('li', { class: kind }, element('a', { href: `#${id}` }, text));
@@ -30,7 +32,7 @@ export class Outline {
     return heading;
   }
 
-  /** Lists two levels of headings, if there are enough. */
+  /** Lists two levels of headings, or three if the first has few. */
   buildItems(): PageNode[] {
     const { headings } = this;
     const mainLevel = [0, 1].find(
@@ -39,11 +41,10 @@ export class Outline {
     if (mainLevel === undefined) return [];
     // A single heading above all others repeats the title.
     const isTitle = mainLevel === 1 && headings.findLastIndex(({ level }) => level === 0) === 0;
+    const topLevel = isTitle ? 1 : 0;
     return headings
       .slice(isTitle ? 1 : 0)
       .filter(({ level }) => level <= mainLevel + 1)
-      .map(({ level, id, text }) =>
-        buildOutlineItem(id, replaceSymbols(text), level > mainLevel ? 'minor' : undefined),
-      );
+      .map(({ level, id, text }) => buildOutlineItem(id, replaceSymbols(text), ITEM_KINDS[level - topLevel]));
   }
 }

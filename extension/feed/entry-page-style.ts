@@ -20,6 +20,7 @@ body:has(.entry) { max-width: none; display: flex; gap: 32px; align-items: flex-
 .outline ul { margin: 4px 0; padding: 0; list-style: none; }
 .outline li { padding: 2px 0; line-height: 1.35; }
 .outline .minor { padding-left: 14px; }
+.outline .least { padding-left: 28px; }
 .outline :not(.related) + .related { margin-top: 8px; padding-top: 8px; border-top: 1px solid var(--rule); }
 details.outline summary { color: var(--vscode-descriptionForeground); }
 details.outline ul { padding-left: 14px; }

@@ -10,6 +10,7 @@ import { printPage } from './print-page';
 import { pageHref } from './state';
 import { useSectionScrolling } from './text-anchors';
 import { createTextLinks, type PageText } from './text-links';
+import { useWideBlocks } from './wide-blocks';
 
 export interface TextProps {
   /** The part of the field that is shown, which is all of it unless it is very long. */
@@ -44,6 +45,7 @@ export function RecordText({ text, source }: TextProps): JSX.Element {
     return buildPage({ form: 'document', ...parts }, createTextLinks(source));
     // Links keep the list's filters, which are in the page's address.
   }, [text, wholeText, passageLine, source.paths, source.citations, pageHref(page)]);
+  useWideBlocks(tree.body);
   useSectionScrolling(page, passageLine);
   return (
     <>

@@ -10,9 +10,22 @@ import { operate } from '../../support/people';
 import { removeTempDirs, until } from '../../support/processes';
 
 const STEPS = ['Prepare', 'Deploy', 'Verify'].map((step) => `## ${step}\n\n${'Watch the graphs.\n\n'.repeat(60)}`);
+const WIDE_SECTIONS = `## Tracks
+
+|${' Track |'.repeat(5)}\n|${' --- |'.repeat(5)}\n|${' Users who have asked for early builds get these first. |'.repeat(5)}
+
+## Review
+
+\`\`\`mermaid\nflowchart LR\n${['Build', 'Sign', 'Upload', 'Review', 'Stage', 'Watch', 'Widen', 'Finish'].join(' --> ')}\n\`\`\`
+
+## Limits
+
+| Size |\n| --- |\n| 4 GB |
+
+${'Ask the store before you go above that size. '.repeat(100)}`;
 const MORE_GUIDES = {
   'docs/release-steps/deploy.md': `# Deploying\n\n${STEPS.join('')}## Celebrate\n\nHave cake.`,
-  'docs/release-steps/mobile/stores.md': '# App stores\n\nUpload the bundle, after [the other steps](/release-steps).',
+  'docs/release-steps/mobile/stores.md': `# App stores\n\nUpload the bundle, after [the other steps](/release-steps).\n\n${WIDE_SECTIONS}`,
 };
 
 describe('a handbook in the web UI', () => {
@@ -155,6 +168,26 @@ describe('a handbook in the web UI', () => {
     await outline.getByRole('link', { name: 'Deploy' }).click();
     await waitForFocus(page, 'Deploy');
     await waitUntilInView(outline.getByRole('button', { name: 'On this page Deploy', expanded: false }));
+  });
+
+  it('lets a wide table or diagram use the free width, and keeps the outline clear of it', async () => {
+    const page = await open('/g/shop/docs/release-steps/mobile/stores.md', { viewport: { width: 1360, height: 900 } });
+    const outline = page.getByRole('navigation', { name: 'Outline' });
+    const getBox = async (target: Locator) => (await target.boundingBox()) ?? assert.fail();
+    const table = page.getByRole('group', { name: 'Table' }).first();
+    const diagram = page.getByRole('group', { name: 'Diagram' });
+    const getOverflow = (target: Locator) => target.evaluate((element) => element.scrollWidth - element.clientWidth);
+    await until('the table fits', async () => (await getOverflow(table)) === 0);
+    await until('the diagram is wider than the text', async () => (await getBox(diagram)).width > 800, 60_000);
+    await outline.getByRole('button', { name: 'On this page' }).waitFor();
+    assert.ok((await getBox(page.getByRole('group', { name: 'Table' }).last())).width <= 700);
+
+    await page.setViewportSize({ width: 1920, height: 900 });
+    await outline.getByRole('link', { name: 'Limits' }).waitFor();
+    const { x, width } = await getBox(table);
+    assert.ok(width > 900 && x + width < (await getBox(outline)).x);
+    await page.setViewportSize({ width: 390, height: 720 });
+    assert.equal(await getOverflow(page.locator('.entry')), 0);
   });
 
   it('follows links to the headings of guides and records, and returns to each place', async () => {

@@ -100,6 +100,16 @@ describe("a record's page", () => {
     assert.deepEqual(listLinks(outline), ['#text-a A', '#text-b B', '#text-c C']);
   });
 
+  it('indents the outline by level, also below only two main headings', async () => {
+    const headings = ['## A', '### B', '#### C', '## D', '### E'];
+    const html = await render(headings.map((heading) => `${heading}\n\n${'Long. '.repeat(300)}`).join('\n\n'));
+    const [, outline = ''] = /<nav(.*?)<\/nav>/s.exec(html) ?? [];
+    assert.deepEqual(
+      listMatches(outline, /<li(?: class="(.*?)")?><a.*?>(.)/g).map((item) => item.trim()),
+      ['A', 'minor B', 'least C', 'D', 'minor E'],
+    );
+  });
+
   it('shows front matter and the source in one table', async () => {
     const html = await render('---\nstatus: "accepted"\ntags: [a, b]\ndeciders:\n  - Ada\n  - Bob\nempty:\n---\nText');
     assert.deepEqual(listMatches(html, /<tr><th scope="row">(.*?)<\/th><td>(.*?)<\/td>/g), [
