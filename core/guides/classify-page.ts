@@ -48,6 +48,12 @@ function isBelowTopic(folder: string): boolean {
   return parentName !== '' && !isManualName(parentName) && !SITE_ROOT.test(parentName);
 }
 
+/** An app may serve its manual from the folder of its static files, as in `public/docs`. */
+function isServedManual(page: string, folder: string): boolean {
+  const [name = '', ...rest] = page.slice(folder.length + 1).split('/');
+  return rest.length > 0 && isManualName(name);
+}
+
 /**
  * Tells a name that is only a page's topic, such as `billing/plans`, from one that says what kind of page it is.
  * @param marks absent until the page has been read
@@ -57,6 +63,7 @@ function isOnlyTopic({ leftOut, place }: Omission, page: string, tree: PageTree,
   if (leftOut === 'translation') return !tree.isTranslatedWidely(place) && marks?.isEnglish !== false;
   if (place === page || tree.isSeries(place)) return false;
   const words = toWords(getName(place));
+  if (leftOut === 'product') return /^(?:public|static)$/.test(words) && isServedManual(page, place);
   if (leftOut === 'archive') return /^\w+ archives?$/.test(words) && !PAGE_ARCHIVE.test(words);
   if (leftOut === 'plan') return words === 'plans' && isBelowTopic(place);
   if (leftOut !== 'template' || toWords(getName(page)).endsWith('template')) return false;

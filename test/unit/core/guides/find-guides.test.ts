@@ -83,11 +83,12 @@ describe('finding guides', () => {
 
   it("doesn't take a topic for the kind of a page, but publishes such a page only if a glob names it", async () => {
     const topics = split(`docs/request-id.md docs/benefits_uk.md docs/leave/it/README.md docs/message-archive/search.md
-      billing/plans/enterprise.md docs/mail/templates/syntax.md`);
+      billing/plans/enterprise.md docs/mail/templates/syntax.md app/public/docs/howto/stuck.md static/manual/a.md`);
     const originals = split('docs/request.md docs/benefits.md docs/leave/README.md docs/setup.md');
     const others = byPath({
       translation: 'docs/setup-de.md docs/setup.fr.md',
       archive: 'docs/2019-archive/x.md docs/wiki-archive/x.md docs/mail-archive/2020-01-05.md',
+      product: 'app/public/terms.md dist/docs/x.md public/fonts/docs/x.md',
       plan: 'plans/x.md api/docs/plans/x.md docs/agent/plans/2025-01-05-x.md',
       template:
         'app/mail/templates/welcome.md docs/mail/page-templates/x.md docs/source/templates/x.md docs/design/templates/brief-template.md',
