@@ -85,6 +85,8 @@ export function findSection(sections: readonly Section[], heading: string, line 
   return (
     sections.findLast((section) => section.line <= line && meansHeading(heading, section.title)) ??
     sections.find(({ anchor, customAnchor }) => anchor === text || customAnchor === text) ??
+    // `C#` and `C++` differ only in symbols.
+    sections.find(({ title }) => title.toLowerCase() === text.trim().toLowerCase()) ??
     sections.find(({ title }) => meansHeading(heading, title))
   );
 }

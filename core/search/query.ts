@@ -154,9 +154,30 @@ export interface Query {
   readonly isSynonymList?: boolean;
 }
 
+/** In a phrase's pattern, this stands where a line may end although there is no space. */
+export const OPTIONAL_BREAK = String.raw`\s*`;
+/** A pattern with many thousands of those is too large to compile. */
+const MAX_WRAPPED_LENGTH = 500;
+
+const escapeRegex = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|/]/g, String.raw`\$&`);
+
+/** In a writing system without spaces, a line may end beside any character. */
+function toPartPattern(part: string): string {
+  if (part.length > MAX_WRAPPED_LENGTH || !isUnspaced(part)) return escapeRegex(part);
+  const [first = '', ...others] = Array.from(part);
+  let pattern = escapeRegex(first);
+  let previous = first;
+  for (const character of others) {
+    if (isUnspaced(previous + character)) pattern += OPTIONAL_BREAK;
+    pattern += escapeRegex(character);
+    previous = character;
+  }
+  return pattern;
+}
+
 /** Builds a phrase pattern that ignores case and line breaks. */
 function buildPhraseRegex(phrase: string): RegExp {
-  const parts = phrase.split(/\s+/).map((part) => part.replaceAll(/[\\^$.*+?()[\]{}|/]/g, String.raw`\$&`));
+  const parts = phrase.split(/\s+/).map(toPartPattern);
   return new RegExp(parts.join(String.raw`\s+`), 'iu');
 }
 

@@ -9,7 +9,7 @@ import { parseStanding } from '../../entry/standing';
 import type { Cursor } from '../../protocol/log-line';
 import { hasRecordNumber, listPaddings } from '../../records/number';
 import { containsPhrases, STANDARD_LABELS } from '../../search/field-labels';
-import { toTitleKey } from '../../search/query';
+import { OPTIONAL_BREAK, toTitleKey } from '../../search/query';
 import { MAX_PROJECT_SHARE } from '../../search/rank';
 import type { SearchFilter, CorpusStats, Query } from '../../search/search';
 import { MAX_CORRECTED_WORDS } from '../../search/spelling';
@@ -488,7 +488,7 @@ const MAX_LIKE_LENGTH = 200;
 
 /** Converts the source of a regular expression for a literal text to a pattern that finds the text in JSON. */
 function toLikePattern(source: string): string {
-  const text = source.replaceAll(/\\(.)/g, '$1').slice(0, MAX_LIKE_LENGTH);
+  const text = source.replaceAll(OPTIONAL_BREAK, '').replaceAll(/\\(.)/g, '$1').slice(0, MAX_LIKE_LENGTH);
   // LIKE ignores case only for ASCII, so other letters become wildcards.
   return `%${text
     .replaceAll(/["\\]/g, '\\$&')

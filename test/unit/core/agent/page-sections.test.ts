@@ -53,6 +53,15 @@ describe('a section that an agent asks for', () => {
         );
   });
 
+  it('is the one with exactly those words, if others differ only in symbols', () => {
+    const page = '# Compilers\n\n## C++\n\nFirst.\n\n## C#\n\nSecond.\n\n## C\n\nThird.\n';
+    const words = ['C++', 'c#', 'C%23', 'C', 'c'].map(
+      (heading) => /^\w+(?=\.$)/m.exec(read(`a.md#${heading}`, page))?.[0],
+    );
+    // The last one is the first section's anchor.
+    assert.deepEqual(words, ['First', 'Second', 'Second', 'Third', 'First']);
+  });
+
   it("is followed by the page's outline, inside the fence", () => {
     assert.match(
       read('jobs.md#size'),

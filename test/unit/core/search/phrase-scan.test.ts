@@ -10,7 +10,10 @@ import { removeTempDirs, tempDir } from '../../../support/processes';
 
 const SYMBOLS = ['@>', '$$', '?.', '||', '\\', '%', '→', '🚀', '=";'];
 const LONG_PHRASE = Array.from({ length: 1_200 }, (_, index) => `w${index}`).join(' ');
-const CONTENTS = [...SYMBOLS, LONG_PHRASE, ...Array<string>(500).fill('Newer')].map((text) => `Note\n\n${text} here`);
+const WRAPPED = ['对数据\n库进行备份', 'データ\n  ベース', '使用\nRedis'];
+const CONTENTS = [...SYMBOLS, ...WRAPPED, LONG_PHRASE, ...Array<string>(500).fill('Newer')].map(
+  (text) => `Note\n\n${text} here`,
+);
 
 describe('phrases in the index', () => {
   let cache: EntryCache;
@@ -43,7 +46,14 @@ describe('phrases in the index', () => {
     for (const symbol of SYMBOLS) assert.deepEqual(await search(symbol), [`Note\n\n${symbol} here`], symbol);
   });
 
+  it('finds a phrase without spaces although a line ends inside it', async () => {
+    for (const text of WRAPPED)
+      assert.deepEqual(await search(`"${text.replaceAll(/\s/g, '')}"`), [`Note\n\n${text} here`], text);
+    assert.deepEqual(await search('"数库"'), []);
+  });
+
   it('accepts a phrase of any length', async () => {
+    assert.deepEqual(await search(`"${'数据'.repeat(10_000)}"`), []);
     assert.equal((await search(`"${LONG_PHRASE}"`)).length, 1);
     assert.deepEqual(await search(`"${'='.repeat(60_000)}"`), []);
   });
