@@ -9,6 +9,7 @@ import { type Correction, listCorrections } from '../entry/search-corrections';
 import { type GuideView, isGuideView } from '../guides/guide';
 import { allowsGuides, createEntryTest, type Filterable, type MixedQuery } from '../view/entry-query';
 import { abridgeCandidates } from './abridge';
+import { raiseErrorPage } from './error-code';
 import { countExpiredDrafts } from './expired-drafts';
 import { addGuideStats, type GuideCandidates, SPARE_CANDIDATES } from './guide-candidates';
 import { isGuideHit, listEntryHits, type MixedHit, type SearchResult, toResults } from './guide-hits';
@@ -164,7 +165,8 @@ export function answerSearch<E extends Answerable>(
 ): SearchAnswer<E> {
   const { query, filters, project } = request;
   const { limit = SHORT_ANSWER_RESULTS } = filters;
-  const ranked = putIdentifiedFirst(rankMatches(request, candidates), candidates.identified, request);
+  const matches = raiseErrorPage(rankMatches(request, candidates), query.text ?? '', MIN_RESULTS_FOR_PEOPLE);
+  const ranked = putIdentifiedFirst(matches, candidates.identified, request);
   const results = selectResults(ranked, request);
   return {
     results,

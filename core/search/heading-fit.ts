@@ -19,7 +19,7 @@ const MAX_TITLE_LENGTH = 400;
 /** In "3. Deploy", the number says nothing about the subject. */
 const isWord = (term: string): boolean => !/^\d+$/.test(term);
 
-function listHeadings(content: string): string[] {
+export function listHeadings(content: string): string[] {
   const title = getTitle(content);
   return [
     title.slice(0, MAX_TITLE_LENGTH),
