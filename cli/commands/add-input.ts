@@ -45,6 +45,8 @@ interface EntryInput
   readonly replaces: readonly string[];
 }
 
+type EntryText = Pick<EntryInput, 'title' | 'fields' | 'body' | 'source'>;
+
 export async function readFileOrStdin(source: string, io: ProgramIo): Promise<string> {
   if (source === '-') {
     if (io.stdinIsTty)
@@ -141,13 +143,13 @@ function warnAboutDashes(type: EntryType, options: AddFlags, io: ProgramIo): voi
 }
 
 /** Reading the input to be sure would take it from a loop that runs ctx once for each of its lines. */
-function warnAboutUnreadInput({ fields, body }: EntryInput, io: ProgramIo): void {
+function warnAboutUnreadInput({ fields, body }: EntryText, io: ProgramIo): void {
   const hasOnlyTitle = body === undefined && Object.keys(fields).length === 0;
   if (hasOnlyTitle && io.stdinIsRedirected === true)
     createNoticePrinter(io)(`Standard input wasn't read. If it has the entry's text, use "--file -".`);
 }
 
-function warnAboutColorCodes({ title, fields, body = '', source }: EntryInput, io: ProgramIo): void {
+function warnAboutColorCodes({ title, fields, body = '', source }: EntryText, io: ProgramIo): void {
   const texts = [title, body, source?.text ?? '', ...Object.values(fields)];
   if (texts.some(hasColorCodes)) createNoticePrinter(io)('Color codes were removed from the text.');
 }

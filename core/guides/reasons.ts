@@ -50,5 +50,17 @@ export const getReasonLabel = (reason: Reason): string => REASONS[reason][0];
 
 export const explainReason = (reason: Reason): string => REASONS[reason][1];
 
+const FIRM_REASONS: ReadonlySet<Reason> = new Set([
+  'off',
+  'excluded',
+  'record',
+  'limit',
+  'unpublished',
+  'possible_record',
+  'chapter',
+  'new_kind',
+  'new_page',
+]);
+
 /** Whether a glob under `guides` can overrule the reason. */
-export const canBeAdded = (reason: Reason): boolean => explainReason(reason).endsWith(ADD);
+export const canBeAdded = (reason: Reason): boolean => !FIRM_REASONS.has(reason);

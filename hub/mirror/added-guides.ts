@@ -15,8 +15,18 @@ export const changesGuidePaths = ({ addGuides, dropGuides }: Omit<GuidePathChang
   addGuides !== undefined || dropGuides !== undefined;
 
 /** Letter case is ignored, as it is when a page is matched. */
+const toKey = (path: string): string => path.replace(/^\//, '').toLowerCase();
+
 const includesPath = (paths: readonly string[], path: string): boolean =>
-  paths.some((other) => other.toLowerCase() === path.toLowerCase());
+  paths.some((other) => toKey(other) === toKey(path));
+
+/** A name without a slash matches at any depth, so `./contracts` has to keep one. */
+function parseAddedPath(text: string, folder: string): string {
+  const path = parseProjectPath(text, folder, '--add-guides');
+  if (path === '') throw new HubError('usage', '--add-guides takes a folder, a file or a glob in the project.');
+  const isAnchored = /[/\\]./.test(text.trim());
+  return isAnchored && !path.includes('/') ? `/${path}` : path;
+}
 
 function createNotAddedError(path: string, addedPaths: readonly string[]): HubError {
   const message = `Nothing was changed, because "${toSingleLine(path)}" wasn't added with --add-guides.`;
@@ -33,11 +43,9 @@ export function changeGuidePaths(
   const unknownPath = droppedPaths.find((path) => !includesPath(addedPaths, path));
   if (unknownPath !== undefined) throw createNotAddedError(unknownPath, addedPaths);
 
-  const paths = addedPaths.filter((path) => !includesPath(droppedPaths, path));
-  for (const text of addGuides) {
-    const path = parseProjectPath(text, folder, '--add-guides');
-    if (path === '') throw new HubError('usage', '--add-guides takes a folder, a file or a glob in the project.');
-    if (!includesPath(paths, path)) paths.push(path);
-  }
-  return paths;
+  const keptPaths = addedPaths.filter((path) => !includesPath(droppedPaths, path));
+  const newPaths = addGuides.map((text) => parseAddedPath(text, folder));
+  // A path that is given again takes the place of its earlier spelling.
+  const pathsByKey = new Map([...keptPaths, ...newPaths].map((path) => [toKey(path), path]));
+  return [...pathsByKey.values()];
 }

@@ -320,8 +320,8 @@ export class MirrorService {
   /** Changes whether these mirrors publish guides, without a pass. */
   async setGuides(projects: readonly string[], guides: boolean | undefined, allGuides?: boolean): Promise<void> {
     await this.load();
-    // Images need a new yes once the guides were off.
-    const change = { guides, allGuides, ...(guides !== true && { images: undefined }) };
+    // Images and added pages need a new yes once the guides were off.
+    const change = { guides, allGuides, ...(guides !== true && { images: undefined, addedGuides: undefined }) };
     await this.context.mirrors.update((all) =>
       all.map((mirror) => (projects.includes(mirror.project) ? { ...mirror, ...change } : mirror)),
     );

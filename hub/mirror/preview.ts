@@ -134,13 +134,14 @@ export async function previewMirror(
   if (request.images === true && guides !== true)
     throw new HubError('usage', 'Nothing was changed, because --images needs --guides.');
   const images = request.images ?? (isUnrelated || guides !== true ? undefined : existing?.images);
-  if (request.addGuides !== undefined && guides !== true)
-    throw new HubError('usage', 'Nothing was changed, because --add-guides needs --guides.');
-  const keptPaths = isUnrelated ? undefined : existing?.addedGuides;
-  const addedGuides = changesGuidePaths(request) ? changeGuidePaths(keptPaths ?? [], request) : keptPaths;
   const repository = repositories.at(-1);
   const keepsFormerGuides =
     request.guides === undefined && existing !== undefined && !isUnrelated && hasFormerGuides(existing);
+  // The rules of 0.9.0 would let a broad path publish pages about people, which now have to be named.
+  if (request.addGuides !== undefined && (guides !== true || keepsFormerGuides))
+    throw new HubError('usage', 'Nothing was changed, because --add-guides needs --guides.');
+  const keptPaths = isUnrelated || guides !== true ? undefined : existing?.addedGuides;
+  const addedGuides = changesGuidePaths(request) ? changeGuidePaths(keptPaths ?? [], request) : keptPaths;
   const settings = {
     ...source,
     project,

@@ -19,6 +19,7 @@ const FILES = {
   'shop/docs/contracts/next.md': `---\ndraft: true\n---\n${formatGuide('Next')}`,
   'shop/docs/contracts/signed/lease.md': formatGuide('Lease'),
   'shop/docs/contracts/private/rates.md': formatGuide('Rates'),
+  'shop/plans/hire.md': formatGuide('Hire'),
   'shop/docs/plans/move.md': formatGuide('Move'),
 };
 
@@ -94,9 +95,15 @@ story('pages that a host adds to a mirror', function () {
     assert.equal(await listServed(), 'contracts/basket plans/move start');
   });
 
-  it('leave with --drop-guides, and with "guides: false"', async () => {
-    await change('--drop-guides', 'docs/plans/*.md');
-    assert.equal(await listServed(), 'contracts/basket start');
+  it('leave with --drop-guides, and come only from the folder that a path names', async () => {
+    await change('--drop-guides', 'docs/plans/*.md', '--add-guides', './plans');
+    assert.equal(await listServed(), 'contracts/basket start shop/plans/hire');
+  });
+
+  it('don\'t return after --no-guides, or with "guides: false"', async () => {
+    await change('--no-guides');
+    await change('--guides', '--add-guides', 'docs/plans');
+    assert.equal(await listServed(), 'plans/move start');
 
     upstream.merge({ 'shop/.context/project.yml': 'guides: false\n' });
     await mirror('--now');
