@@ -35,11 +35,12 @@ export async function listMirroredPages({ tip, request }: PassFacts): Promise<Pa
 }
 
 /** `--records` may be there to keep other records from readers, and a glob in the repository can't overrule that. */
-export async function createRecordGuard({ tip, request, unpublishedFiles }: PassFacts): Promise<RecordGuard> {
+export async function createRecordGuard(facts: PassFacts): Promise<RecordGuard> {
+  const { tip, request, unpublishedFiles, deletedRecords } = facts;
   const { files, records } = tip;
   const usual = request.settings.records.length === 0 ? [] : [(await readRecords(files.toTree())).files];
   const published = records.all.map(({ path }) => path).filter((path) => !unpublishedFiles.has(path));
-  return new RecordGuard([records.files, ...usual], new Set(published));
+  return new RecordGuard([records.files, ...usual], new Set(published), deletedRecords);
 }
 
 function createReader(clone: string, files: TipFiles): PageReader {

@@ -29,6 +29,8 @@ export interface PassFacts {
   readonly versions: readonly PublishedEntry[];
   /** The files whose entries or records the pass holds back, or can't publish. */
   readonly unpublishedFiles: ReadonlySet<string>;
+  /** The paths that withheld records had before they were deleted. */
+  readonly deletedRecords: readonly string[];
 }
 
 interface Aliases {

@@ -31,6 +31,7 @@ import { isInFolder } from '../../../core/records/paths';
 import type { RecordLocation } from '../../../core/records/record';
 import type { CallRequest, FileProblem, PassPlan, PlanRequest, ProjectInfo, ProjectLog } from '../messages';
 import { readBaseline } from './baseline';
+import { findDeletedRecords, markFormerChapters } from './deleted-records';
 import { createDoubtFinder, type FormerPaths, type Tip } from './doubts';
 import { createLegacyLayout } from './legacy-layout';
 import { matchEntries } from './match-entries';
@@ -220,8 +221,9 @@ function describeTip({ files, records }: Tip, items: readonly TipItem[], chains:
 export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
   const { clone, settings } = request;
   const { project, folder, url, repository } = settings;
-  await requireRelatedHistory(request, toPrefix(folder));
-  const readHistory = createHistoryReader(clone, toPrefix(folder));
+  const prefix = toPrefix(folder);
+  await requireRelatedHistory(request, prefix);
+  const readHistory = createHistoryReader(clone, prefix);
   const tip = await readTip(request, readHistory);
   const { files, entries, records, rules, isReadable } = tip;
   const chains = parseLog(request.log);
@@ -248,9 +250,10 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
       () => decodeSource(files.loaded.get(file) ?? Buffer.of()),
       () => undefined,
     );
+  const deletedRecords = await findDeletedRecords({ clone, prefix, readHistory }, tip, chains, items);
   const plan = planPass({
     project,
-    items: upgrade.markItems(),
+    items: await markFormerChapters(request, tip, chains, upgrade.markItems(), deletedRecords),
     chains,
     upgrade,
     findDoubt: createDoubtFinder(tip, settings, formerPaths),
@@ -285,7 +288,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     ),
     ...(request.guides &&
       (await planGuides(
-        { request, prefix: toPrefix(folder), tip, items, chains, withheld, readHistory, versions, unpublishedFiles },
+        { request, prefix, tip, items, chains, withheld, readHistory, versions, unpublishedFiles, deletedRecords },
         request.guides,
       ))),
   };

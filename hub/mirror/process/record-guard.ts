@@ -36,13 +36,15 @@ export class RecordGuard {
   /**
    * @param readings what discovery has found, with and without `--records`
    * @param publishedFiles the records that readers get as they are at the tip
+   * @param deletedRecords the withheld records that the tip no longer has
    */
   constructor(
     readings: readonly RecordFiles[],
     private readonly publishedFiles: ReadonlySet<string>,
+    deletedRecords: readonly string[] = [],
   ) {
     this.recordFiles = new Set(readings.flatMap(({ taken, doubtful }) => [...taken, ...doubtful]));
-    this.recordsByKey = groupBy([...this.recordFiles], toRecordKey);
+    this.recordsByKey = groupBy([...this.recordFiles, ...deletedRecords], toRecordKey);
   }
 
   /** Lists the records that a page is a chapter of. */
@@ -53,7 +55,7 @@ export class RecordGuard {
   readonly findReason = (page: string): 'possible_record' | 'chapter' | undefined => {
     if (this.recordFiles.has(page)) return 'possible_record';
     const owners = this.listOwners(page);
-    // Its record may have been redacted, and then deleted.
+    // Its record may have been redacted, and then removed from Git's history.
     if (owners.length === 0) return isAmongRecords(page) ? 'possible_record' : undefined;
     return owners.every((file) => this.publishedFiles.has(file)) ? undefined : 'chapter';
   };

@@ -78,6 +78,42 @@ describe("a mirror's guides", () => {
     assert.deepEqual(listGuides(partial), [...chapters.slice(0, 2), ...others].sort());
   });
 
+  it('include no chapter of a redacted record that was deleted, and none becomes a record', async () => {
+    const records = [
+      'docs/adr/0002-buy/README.md',
+      'docs/adr/0003-sell.md',
+      'docs/adr/0005-hire.md',
+      'platform/0004-rent.md',
+    ];
+    const amongRecords = ['docs/adr/0002-buy/price.md', 'docs/adr/0003-sell.de.md', 'docs/adr/0005-notes.md'];
+    const chapters = [...amongRecords, 'platform/0004-rent/terms.md'];
+    const files = Object.fromEntries([
+      ...chapters.map((file) => [file, formatGuide(`Page ${file}`)] as const),
+      ...records.map((file) => [file, formatAdr(`Record ${file}`)] as const),
+    ]);
+    const mirror = new Mirror(files, { guides: true });
+    await mirror.pass();
+    assert.ok(listGuides(mirror).includes('platform/0004-rent/terms.md'));
+    redactAll(mirror);
+
+    const deletions = Object.fromEntries(records.map((file) => [file, undefined]));
+    const { held } = await mirror.pass({ ...deletions, 'docs/adr/0003-tea.md': '# Tea\n\n## Decision\n\nGreen.\n' });
+    assert.deepEqual(held.map(({ file }) => file).sort(), amongRecords);
+    assert.deepEqual([listGuides(mirror), Object.values(mirror.listShown())], [['README.md'], ['Tea']]);
+
+    mirror.allowed.push(...held.map(({ key }) => key));
+    assert.equal((await mirror.pass()).versions.length, amongRecords.length);
+  });
+
+  it("include no chapter of a redacted record that was removed from Git's history", async () => {
+    const mirror = new Mirror({ 'docs/adr/0002-buy/price.md': formatGuide('Price') }, { guides: true });
+    await mirror.pass({ 'docs/adr/0002-buy/README.md': TEXT });
+    redactAll(mirror);
+    mirror.upstream.git('reset', '-q', '--hard', 'HEAD~');
+    await mirror.pass();
+    assert.deepEqual([listGuides(mirror), mirror.listShown()], [['README.md'], {}]);
+  });
+
   const renames: Readonly<Record<string, readonly Files[]>> = {
     'is renamed': [{}],
     'is renamed, and the item is misspelled': [{ [SETTINGS]: 'excludeGuides: docs/operatons\n' }],
