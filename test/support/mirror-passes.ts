@@ -29,7 +29,7 @@ export class Mirror {
 
   constructor(
     files: Files,
-    private readonly settings: { folder?: string; records?: string[]; guides?: boolean } = {},
+    private readonly settings: { folder?: string; records?: string[]; guides?: boolean; images?: boolean } = {},
   ) {
     this.upstream = newUpstream('shop', files);
   }
@@ -93,6 +93,7 @@ export class Mirror {
     const lines = Buffer.from(this.log.map((version) => `${JSON.stringify(version)}\n`).join(''));
     const { dir } = this.upstream;
     const settings = { project: 'shop', url: dir, branch: 'main', folder: '', records: [], ...this.settings };
+    const images = settings.images === true ? { files: new Map(), withheld: new Map() } : undefined;
     return planFromClone({
       clone: dir,
       settings: {
@@ -105,7 +106,15 @@ export class Mirror {
       reread,
       guides:
         settings.guides === true
-          ? { hashes: this.guides, chapters: [], indexFile: '', keptLines: undefined, holds: [], refusal: undefined }
+          ? {
+              hashes: this.guides,
+              chapters: [],
+              indexFile: '',
+              keptLines: undefined,
+              holds: [],
+              refusal: undefined,
+              images,
+            }
           : undefined,
       log: { lines, withheldIds: this.withheldIds, erasedLines: [] },
       allowed: this.allowed,

@@ -1,12 +1,16 @@
 /** Decides which file each image of a published page stands for. Every pass does that anew, also for unchanged pages. */
 
+import { posix } from 'node:path';
 import { groupBy } from '../../../core/base/group-by';
+import { lazy } from '../../../core/base/lazy';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { readGitBlobs } from '../../../core/git/changes';
+import { ImageHistory } from '../../../core/git/image-history';
 import type { Pages } from '../../../core/guides/find-guides';
 import { createImageGuard } from '../../../core/guides/image-rules';
 import { ImageFinder } from '../../../core/page/image-finder';
 import { type ImageFile, type ListedImage, MAX_IMAGE_BYTES } from '../../../core/protocol/images';
+import { getParent } from '../../../core/records/paths';
 import type { GuideHold } from '../../state/guide-holds';
 import { describeFindings } from '../../withholding/describe-findings';
 import { type Finding, findHolds } from '../../withholding/find-holds';
@@ -41,20 +45,35 @@ interface Content extends Pick<ListedImage, 'file' | 'problem'> {
 
 const TOO_MANY = "over the mirror's limit for images";
 
-function listUses(
-  facts: PassFacts,
+/** No other file can come before the one that a relative path names. */
+const isExactPath = (src: string, page: string, path: string): boolean =>
+  !src.startsWith('/') && posix.join(getParent(page), src) === path;
+
+async function listUses(
+  { request, prefix, tip: { files } }: PassFacts,
   choice: GuideChoice,
   finder: ImageFinder,
   pages: readonly IllustratedPage[],
-): Use[] {
+): Promise<Use[]> {
   const guard = createImageGuard(choice.pages, choice.chosen.leftOut);
-  return pages.flatMap((page) =>
-    page.sources.map((src): Use => {
+  const readHistory = lazy(() => ImageHistory.read(request.clone, prefix));
+  // Deleting a blurred screenshot must not publish the original from the next folder in which images are looked for.
+  const replacesDeletedFile = async (src: string, page: string, path: string): Promise<boolean> => {
+    if (isExactPath(src, page, path)) return false;
+    const deleted = (await readHistory()).listDeletedNamesakes(path, files.getBlob(path) ?? '');
+    return deleted.length > 0 && new ImageFinder([...deleted, path], request.settings.folder).find(src, page) !== path;
+  };
+
+  const uses: Use[] = [];
+  for (const page of pages) {
+    for (const src of page.sources) {
       const path = finder.find(src, page.path);
-      if (path === undefined) return { page, src, problem: "not among the project's files" };
-      return { page, src, path, problem: facts.tip.files.isLink(path) ? 'a symbolic link' : guard(path, page.path) };
-    }),
-  );
+      if (path === undefined) uses.push({ page, src, problem: "not among the project's files" });
+      else if (await replacesDeletedFile(src, page.path, path)) uses.push({ page, src, problem: 'deleted' });
+      else uses.push({ page, src, path, problem: files.isLink(path) ? 'a symbolic link' : guard(path, page.path) });
+    }
+  }
+  return uses;
 }
 
 /** Reads the blobs that no earlier pass has accepted, and every SVG, whose text may have been erased since. */
@@ -117,7 +136,7 @@ export async function planImages(
   const { files } = facts.tip;
   const getBlob = (path: string): string => files.getBlob(path) ?? '';
   const finder = new ImageFinder(files.paths, facts.request.settings.folder);
-  const uses = listUses(facts, choice, finder, await listPublishedPages(facts, choice.paths));
+  const uses = await listUses(facts, choice, finder, await listPublishedPages(facts, choice.paths));
   const paths = [...new Set(uses.flatMap(({ path, problem }) => (problem === undefined ? (path ?? []) : [])))];
   // The folder that `excludeGuides` has lost may have images too.
   const isPinned = choice.chosen.pinnedPaths !== undefined;

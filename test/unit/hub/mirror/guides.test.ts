@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { MAX_GUIDE_BYTES } from '../../../../core/guides/limits';
+import { formatSvg } from '../../../support/images';
 import { Mirror } from '../../../support/mirror-passes';
 import { removeTempDirs } from '../../../support/processes';
 import { secretSamples } from '../../../support/secret-samples';
@@ -112,6 +113,24 @@ describe("a mirror's guides", () => {
     mirror.upstream.git('reset', '-q', '--hard', 'HEAD~');
     await mirror.pass();
     assert.deepEqual([listGuides(mirror), mirror.listShown()], [['README.md'], {}]);
+  });
+
+  it("show an image that has moved, but no namesake in a deleted one's place", async () => {
+    const draw = (text: string): string => formatSvg(`<text>${text}</text>`);
+    const page = '# Pay\n\n![](img/a.svg) ![](/b.svg) ![[c.svg]] ![](d.svg) ![](e.svg)\n';
+    const shown = ['docs/pay/img/a.svg', 'docs/static/b.svg', 'docs/pay/c.svg', 'docs/pay/d.svg', 'docs/pay/e.svg'];
+    const namesakes = ['docs/img/a.svg', 'static/b.svg', 'old/c.svg'];
+    const files = Object.fromEntries([...shown, ...namesakes].map((file) => [file, draw(file)]));
+    const copy = { 'docs/images/e.svg': draw('docs/pay/e.svg') };
+    const mirror = new Mirror({ ...files, ...copy, 'docs/pay/refunds.md': page }, { guides: true, images: true });
+
+    const deletions = Object.fromEntries(shown.map((file) => [file, undefined]));
+    const { guideUpdate } = await mirror.pass({ ...deletions, 'docs/images/d.svg': draw('Moved and edited') });
+    const images = guideUpdate?.images?.pages[0]?.images ?? [];
+    assert.deepEqual(
+      images.map(({ problem }) => problem),
+      ['deleted', 'deleted', 'deleted', undefined, undefined],
+    );
   });
 
   const renames: Readonly<Record<string, readonly Files[]>> = {
