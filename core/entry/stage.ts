@@ -74,7 +74,7 @@ export interface LifecycleFields {
   readonly successor?: RelatedEntry | undefined;
   /** For a restored entry, the entry that had replaced it, if that is still current too. */
   readonly conflicts_with?: RelatedEntry | undefined;
-  /** The sentence in which a record that isn't obsolete says that it is. Untrusted text. */
+  /** The sentence in which a record that isn't obsolete says that it is, or else its opening warning. Untrusted text. */
   readonly doubt?: string | undefined;
   /** The team's word for an obsolete record that never applied, such as `rejected`. */
   readonly rejection?: string | undefined;

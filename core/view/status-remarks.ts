@@ -3,6 +3,7 @@
 import type { LifecycleFields, RelatedEntry, Stage } from '../entry/stage';
 import { toSingleLine } from '../entry/untrusted-text';
 import { parseRecordContent } from '../text/record-content';
+import { findOpeningWarning } from '../text/record-warning';
 import { findRejection, findRetiringSentence, statesRetirement } from '../text/status-doubt';
 
 const MAX_DOUBT_LENGTH = 240;
@@ -20,7 +21,7 @@ export function describeStatus(
   const record = parseRecordContent(content);
   if (record === undefined) return undefined;
   if (stage !== 'obsolete') {
-    const sentence = findRetiringSentence(record);
+    const sentence = findRetiringSentence(record) ?? findOpeningWarning(record.document);
     // A double quote would let the sentence pass for ctx's own words.
     return sentence === undefined
       ? undefined

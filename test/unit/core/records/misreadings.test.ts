@@ -81,6 +81,33 @@ describe('a record that is easy to misread', () => {
       assert.ok(stage === 'obsolete' || doubt !== undefined);
     });
 
+  const WARNING = 'We stopped doing this. Ask finance.';
+  const WARNINGS = [
+    `> **Warning**\n> ${WARNING}`,
+    `> [!CAUTION]\n> ${WARNING}`,
+    `> **Warning:** ${WARNING}`,
+    `WARNING: ${WARNING}`,
+    `:::danger\n\n${WARNING}\n\n:::`,
+    `:::warning\n${WARNING}\n:::`,
+    `!!! warning\n    ${WARNING}`,
+    `⚠️ ${WARNING}`,
+    `## Warning\n\n${WARNING}`,
+  ];
+  it('is quoted if it opens with a warning, above or below its title', async () => {
+    for (const warning of WARNINGS) {
+      const { stage, doubt } = await read(withHead(warning));
+      assert.deepEqual([stage, doubt], ['current', WARNING], warning);
+    }
+    assert.equal((await read(`${WARNINGS[0]}\n\n${adr('Cron')}`)).doubt, WARNING);
+    assert.equal((await read(withHead('> **Note**\n> We no longer do this.'))).doubt, 'We no longer do this.');
+  });
+
+  it('raises no doubt with a remark, or a warning about its subject', async () => {
+    for (const text of ['> **Note**\n> Ask finance.', 'Warning emails go out daily.', '## Warning'])
+      assert.equal((await read(withHead(text))).doubt, undefined, text);
+    assert.equal((await read(adr('Cron', 'Accepted', `We switch.\n\n${WARNINGS[0]}`))).doubt, undefined);
+  });
+
   it('is quoted if a later section opens with a notice about the whole record', async () => {
     const notice = 'This ADR was abandoned in May.';
     assert.equal((await read(adr('Cron', 'Accepted', `We switch. ${notice}`))).doubt, notice);
