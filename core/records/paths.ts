@@ -84,6 +84,13 @@ export const getFolderStatus = (name: string): string | undefined =>
     toNameWords(name).replace(/^(?:adrs?|rfcs?|proposals|decisions) | (?:adrs|rfcs|proposals|decisions)$/, ''),
   )?.[0];
 
+/** Alone, `legacy` is more often a topic. */
+const HISTORIC_FOLDER =
+  /^(?:historic(?:al)?|old)$|^(?:historic(?:al)?|old|legacy|past|former|previous) (?:\w+ )?(?:adrs?|rfcs?|proposals|decisions|records)$/;
+
+/** Whether a folder is an archive by another name. Unlike a status folder, it has no say in which files are records. */
+export const isHistoricFolder = (name: string): boolean => HISTORIC_FOLDER.test(toNameWords(name));
+
 /** Finds the nearest folder, starting with this one, whose name suggests records. */
 export function findHome(folder: string): { readonly path: string; readonly kind: FolderKind } | undefined {
   const names = folder.split('/');

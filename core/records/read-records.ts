@@ -10,7 +10,7 @@ import { type FactsCache, FileReader } from './file-reader';
 import { isUnsupportedFormat } from './formats/source-locations';
 import { listNamedFolders, type NamedFolder } from './named-folders';
 import { formatLabel, getFolderSeries } from './number';
-import { getParent, isUnreadableDocument } from './paths';
+import { getParent, isHistoricFolder, isUnreadableDocument } from './paths';
 import type { RecordFacts } from './read-file';
 import type {
   DecisionRecord,
@@ -23,6 +23,7 @@ import type {
 } from './record';
 import { chooseDay, type DateOrder, findCommonOrder } from './record-date';
 import { describePendingSuccessor, type LinkedRecord, linkRecords } from './replacements';
+import { listStatusFolders } from './status';
 
 export interface ReadOptions {
   /** The only folders and files to read. If there are none, settings and discovery decide. */
@@ -119,6 +120,13 @@ function applyFolderStyle(files: readonly ReadCandidate[]): readonly StyledFacts
   });
 }
 
+/** This step is separate from `readStatus`, because skipping it gives one of `DecisionRecord.formerReadings`. */
+function archiveIfHistoric(facts: StyledFacts): StyledFacts {
+  const { source, status = '' } = facts;
+  const isArchived = listStatusFolders(source).some(isHistoricFolder) && classifyStatusText(status) === undefined;
+  return isArchived ? { ...facts, status: 'Archived', stage: 'obsolete' } : facts;
+}
+
 /** Returns the status that follows from the record's own text and from its successors. */
 function resolveStatus(record: LinkedRecord<RecordFacts>, notes: RecordNote[]): string | undefined {
   const { source: path, status, stage, successor } = record;
@@ -192,14 +200,19 @@ function undoCorrections(facts: StyledFacts): StyledFacts {
 
 const CORRECTED_FACTS = ['label', 'date', 'status', 'replaces', 'replacedBy'] as const;
 
-/** One record's status can change what others replace, so the former facts are linked as a whole. */
+/**
+ * One record's status can change what others replace, so the former facts are linked as a whole.
+ * @param facts as 0.11.0 read them
+ * @param hasChanged whether the records may differ from that reading
+ */
 function addFormerReadings(
   records: readonly DecisionRecord[],
   facts: readonly StyledFacts[],
+  hasChanged: boolean,
   origins: ReadonlyMap<string, FileOrigin> | undefined,
 ): readonly DecisionRecord[] {
   const listDifferences = (formerFacts: readonly StyledFacts[]): Partial<DecisionRecord>[] => {
-    if (formerFacts.every((former, index) => former === facts[index])) return [];
+    if (!hasChanged && formerFacts.every((former, index) => former === facts[index])) return [];
     return linkRecords(formerFacts).records.map((linked, index) => {
       const former = toRecord(linked, origins?.get(linked.source), []);
       const names = CORRECTED_FACTS.filter(
@@ -209,10 +222,15 @@ function addFormerReadings(
     });
   };
   const withoutLimits = facts.map(undoLimits);
+  const inVersion11 = listDifferences(facts);
   const inVersion9 = listDifferences(withoutLimits);
   const inVersion8 = listDifferences(withoutLimits.map(undoCorrections));
   return records.map((record, index) => {
-    const readings = [inVersion9[index] ?? {}, { ...inVersion8[index], ...facts[index]?.withComments }];
+    const readings = [
+      inVersion11[index] ?? {},
+      inVersion9[index] ?? {},
+      { ...inVersion8[index], ...facts[index]?.withComments },
+    ];
     const formerReadings = readings.filter((reading) => Object.keys(reading).length > 0);
     return formerReadings.length === 0 ? record : { ...record, formerReadings };
   });
@@ -259,7 +277,8 @@ export async function readRecords(
         isError: false,
       });
 
-  const facts = groups.flatMap(applyFolderStyle).sort((a, b) => compareStrings(a.source, b.source));
+  const statedFacts = groups.flatMap(applyFolderStyle).sort((a, b) => compareStrings(a.source, b.source));
+  const facts = statedFacts.map(archiveIfHistoric);
   const linked = linkRecords(facts);
   for (const { source, text } of linked.notices) notes.push({ path: source, message: `${capitalize(text)}.` });
   const incomplete = new Set(
@@ -269,8 +288,9 @@ export async function readRecords(
   );
   const origins = incomplete.size === 0 ? undefined : await tree.findOrigins?.([...incomplete]);
   const records = linked.records.map((record) => toRecord(record, origins?.get(record.source), notes));
+  const hasChanged = facts.some((record, index) => record !== statedFacts[index]);
   return {
-    records: addFormerReadings(records, facts, origins),
+    records: addFormerReadings(records, statedFacts, hasChanged, origins),
     folders: [...homes].sort(compareStrings),
     doubtful: doubted.map(([first]) => ({
       path: (first?.home ?? '') || '.',

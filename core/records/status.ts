@@ -179,13 +179,19 @@ function readMarkers({ title = '', parts, body }: RecordParts, hasStatus: boolea
   return undefined;
 }
 
-function readFolderStatus(file: string): RecordStatus | undefined {
+/** Lists the names of the folders that can give a record its status. */
+export function listStatusFolders(file: string): string[] {
   const folder = getParent(file);
-  const names = folder
+  return folder
     .slice(getParent(findHome(folder)?.path ?? '').length)
     .split('/')
     .slice(-2);
-  const word = names.map(getFolderStatus).findLast((name) => name !== undefined);
+}
+
+function readFolderStatus(file: string): RecordStatus | undefined {
+  const word = listStatusFolders(file)
+    .map(getFolderStatus)
+    .findLast((name) => name !== undefined);
   const status = capitalize(word?.replace(/^archive$/, 'archived').replace(/s$/, '') ?? '');
   return word === undefined ? undefined : { status, stage: classifyStatusText(status) ?? 'current' };
 }

@@ -10,7 +10,7 @@ import { readRegularFile } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { formatLocalDay } from '../../markdown/draft';
 import { listNamedFolders } from '../../records/named-folders';
-import { findHome, getFolderStatus, getName, isInFolder } from '../../records/paths';
+import { findHome, getFolderStatus, getName, isHistoricFolder, isInFolder } from '../../records/paths';
 import type { DecisionRecord } from '../../records/record';
 import { getTopic, listSeries } from '../../records/series';
 import { parseSettings, updateSettings } from '../../records/settings';
@@ -110,7 +110,7 @@ async function listFolders(loaded: LoadedProject): Promise<readonly string[]> {
   const isStray = (folder: string): boolean =>
     findHome(folder) === undefined && files.filter((file) => isInFolder(file, folder)).length === 1;
   const open = found
-    .filter((folder) => !isStray(folder))
+    .filter((folder) => !isStray(folder) && !isHistoricFolder(getName(folder)))
     .map((folder) => findOpenFolder(folder, files))
     .filter((folder) => OPEN_STATUS.test(getFolderStatus(getName(folder)) ?? 'accepted'));
   return open.length > 0 ? open : found;

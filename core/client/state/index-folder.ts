@@ -13,7 +13,7 @@ import type { ProjectPaths } from '../project/project-directory';
 declare const CTX_VERSION: string;
 
 /** Increase this number when the layout, the parser, the statuses or the terms change within a release. */
-const FORMAT = 10;
+const FORMAT = 11;
 /** The index of a project that was deleted still has its text, so an index that isn't rewritten expires. */
 const MAX_AGE_MS = 30 * DAY_MS;
 

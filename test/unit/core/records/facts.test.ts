@@ -117,6 +117,16 @@ describe("a record's status", () => {
     );
   });
 
+  it('is archived in a folder of historic records, unless it states another', async () => {
+    const text = '# Fax\n\n## Context\n\nPaper.\n\n## Decision\n\nYes.';
+    for (const folder of ['docs/historic-adrs', 'adr/historical', 'adr/old', 'adr/legacy_decisions']) {
+      const { status, formerReadings = [] } = await read(text, `${folder}/0003-fax.md`);
+      assert.deepEqual([status, formerReadings[0]], ['Archived', { status: undefined }], folder);
+      assert.equal((await read(adr('Fax'), `${folder}/0003-fax.md`)).status, 'Accepted');
+    }
+    assert.equal((await read(text, 'adr/legacy/0003-fax.md')).status, undefined);
+  });
+
   for (const [status, oldStatus] of [
     ['Accepted', 'Superseded'],
     ['Proposed', 'Accepted'],
