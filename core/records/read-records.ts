@@ -213,7 +213,7 @@ function addFormerReadings(
 ): readonly DecisionRecord[] {
   const listDifferences = (formerFacts: readonly StyledFacts[]): Partial<DecisionRecord>[] => {
     if (!hasChanged && formerFacts.every((former, index) => former === facts[index])) return [];
-    return linkRecords(formerFacts).records.map((linked, index) => {
+    return linkRecords(formerFacts, { mayCrossFolders: false }).records.map((linked, index) => {
       const former = toRecord(linked, origins?.get(linked.source), []);
       const names = CORRECTED_FACTS.filter(
         (name) => JSON.stringify(former[name]) !== JSON.stringify(records[index]?.[name]),
@@ -288,7 +288,7 @@ export async function readRecords(
   );
   const origins = incomplete.size === 0 ? undefined : await tree.findOrigins?.([...incomplete]);
   const records = linked.records.map((record) => toRecord(record, origins?.get(record.source), notes));
-  const hasChanged = facts.some((record, index) => record !== statedFacts[index]);
+  const hasChanged = linked.hasCrossedFolders || facts.some((record, index) => record !== statedFacts[index]);
   return {
     records: addFormerReadings(records, statedFacts, hasChanged, origins),
     folders: [...homes].sort(compareStrings),

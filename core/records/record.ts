@@ -49,7 +49,7 @@ export interface DecisionRecord extends RecordLocation {
   /** The whole file as Markdown with LF line ends, including its front matter, but without its title and comments. */
   readonly document: string;
   /**
-   * What released versions read differently. 0.11.0 ignored historic folders.
+   * What released versions read differently. 0.11.0 ignored historic folders, and successors in other folders.
    * 0.9.0 also took some partial replacements for whole ones. 0.8.0 also kept the comments in front matter, and misread
    * some labels, dates and statuses. These only serve to recognize what those versions published or erased, and must
    * never be shared.

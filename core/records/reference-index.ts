@@ -6,6 +6,7 @@ import { normalizeFieldName } from './formats/field-names';
 import { isDecisionsName, isIndexFile } from './formats/source-locations';
 import { removeTitleNumber } from './formats/titles';
 import { getFileNumber, isGeneralSeries, type RecordNumber } from './number';
+import { getFolderStatus, isHistoricFolder, listParents } from './paths';
 import type { RecordReference } from './record-references';
 
 export interface IndexedRecord {
@@ -41,6 +42,14 @@ const listScopes = (source: string): readonly string[] => [
   `collection ${getCollection(source)}`,
 ];
 
+const isSetAside = (folder: string): boolean => isHistoricFolder(folder) || getFolderStatus(folder) !== undefined;
+
+/** Returns the collection that a record was in before it moved to a folder such as `historic-adrs`. */
+function getFormerCollection(file: string): string {
+  const collection = getCollection(file);
+  return isSetAside(path.posix.basename(collection)) ? getCollection(collection) : collection;
+}
+
 const toNumberKey = ({ series, value }: RecordNumber): string =>
   `number ${isGeneralSeries(series) ? '' : series} ${value}`;
 
@@ -53,15 +62,32 @@ export class ReferenceIndex<R extends IndexedRecord> {
       const numberKeys = number === undefined ? [] : [toNumberKey(number), toNumberKey({ ...number, series: '' })];
       const keys = [`name ${getName(source)}`, `slug ${getSlug(source)}`, `title ${toTitleKey(title)}`, ...numberKeys];
       this.add(`path ${toStem(source)}`, record);
-      for (const key of new Set(keys))
-        for (const scope of [...listScopes(source), 'project']) this.add(`${scope}\n${key}`, record);
+      const scopes = [...listScopes(source), `former ${getFormerCollection(source)}`, 'project'];
+      for (const key of new Set(keys)) for (const scope of scopes) this.add(`${scope}\n${key}`, record);
     }
   }
 
   /** @returns the records that the reference may mean */
   find(reference: RecordReference, { source }: R): readonly R[] {
+    return this.findInScopes(reference, source, listScopes(source));
+  }
+
+  /** Looks beyond a record's collection, for a reference that matches nothing in it. */
+  findInOtherFolders(reference: RecordReference, { source }: R): readonly R[] {
+    const found = this.findInScopes(reference, source, [`former ${getFormerCollection(source)}`]);
+    const { target = '', exists } = reference;
+    const isMissingNeighbor = exists !== true && [getFolder(source), '.'].includes(getFolder(target));
+    if (found.length > 0 || !isMissingNeighbor || getSlug(target) === '') return found;
+
+    // A number may mean another record there, so only the file's whole name counts.
+    const scopes = listParents(toStem(source)).map((folder) => `folder ${folder}`);
+    if (isSetAside(path.posix.basename(getFolder(source)))) scopes.push('project');
+    return this.findNearest(`name ${getName(target)}`, scopes);
+  }
+
+  private findInScopes(reference: RecordReference, source: string, scopes: readonly string[]): readonly R[] {
     const { target, exists } = reference;
-    if (target === undefined) return this.findByLabel(reference, listScopes(source), true);
+    if (target === undefined) return this.findByLabel(reference, scopes, true);
     if (/^[a-z][a-z\d+.-]*:/i.test(target)) return this.findByUrl(target);
     const inFile = this.get(`path ${toStem(target)}`);
     if (inFile.length > 1) {
@@ -73,6 +99,7 @@ export class ReferenceIndex<R extends IndexedRecord> {
       reference,
       target.includes('/') ? target : path.posix.join(getFolder(source), target),
       source,
+      scopes.filter((scope) => !scope.startsWith('file ')),
     );
   }
 
@@ -105,8 +132,12 @@ export class ReferenceIndex<R extends IndexedRecord> {
   }
 
   /** Finds the record behind a broken link, if one of the two files was moved, renumbered or renamed. */
-  private findMoved({ title }: RecordReference, target: string, source: string): readonly R[] {
-    const scopes = listScopes(source).slice(1);
+  private findMoved(
+    { title }: RecordReference,
+    target: string,
+    source: string,
+    scopes: readonly string[],
+  ): readonly R[] {
     const slug = getSlug(target);
     const number = getFileNumber(target);
     // A link into another folder of records doesn't mean one of this folder's.

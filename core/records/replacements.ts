@@ -3,6 +3,7 @@
 import { toSingleLine } from '../entry/untrusted-text';
 import { compareStrings } from '../markdown/fields';
 import type { DeclaredStage } from '../text/status';
+import type { RecordReference } from './record-references';
 import { type IndexedRecord, ReferenceIndex } from './reference-index';
 import type { ReplacementClaim } from './replacement-claims';
 
@@ -53,12 +54,16 @@ export function describePendingSuccessor<R extends ClaimingRecord>(record: Linke
 
 class ReplacementLinker<R extends ClaimingRecord> {
   readonly notices: LinkNotice[] = [];
+  hasCrossedFolders = false;
 
-  constructor(private readonly index: ReferenceIndex<LinkedRecord<R>>) {}
+  constructor(
+    private readonly index: ReferenceIndex<LinkedRecord<R>>,
+    private readonly mayCrossFolders: boolean,
+  ) {}
 
   resolve(record: LinkedRecord<R>, claim: ReplacementClaim): ResolvedClaim<R> {
     const targets = claim.references.map((reference) => {
-      const [match, otherMatch] = this.index.find(reference, record);
+      const [match, otherMatch] = this.find(reference, record);
       if (match !== undefined && match !== record && otherMatch === undefined) return match;
       // Prose also says that a library or a document was replaced.
       if (claim.isPartial || (claim.place === 'prose' && reference.number === undefined && match === undefined))
@@ -135,15 +140,33 @@ class ReplacementLinker<R extends ClaimingRecord> {
     }
   }
 
+  private find(reference: RecordReference, record: LinkedRecord<R>): readonly LinkedRecord<R>[] {
+    const nearby = this.index.find(reference, record);
+    if (nearby.length > 0 || !this.mayCrossFolders) return nearby;
+    const found = this.index.findInOtherFolders(reference, record);
+    if (found.length > 0) this.hasCrossedFolders = true;
+    return found;
+  }
+
   private notify({ source }: R, text: string): void {
     this.notices.push({ source, text });
   }
 }
 
-/** @returns the records in the same order, and a notice for each reference that was kept as text */
+interface LinkedRecords<R> {
+  /** In their given order. */
+  readonly records: readonly LinkedRecord<R>[];
+  /** One for each reference that was kept as text. */
+  readonly notices: readonly LinkNotice[];
+  /** Whether a reference was found only in another folder. */
+  readonly hasCrossedFolders: boolean;
+}
+
+/** @param options `mayCrossFolders: false` links the records as 0.11.0 did */
 export function linkRecords<R extends ClaimingRecord>(
   claimingRecords: readonly R[],
-): { readonly records: readonly LinkedRecord<R>[]; readonly notices: readonly LinkNotice[] } {
+  { mayCrossFolders = true } = {},
+): LinkedRecords<R> {
   const records = claimingRecords.map((record): LinkedRecord<R> => ({
     ...record,
     resolvedClaims: [],
@@ -151,17 +174,17 @@ export function linkRecords<R extends ClaimingRecord>(
     amenders: new Set(),
     predecessors: new Set(),
   }));
-  if (records.every(({ claims }) => claims.length === 0)) return { records, notices: [] };
+  if (records.every(({ claims }) => claims.length === 0)) return { records, notices: [], hasCrossedFolders: false };
   // The result must not depend on the order of the files, or on dates, which a dry run doesn't look up.
   const sorted = records.toSorted(
     (a, b) => (a.number?.value ?? 0) - (b.number?.value ?? 0) || compareStrings(a.source, b.source),
   );
-  const linker = new ReplacementLinker<R>(new ReferenceIndex(sorted));
+  const linker = new ReplacementLinker<R>(new ReferenceIndex(sorted), mayCrossFolders);
   for (const record of records) record.resolvedClaims = record.claims.map((claim) => linker.resolve(record, claim));
   for (const record of sorted) linker.addNamedSuccessors(record);
   for (const record of sorted) linker.addNamedPredecessors(record);
   const replacedRecords = new Set(sorted.flatMap(({ predecessors }) => [...predecessors]));
   for (const record of sorted) if (record.predecessors.size > 0) linker.retirePredecessors(record, replacedRecords);
   linker.breakCycles(sorted);
-  return { records, notices: linker.notices };
+  return { records, notices: linker.notices, hasCrossedFolders: linker.hasCrossedFolders };
 }

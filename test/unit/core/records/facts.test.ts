@@ -127,6 +127,35 @@ describe("a record's status", () => {
     assert.equal((await read(text, 'adr/legacy/0003-fax.md')).status, undefined);
   });
 
+  for (const [oldFolder, reference, newFolder, isFound] of [
+    ['docs/architecture/historic-adrs', '002-queue.md', 'docs/architecture', true],
+    ['docs/architecture/retired', 'ADR-2', 'docs/architecture', true],
+    ['docs/adr/superseded-adrs', '[Queue](002-queue.md)', 'docs/adr', true],
+    ['docs/architecture/jobs', '002-queue.md', 'docs/architecture', true],
+    ['docs/historic-adrs', '002-queue.md', 'docs/adr', true],
+    ['docs/architecture/jobs-adrs', 'ADR-2', 'docs/architecture', false],
+    ['billing/adr', '002-queue.md', 'shop/adr', false],
+  ] as const)
+    it(`${isFound ? 'names' : 'lacks'} the successor ${reference} in ${newFolder}, from ${oldFolder}`, async () => {
+      const successor = { path: `${newFolder}/002-queue.md`, key: '' };
+      const { records } = await readFiles({
+        [`${oldFolder}/001-cron.md`]: adr('Cron', `Superseded by ${reference}`),
+        [successor.path]: adr('Queue'),
+      });
+      const { replacedBy, formerReadings } = records.find(({ title }) => title === 'Cron') ?? assert.fail();
+      assert.equal(records.length, 2);
+      assert.deepEqual(replacedBy, isFound ? [successor] : []);
+      assert.deepEqual(formerReadings?.[0]?.replacedBy, isFound ? [] : undefined);
+    });
+
+  it('is obsolete if its successor names it, although it has moved to a subfolder', async () => {
+    const { records } = await readFiles({
+      'docs/architecture/002-queue.md': adr('Queue', 'Accepted. Supersedes [Cron](001-cron.md)'),
+      'docs/architecture/historic-adrs/001-cron.md': adr('Cron'),
+    });
+    assert.equal(records[1]?.status, 'Superseded');
+  });
+
   for (const [status, oldStatus] of [
     ['Accepted', 'Superseded'],
     ['Proposed', 'Accepted'],
