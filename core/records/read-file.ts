@@ -10,6 +10,7 @@ import { removeFrontMatterComments } from '../markdown/front-matter-comments';
 import { markReplacementLimits } from '../text/replacement-limits';
 import { classifyStatusText } from '../text/status';
 import type { Candidate } from './candidates';
+import { explainsRecords } from './explanation';
 import { readContextEntries } from './formats/context-entries';
 import { readDecisionChapter, readDecisionLog } from './formats/decision-log';
 import { convertRecordToDecision, PROPERTY_SECTION, type RecordParts, splitRecord } from './formats/decision-record';
@@ -23,7 +24,7 @@ import { createLinkResolver } from './formats/rewrite-links';
 import { findHeadings } from './formats/section-tree';
 import { isOnlyPointer, normalizeText } from './formats/source-text';
 import { getLogNumber } from './number';
-import { getName, getParent, isSerialName } from './paths';
+import { getName, getParent, isLogName, isSerialName } from './paths';
 import { readAbout, readAuthors } from './properties';
 import type { DecisionRecord } from './record';
 import { type DateOrder, findDateOrder } from './record-date';
@@ -56,6 +57,8 @@ export interface FileFacts {
   readonly isLog: boolean;
   readonly isIndex: boolean;
   readonly isTemplate: boolean;
+  /** Whether it is named like a log, but only explains what records are. */
+  readonly isExplanation: boolean;
 }
 
 type Exists = (file: string) => boolean;
@@ -164,7 +167,9 @@ function readMarkdown(location: Location, markdown: string, exists: Exists): Fil
   if (logEntries.length > 0) {
     const results = logEntries.map((entry) => readRecord(location, entry.excerpt ?? entry.body ?? '', exists, entry));
     const sections = [...new Set(results.flatMap((result) => result.sections))];
-    return { records: results.map(({ facts }) => facts), sections, isLog: true, isIndex: false, isTemplate: false };
+    const records = results.map(({ facts }) => facts);
+    const isExplanation = explainsRecords(markdown, records);
+    return { records, sections, isLog: true, isIndex: false, isTemplate: false, isExplanation };
   }
   const { facts, record, statusText, sections } = readRecord(location, markdown, exists);
   return {
@@ -173,6 +178,7 @@ function readMarkdown(location: Location, markdown: string, exists: Exists): Fil
     isLog: false,
     isIndex: isIndexText(facts.document),
     isTemplate: isRecordTemplate(name, record, statusText),
+    isExplanation: mayBeLog && isLogName(name) && explainsRecords(markdown, [facts]),
   };
 }
 

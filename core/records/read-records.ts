@@ -86,9 +86,15 @@ function selectFiles(
   const findObjection = createFileJudge(files);
   return files.filter((file) => {
     const message = findObjection(file);
-    if (message !== undefined)
-      skipped.push({ path: file.path, message, isError: false, isTemplate: file.facts.isTemplate });
-    return message === undefined;
+    const { path, kind, home, facts } = file;
+    if (message !== undefined) {
+      skipped.push({ path, message, isError: false, isTemplate: facts.isTemplate });
+      return false;
+    }
+    const isExplanation = facts.isExplanation && !(kind === 'named' && path === home);
+    if (isExplanation)
+      skipped.push({ path, message: 'It only explains decision records.', isError: false, isExplanation });
+    return !isExplanation;
   });
 }
 
@@ -299,6 +305,7 @@ export async function readRecords(
     files: {
       taken: [...selected, ...skipped.filter(({ isError }) => isError)].map(({ path }) => path),
       doubtful: doubted.flat().map(({ path }) => path),
+      explanations: skipped.filter(({ isExplanation }) => isExplanation).map(({ path }) => path),
     },
     skipped: [...listEmptyFolders(named, candidates), ...skipped],
     notes: [...new Map(notes.map((note) => [`${note.path}\n${note.message}`, note])).values()],

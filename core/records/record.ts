@@ -71,6 +71,7 @@ export interface SkippedFile extends RecordNote {
   /** Set if it may be a record, but can't be read. A template or an index isn't an error. */
   readonly isError: boolean;
   readonly isTemplate?: boolean;
+  readonly isExplanation?: boolean;
 }
 
 /** The paths that discovery has a claim on. */
@@ -79,6 +80,8 @@ export interface RecordFiles {
   readonly taken: readonly string[];
   /** Those that may be records, but were left out. */
   readonly doubtful: readonly string[];
+  /** Those that would pass for records if they didn't only explain them. */
+  readonly explanations: readonly string[];
 }
 
 export interface RecordCollection {

@@ -42,7 +42,15 @@ export async function checkRecords(paths: ProjectPaths, env: Env): Promise<Recor
   // The parsers are slow to load.
   const read = lazy(async () => (await import('./read-tree')).readTree(paths, env, documents));
   if (!documents.mayHaveRecords)
-    return { count: 0, recordFiles: { taken: [], doubtful: [] }, warnings: [], doubts: [], stamp: '', documents, read };
+    return {
+      count: 0,
+      recordFiles: { taken: [], doubtful: [], explanations: [] },
+      warnings: [],
+      doubts: [],
+      stamp: '',
+      documents,
+      read,
+    };
   const listDigest = sha256Hex([...documents.files, ...documents.unreadableFolders].join('\0'));
   const saved = await findValidSummary(paths, env, documents, listDigest);
   const summary = saved ?? (await read()).summary;

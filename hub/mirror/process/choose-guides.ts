@@ -7,6 +7,7 @@ import { fitToLimits } from '../../../core/guides/budget';
 import type { Publishing } from '../../../core/guides/classify-page';
 import { findGuides, type FoundGuides, type PageReader, type Pages, listPages } from '../../../core/guides/find-guides';
 import { type GuideGlob, parseAddedGuides } from '../../../core/guides/settings';
+import { getName } from '../../../core/records/paths';
 import { readRecords } from '../../../core/records/read-records';
 import { hasFormerGuides } from '../../data-dir/mirror-list';
 import type { GuideRequest, PlanRequest } from '../messages';
@@ -86,6 +87,17 @@ function describePin(pages: Pages): string {
   return `No new pages are published, because an excluded folder may have been renamed. In .context/project.yml, correct or remove these items of "excludeGuides": ${globs.slice(0, 10).join(', ')}`;
 }
 
+/** Readers had only parts of a page that explains records, so the rest waits for a glob that spells out its name. */
+function findRecordReason(
+  page: string,
+  { settings }: Pages,
+  guard: RecordGuard,
+): ReturnType<RecordGuard['findReason']> {
+  const spellsOut = ({ text, matches }: GuideGlob): boolean => matches(page) && text.includes(getName(page));
+  if (guard.explanations.has(page) && !settings.added.some(spellsOut)) return 'possible_record';
+  return guard.findReason(page);
+}
+
 export async function chooseGuides(
   { request, tip }: PassFacts,
   pages: Pages,
@@ -94,7 +106,10 @@ export async function chooseGuides(
 ): Promise<ChosenGuides> {
   const reader = createReader(request.clone, tip.files);
   const pinnedPaths = await findPinnedPaths(request, pages, known);
-  const publishing = { findRecordReason: guard.findReason, pinnedPaths: pinnedPaths && new Set(pinnedPaths) };
+  const publishing = {
+    findRecordReason: (page: string) => findRecordReason(page, pages, guard),
+    pinnedPaths: pinnedPaths && new Set(pinnedPaths),
+  };
   const all = await findGuides(withPublishing(pages, publishing), reader);
   const pinNotes = pinnedPaths === undefined ? [] : [describePin(pages)];
   if (!hasFormerGuides(request.settings))

@@ -241,7 +241,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     items,
     chains,
     recordFolders: records.folders,
-    templates: records.templates,
+    nonRecords: records.nonRecords,
     isReadable,
   });
   const { withheld, templateLines } = await readWithheldText(request, tip, chains, items);

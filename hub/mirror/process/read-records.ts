@@ -17,7 +17,8 @@ export interface TipRecords {
   readonly leftOut: readonly FileProblem[];
   /** The files that were looked at but gave no record, with the reason. */
   readonly failures: ReadonlyMap<string, string>;
-  readonly templates: ReadonlySet<string>;
+  /** The templates, and the pages that explain records. Released versions took some of those for records. */
+  readonly nonRecords: ReadonlySet<string>;
   readonly problems: readonly FileProblem[];
   readonly notes: readonly FileProblem[];
 }
@@ -67,13 +68,14 @@ export async function readTipRecords(
   const otherFiles = skipped.filter((skip) => !skip.isError && !isIndexFile(path.posix.basename(skip.path)));
   const recordFiles = new Set(records.map((record) => record.path));
   const failures = skipped.filter((skip) => skip.isError || !recordFiles.has(skip.path));
+  const templates = skipped.filter(({ isTemplate }) => isTemplate).map((skip) => skip.path);
   return {
     all: records,
     files: found,
     folders,
     leftOut: doubtful.map(toProblem),
     failures: new Map(failures.map((skip) => [skip.path, skip.message])),
-    templates: new Set(skipped.filter(({ isTemplate }) => isTemplate).map((skip) => skip.path)),
+    nonRecords: new Set([...templates, ...found.explanations]),
     problems: [...links, ...errors.map(toProblem)],
     notes: [...notes, ...otherFiles].map(toProblem),
   };

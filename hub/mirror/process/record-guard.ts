@@ -30,6 +30,8 @@ function isAmongRecords(page: string): boolean {
 }
 
 export class RecordGuard {
+  /** The pages that 0.11.0 read as records, although they only explain them. */
+  readonly explanations: ReadonlySet<string>;
   private readonly recordFiles: ReadonlySet<string>;
   private readonly recordsByKey: ReadonlyMap<string, readonly string[]>;
 
@@ -43,6 +45,7 @@ export class RecordGuard {
     private readonly publishedFiles: ReadonlySet<string>,
     deletedRecords: readonly string[] = [],
   ) {
+    this.explanations = new Set(readings.flatMap(({ explanations }) => explanations));
     this.recordFiles = new Set(readings.flatMap(({ taken, doubtful }) => [...taken, ...doubtful]));
     this.recordsByKey = groupBy([...this.recordFiles, ...deletedRecords], toRecordKey);
   }

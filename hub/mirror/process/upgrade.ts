@@ -20,7 +20,7 @@ interface UpgradeInput extends BaselineFacts {
   readonly items: readonly TipItem[];
   readonly chains: ProjectChains;
   readonly recordFolders: readonly string[];
-  readonly templates: ReadonlySet<string>;
+  readonly nonRecords: ReadonlySet<string>;
   /** Whether a file is where the mirror looks for records, and gave no error. */
   readonly isReadable: (file: string) => boolean;
 }
@@ -76,10 +76,10 @@ export class Upgrade {
   }
 
   findLeftover(chain: Chain): Leftover | undefined {
-    const { baseline, isSameFile, isReadable, templates } = this.input;
+    const { baseline, isSameFile, isReadable, nonRecords } = this.input;
     const published = parseRecordContent(chain.shown?.content ?? '');
-    // Up to 0.9.0, a template could pass for record 0. With any other number, a record may have been overwritten.
-    if (published !== undefined && templates.has(published.path) && !isOwnNumber(parseLabel(published.label ?? '')))
+    // A template could pass for record 0, and an explanation has no number. Any other record may have been overwritten.
+    if (published !== undefined && nonRecords.has(published.path) && !isOwnNumber(parseLabel(published.label ?? '')))
       return { file: published.path, waits: false, wasNeverRecord: true };
     const file = findLegacyPath(chain);
     const meta = parseMirrorMeta(chain.shown ?? {});

@@ -146,6 +146,34 @@ describe('discovering decision records', () => {
     assert.equal(records[0]?.document, '**Status**: Accepted\n\n**Decision**: Store UTC.');
   });
 
+  const EXPLANATIONS = {
+    'a reading list':
+      '# ADRs\n\nRead:\n\n- [A primer](https://example.org/a)\n\nA record says:\n\n1. What was known.\n\n1. When to think again.',
+    questions:
+      '# Decisions\n\n## What is an ADR?\n\nA short note.\n\n## When to write one\n\nEarly.\n\n## Tools\n\nAny editor.',
+    'the sections of a record':
+      '# Decision records\n\nAn ADR has these.\n\n## Context\n\nThe forces at play.\n\n## Decision\n\nOur response to them.',
+  };
+  for (const [name, text] of Object.entries(EXPLANATIONS))
+    it(`finds no decisions in a page that explains records with ${name}, unless a setting names it`, async () => {
+      for (const path of ['architecture-decision-records.md', 'docs/adr/decision-records.md']) {
+        assert.deepEqual(await find({ [path]: text, 'docs/adr/0001-a.md': ADR }), ['docs/adr/0001-a.md'], path);
+        assert.ok((await find({ [path]: text }, { folders: [path] })).includes(path));
+      }
+    });
+
+  it('splits a log without dates, although it speaks of records', async () => {
+    for (const decisions of [
+      '- Store times in UTC.\n- Store cents.',
+      '## Why Postgres\n\nWe know it.\n\n## Why cents\n\nFloats drift.',
+      '## Write ADRs\n\nWe will write an ADR for each choice.\n\n## Use cents\n\nFloats drift.',
+      '## 2024-03-04: How we deploy\n\nDaily.\n\n## 2024-03-05: Who reviews\n\nAnyone.',
+    ]) {
+      const text = `# Decision records\n\nEach ADR is short.\n\n${decisions}`;
+      assert.equal((await find({ 'decision-records.md': text })).length, 2, decisions);
+    }
+  });
+
   it('uses cached facts until a path that they depend on appears', async () => {
     const files = { 'adr/0001-a.md': `${ADR}\n## Files\n\n- Makefile\n` };
     const filled = new Map<string, CachedFile>();

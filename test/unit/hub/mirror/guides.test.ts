@@ -133,6 +133,25 @@ describe("a mirror's guides", () => {
     );
   });
 
+  it('include a page that no longer passes for a decision log only by its name, and not while a part is withheld', async () => {
+    const page = 'docs/decision-records.md';
+    const text = '# ADRs\n\n## What is an ADR for?\n\nA short note.\n\n## When to write one\n\nEarly.\n';
+    const settings = { guides: true, records: [page] };
+    const mirror = new Mirror({ [page]: text, [SETTINGS]: 'guides: ["**/*.md"]\n' }, settings);
+    await mirror.pass();
+    assert.equal(mirror.log.length, 2);
+
+    settings.records = [];
+    const { problems } = await mirror.pass();
+    assert.deepEqual([problems, mirror.listShown(), listGuides(mirror)], [[], {}, ['README.md']]);
+    await mirror.pass({ [SETTINGS]: `guides: [${page}]\n` });
+    assert.deepEqual(listGuides(mirror), ['README.md', page]);
+
+    redactAll(mirror);
+    mirror.guides.clear();
+    assert.equal((await mirror.pass()).guides?.held[0]?.file, page);
+  });
+
   const renames: Readonly<Record<string, readonly Files[]>> = {
     'is renamed': [{}],
     'is renamed, and the item is misspelled': [{ [SETTINGS]: 'excludeGuides: docs/operatons\n' }],
