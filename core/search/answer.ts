@@ -22,11 +22,18 @@ import {
   type CorpusStats,
   EMPTY_CORPUS_STATS,
   type Hit,
+  matchesFilter,
   type Searchable,
   type SearchFilter,
   toIdentifiedHit,
 } from './rank';
-import { addSuccessors, putReplacementsFirst } from './replacements-first';
+import {
+  addSuccessors,
+  answerWithSuccessor,
+  putReplacementsFirst,
+  undoKeywordDiscount,
+  undoMeaningDiscounts,
+} from './replacements-first';
 import { findMissingWords } from './weak-match';
 
 export type Answerable = RankedEntry & Filterable & Pick<EntryReports, 'replaced_for'>;
@@ -118,13 +125,18 @@ function rankMatches<E extends Answerable>(request: SearchRequest, candidates: S
     searchWithNewerVersions({ ...query, words: [] }, successors, filter, stats);
   const addReplacements = (hits: readonly Hit<E | GuideView>[]) =>
     putReplacementsFirst(addSuccessors(hits, texts, searchSuccessors, project), project) as MixedHit<E>[];
+  const listAllowed = (): E[] => entries.filter((entry) => matchesFilter(entry, query.phrases, filter));
   const { meaning } = candidates;
-  if (meaning === undefined) return rankByHeadings(addReplacements(searchKeywords(filter)));
+  if (meaning === undefined) {
+    const results = rankByHeadings(addReplacements(searchKeywords(filter)));
+    return answerWithSuccessor(results, listAllowed, undoKeywordDiscount, project);
+  }
 
   const keywordResults = rankByHeadings(searchKeywords({ ...filter, limit: Infinity }));
   const relatedGuides = selections.flatMap(({ related = [] }) => related);
   const hits = rankByMeaning<E | GuideView>(keywordResults, [...texts, ...relatedGuides], filter, meaning);
-  return toResults(addReplacements(hits).map((hit) => ({ hit, score: hit.score })));
+  const results = toResults(addReplacements(hits).map((hit) => ({ hit, score: hit.score })));
+  return answerWithSuccessor(results, listAllowed, undoMeaningDiscounts, project);
 }
 
 function putIdentifiedFirst<E extends Answerable>(

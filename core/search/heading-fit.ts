@@ -51,13 +51,15 @@ function findBestFit(match: Match): number {
   return bestFit;
 }
 
+export const addHeadingFit = (score: number, match: Match): number => score * (1 + FIT_WEIGHT * findBestFit(match));
+
 /** Moves guides among the best hits. Entries keep their order among themselves, because they rank well already. */
 export function rankByHeadings<E extends Searchable>(hits: readonly MixedHit<E>[]): SearchResult<E>[] {
   const best = hits.slice(0, FITTED_RESULTS).some(isGuideHit) ? hits.slice(0, FITTED_RESULTS) : [];
   const places = best
     .map((hit) => {
       const isFixed = hit.isNamed === true || comesLast(hit.entry);
-      return { hit, score: isFixed ? hit.score : hit.score * (1 + FIT_WEIGHT * findBestFit(hit.match)) };
+      return { hit, score: isFixed ? hit.score : addHeadingFit(hit.score, hit.match) };
     })
     .sort((a, b) => Number(b.hit.isNamed ?? 0) - Number(a.hit.isNamed ?? 0) || b.score - a.score);
   const entryHits = best.filter((hit) => !isGuideHit(hit));

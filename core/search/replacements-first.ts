@@ -2,7 +2,12 @@
 
 import type { EntryReports } from '../entry/entry-warnings';
 import { getStage, type RelatedEntry } from '../entry/stage';
-import { type Hit, isEntry, type Searchable } from './rank';
+import type { SearchResult } from './guide-hits';
+import { addHeadingFit } from './heading-fit';
+import { comesLast, type Hit, isEntry, OBSOLETE_DISCOUNT, type Searchable } from './rank';
+
+const isInForce = (entry: Searchable): boolean =>
+  isEntry(entry) && entry.flag === undefined && entry.archived !== true && getStage(entry) === 'current';
 
 /**
  * Appends the successors that didn't make the list by themselves, so that they can come before their predecessors.
@@ -42,8 +47,7 @@ export function putReplacementsFirst<E extends Searchable & Pick<EntryReports, '
         other.id === entry.id && other.project === (entry.origin ?? project);
       if (!isEntry(entry) || (hit.isNamed === true && isNamed !== true)) return false;
       if (successor !== undefined && isSame(successor)) return true;
-      const applies = entry.flag === undefined && entry.archived !== true && getStage(entry) === 'current';
-      return applies && otherReplacements.some(isSame);
+      return isInForce(entry) && otherReplacements.some(isSame);
     };
     const replacement = (successor ?? otherReplacements[0]) && [...remainingHits].find(replacesHit);
     if (replacement !== undefined) {
@@ -54,4 +58,61 @@ export function putReplacementsFirst<E extends Searchable & Pick<EntryReports, '
     orderedHits.push(hit);
   }
   return orderedHits;
+}
+
+/** What an obsolete result would score if it were current. Headings count only when it is compared with a guide. */
+interface FullScores {
+  readonly amongEntries: number;
+  readonly amongGuides: number;
+}
+
+export function undoKeywordDiscount({ score, match }: Hit<Searchable>): FullScores {
+  const fullScore = score / OBSOLETE_DISCOUNT;
+  return { amongEntries: fullScore, amongGuides: addHeadingFit(fullScore, match) };
+}
+
+/** With the model, an obsolete entry's keyword score is discounted, and then its total again. */
+export function undoMeaningDiscounts({ score, keywordScore = 0 }: Hit<Searchable>): FullScores {
+  const fullScore = (score + keywordScore) / OBSOLETE_DISCOUNT - keywordScore;
+  return { amongEntries: fullScore, amongGuides: fullScore };
+}
+
+/** A replacement makes the old record longer, and adds another long text, both of which favor a short guide. */
+const MIN_SHARE_OF_BEST_GUIDE = 0.85;
+
+function wouldBeFirst(
+  { amongEntries, amongGuides }: FullScores,
+  results: readonly SearchResult<Searchable>[],
+): boolean {
+  const bestEntryScore = results.find(({ entry }) => isEntry(entry))?.score ?? 0;
+  const bestGuideRelevance = results.find(({ entry }) => !isEntry(entry))?.relevance ?? 0;
+  return amongEntries >= bestEntryScore && amongGuides >= MIN_SHARE_OF_BEST_GUIDE * bestGuideRelevance;
+}
+
+/**
+ * If an entry has lost the first place because it was replaced, its successor comes first, and the entry second.
+ * A successor often has none of the question's words, because only its predecessor describes the problem.
+ * @param listEntries lists those that may be results
+ */
+export function answerWithSuccessor<E extends Searchable>(
+  results: SearchResult<E>[],
+  listEntries: () => readonly E[],
+  undoDiscount: (hit: Hit<Searchable>) => FullScores,
+  project = '',
+): SearchResult<E>[] {
+  const [best] = results;
+  const replaced = results.find(({ entry }: Hit<Searchable>) => entry.successor !== undefined && !comesLast(entry));
+  if (best === undefined || replaced === undefined || best.isNamed === true) return results;
+  // An entry that is still first names its successor there.
+  if (replaced === best || !wouldBeFirst(undoDiscount(replaced), results)) return results;
+
+  const { successor: name }: Searchable = replaced.entry;
+  const successor = listEntries().find(({ id, origin = project }) => id === name?.id && origin === name.project);
+  if (successor === undefined || successor === best.entry || !isInForce(successor)) return results;
+
+  // Raise the scores too, because callers merge several result lists by score.
+  const raised = { ...replaced, score: best.score, relevance: best.relevance };
+  const match = { ...replaced.match, content: successor.content, isDraft: false };
+  const others = results.filter((result) => result !== replaced && result.entry !== successor);
+  return [{ ...raised, entry: successor, match }, raised, ...others];
 }

@@ -63,6 +63,39 @@ describe('the order of an answer', () => {
     });
   });
 
+  describe('once the best answer is replaced', () => {
+    const question = 'which mail provider handles receipts';
+    const pages = ['a', 'b', 'c', 'd', 'e', 'f'].map((name) =>
+      toGuide(`${name}.md`, '# Billing\n\n## Receipts\n\nIt passes receipts to the mail queue, at our cloud provider.'),
+    );
+    const text = 'Mail provider\n\nReceipts go out through Pigeon. The old way was too slow.';
+    const old = toLearning('old', `${text} ${'Other words follow here. '.repeat(3)}`);
+    const successor = { project: 'shop', id: 'new', type: 'learning', title: '' } as const;
+    const replaced = { ...old, stage: 'obsolete', successor } as const;
+    const replacement = toLearning('new', 'Use Falcon\n\nIt costs less.');
+
+    it('starts with its successor, although that has none of the words', () => {
+      assert.equal(listIds(question, pages, [old])[0], 'old');
+      assert.notEqual(listIds(question, pages, [replaced])[0], 'old');
+      for (const { content } of [replacement, { content: 'Use Falcon\n\nIt replaces our mail provider.' }])
+        assert.deepEqual(listIds(question, pages, [replaced, { ...replacement, content }]).slice(0, 2), ['new', 'old']);
+    });
+
+    it('does so with the model too', () => {
+      const similarities = [0.6, 0.5].map((similarity, index) => ({ sequence: index + 1, similarity }));
+      const meaning = { text: question, similar: { entries: similarities, indexing: false } };
+      const entries = [{ ...replaced, sequence: 1 }, { ...old, id: 'other', sequence: 2 }, replacement];
+      assert.deepEqual(listIds(question, [], entries, {}, meaning), ['new', 'old', 'other']);
+    });
+
+    it("leaves the successor out for other questions, and if it is retired or doesn't pass a filter", () => {
+      assert.ok(!listIds('receipts queue cloud', pages, [replaced, replacement]).includes('new'));
+      assert.ok(!listIds(question, pages, [replaced, { ...replacement, stage: 'obsolete' }]).includes('new'));
+      const entries = [replaced, { ...old, id: 'other' }, { ...replacement, kind: 'task', type: 'task' } as const];
+      assert.deepEqual(listIds(question, [], entries, { filters: { types: ['learning'] } }), ['other', 'old']);
+    });
+  });
+
   it('keeps the order of entries among themselves', () => {
     const entries = [
       toLearning('often', `Erasure\n\n${'A hub has a backup. '.repeat(4)}${FILLER}`),
