@@ -56,7 +56,8 @@ export interface FileEntry {
 
 /**
  * For a received entry, the text is the one that counts, and `file` is the export, in which `line` is 0 if the entry is
- * too old to be there. Names in snake case are those of `--json`, which `entry-json.ts` lists.
+ * too old to be there. A record that stands for the same text in an unconnected checkout has that `file` instead.
+ * Names in snake case are those of `--json`, which `entry-json.ts` lists.
  */
 export interface EntryView extends FileEntry, LifecycleFields, ShareFields {
   readonly source: 'local' | 'hub' | 'record';

@@ -149,8 +149,10 @@ export function describeTwin(
   if (newest === undefined) return undefined;
   const twin = reader.describe(newest, ambiguousIds, { inCheckout: {} });
   const hasSameStatus = twin.declaredStage === record.declaredStage;
-  if (files.isMirrored !== true)
-    return hasSameStatus && twin.stage !== 'draft' && hasSameText(record, twin.content) ? twin : undefined;
+  if (files.isMirrored !== true) {
+    const saysTheSame = hasSameStatus && twin.stage !== 'draft' && hasSameText(record, twin.content);
+    return saysTheSame ? { ...twin, file: record.file, line: record.line } : undefined;
+  }
   const versions = reader.shared.loadVersions(newest) ?? [];
   const isEdited = twin.stage !== 'obsolete' && !versions.some(({ content }) => hasSameText(record, content));
   if (!isEdited) return twin;

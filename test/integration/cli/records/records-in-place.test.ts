@@ -14,7 +14,9 @@ import { runCommand } from '../../../support/run-command';
 import { story } from '../../../support/story';
 import { type Folder, joinTeam, openFolder } from '../../../support/team';
 
-type Listed = Readonly<Record<'label' | 'title' | 'stage' | 'source', string>> & { readonly authors: string[] };
+type Listed = Readonly<Record<'label' | 'title' | 'stage' | 'source' | 'file', string>> & {
+  readonly authors: string[];
+};
 
 const toLine = ({ label, title, stage, source }: Listed): string => `${label} ${title}: ${stage} ${source}`;
 const read = async (folder: Folder, ...args: string[]): Promise<string[]> =>
@@ -224,6 +226,7 @@ describe('decision records in place', () => {
       for (const name of ['1', 'shop/ADR-7', `shop/${QUEUE}`])
         for (const folder of [shop, fork, enter(fork, '..')])
           assert.equal((await show(folder, name)).title, 'Use a queue');
+      assert.equal((await show(fork, 'ADR-7')).file, path.join(fork.cwd, QUEUE));
       await fork.print('sync');
       await shop.print('flag', 'ADR-7', 'outdated', 'We have no jobs');
       assert.equal(git(fork, 'status', '--porcelain', '--ignored'), '');
