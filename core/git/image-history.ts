@@ -10,8 +10,9 @@ const MAX_HISTORY_BYTES = 64 * 1024 * 1024;
 
 interface Change {
   readonly file: string;
-  /** Set if the file was deleted, and not added. */
-  readonly deletedBlob: string | undefined;
+  /** Otherwise, the file was added. */
+  readonly isDeletion: boolean;
+  readonly blob: string | undefined;
   /** Counts back from the newest commit. */
   readonly age: number;
 }
@@ -33,9 +34,13 @@ export class ImageHistory {
     const changes: Change[] = [];
     let age = 0;
     for (const field of fields) {
-      const [, oldBlob, status] = /^\s*:\d+ \d+ (\w+) \w+ ([AD])$/.exec(field) ?? [];
-      if (status === undefined) age++;
-      else changes.push({ file: fields.next().value ?? '', deletedBlob: status === 'D' ? oldBlob : undefined, age });
+      const [, oldBlob, newBlob, status] = /^\s*:\d+ \d+ (\w+) (\w+) ([AD])$/.exec(field) ?? [];
+      if (status === undefined) {
+        age++;
+        continue;
+      }
+      const isDeletion = status === 'D';
+      changes.push({ file: fields.next().value ?? '', isDeletion, blob: isDeletion ? oldBlob : newBlob, age });
     }
     return new ImageHistory(groupBy(changes, ({ file }) => toNameKey(file)));
   }
@@ -43,8 +48,24 @@ export class ImageHistory {
   /** Lists the files of the same name, but with other content, that were deleted after this one was added. */
   listDeletedNamesakes(file: string, blob: string): string[] {
     const changes = this.changesByName.get(toNameKey(file)) ?? [];
-    const addedAge = changes.find((change) => change.file === file)?.age ?? Infinity;
-    const deletions = changes.filter(({ deletedBlob, age }) => deletedBlob !== undefined && age < addedAge);
-    return deletions.filter(({ deletedBlob }) => deletedBlob !== blob).map((change) => change.file);
+    const deletions = new Set(changes.filter(({ isDeletion }) => isDeletion));
+    const findAddition = (name: string, minAge: number): Change | undefined =>
+      changes.find((change) => change.file === name && !change.isDeletion && change.age >= minAge);
+    const findMove = (addition: Change): Change | undefined =>
+      [...deletions].find((deletion) => deletion.age === addition.age && deletion.blob === addition.blob);
+
+    // Moving a file doesn't make it newer.
+    let addition = findAddition(file, 0);
+    while (addition !== undefined) {
+      const move = findMove(addition);
+      if (move === undefined) break;
+      deletions.delete(move);
+      addition = findAddition(move.file, move.age + 1);
+    }
+
+    const addedAge = addition?.age ?? Infinity;
+    return [...deletions]
+      .filter((deletion) => deletion.age < addedAge && deletion.blob !== blob)
+      .map((deletion) => deletion.file);
   }
 }

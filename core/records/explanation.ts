@@ -11,8 +11,8 @@ interface Part extends Pick<DecisionRecord, 'title' | 'status' | 'document'> {
 
 /** Matches a mention of records in general, and not of one such as ADR 7. */
 const RECORDS = /\b(?:adrs?|decision records?)\b(?![- #]*\d)/i;
-/** "Why Postgres" is the title of a decision. */
-const QUESTION = /^(?:what|when|where|who|how|why(?= .*\b(?:one|them)\b))\b/i;
+/** Matches "When to write one", but not a decision's title, such as "How we store money". */
+const QUESTION = /^(?:what (?!we\b)|when to |(?:when|where|who|how|why) .*\b(?:one|them|they)\b)/i;
 const HANDBOOK_HEADING =
   /^(?:intro(?:duction)?|overview|purpose|format|structure|template|process|examples?|tools|references|resources|further reading|see also)$/i;
 const OUTSIDE_LINK = /^\W{0,2}(?:\[[^[\]]*\]\()?https?:/;

@@ -29,7 +29,13 @@ export class Mirror {
 
   constructor(
     files: Files,
-    private readonly settings: { folder?: string; records?: string[]; guides?: boolean; images?: boolean } = {},
+    private readonly settings: {
+      folder?: string;
+      records?: string[];
+      guides?: boolean;
+      addedGuides?: string[];
+      images?: boolean;
+    } = {},
   ) {
     this.upstream = newUpstream('shop', files);
   }

@@ -87,14 +87,15 @@ function describePin(pages: Pages): string {
   return `No new pages are published, because an excluded folder may have been renamed. In .context/project.yml, correct or remove these items of "excludeGuides": ${globs.slice(0, 10).join(', ')}`;
 }
 
-/** Readers had only parts of a page that explains records, so the rest waits for a glob that spells out its name. */
+/** Readers had only parts of a page that explains records, so the rest waits until an operator adds it by its name. */
 function findRecordReason(
   page: string,
   { settings }: Pages,
   guard: RecordGuard,
 ): ReturnType<RecordGuard['findReason']> {
-  const spellsOut = ({ text, matches }: GuideGlob): boolean => matches(page) && text.includes(getName(page));
-  if (guard.explanations.has(page) && !settings.added.some(spellsOut)) return 'possible_record';
+  const isAddedByName = ({ text, line, matches }: GuideGlob): boolean =>
+    line === undefined && matches(page) && text.toLowerCase().includes(getName(page).toLowerCase());
+  if (guard.explanations.has(page) && !settings.added.some(isAddedByName)) return 'possible_record';
   return guard.findReason(page);
 }
 

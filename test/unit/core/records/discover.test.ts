@@ -166,6 +166,7 @@ describe('discovering decision records', () => {
     for (const decisions of [
       '- Store times in UTC.\n- Store cents.',
       '## Why Postgres\n\nWe know it.\n\n## Why cents\n\nFloats drift.',
+      '## How we store money\n\nIn cents.\n\n## Where sessions live\n\nIn Redis.',
       '## Write ADRs\n\nWe will write an ADR for each choice.\n\n## Use cents\n\nFloats drift.',
       '## 2024-03-04: How we deploy\n\nDaily.\n\n## 2024-03-05: Who reviews\n\nAnyone.',
     ]) {

@@ -131,20 +131,24 @@ describe("a mirror's guides", () => {
       images.map(({ problem }) => problem),
       ['deleted', 'deleted', 'deleted', undefined, undefined],
     );
+
+    const moved = await mirror.pass({ 'old/c.svg': undefined, 'older/c.svg': draw('old/c.svg') });
+    assert.equal(moved.guideUpdate?.images?.pages[0]?.images[2]?.problem, 'deleted');
   });
 
-  it('include a page that no longer passes for a decision log only by its name, and not while a part is withheld', async () => {
+  it('include a page that no longer passes for a decision log only if an operator names it, and not while a part is withheld', async () => {
     const page = 'docs/decision-records.md';
     const text = '# ADRs\n\n## What is an ADR for?\n\nA short note.\n\n## When to write one\n\nEarly.\n';
-    const settings = { guides: true, records: [page] };
-    const mirror = new Mirror({ [page]: text, [SETTINGS]: 'guides: ["**/*.md"]\n' }, settings);
+    const settings = { guides: true, records: [page], addedGuides: ['docs'] };
+    const mirror = new Mirror({ [page]: text, [SETTINGS]: `guides: [${page}]\n` }, settings);
     await mirror.pass();
     assert.equal(mirror.log.length, 2);
 
     settings.records = [];
     const { problems } = await mirror.pass();
     assert.deepEqual([problems, mirror.listShown(), listGuides(mirror)], [[], {}, ['README.md']]);
-    await mirror.pass({ [SETTINGS]: `guides: [${page}]\n` });
+    settings.addedGuides = [page.toUpperCase()];
+    await mirror.pass();
     assert.deepEqual(listGuides(mirror), ['README.md', page]);
 
     redactAll(mirror);
