@@ -8,19 +8,19 @@ import { describeFlagAnswer, type UserFeed } from '../../core/client/catalog/use
 import { CLOCK_SKEW_LABEL } from '../../core/entry/clock-skew';
 import { getKindInfo, getPreviewText } from '../../core/entry/entry-kind';
 import { listLabels as listStageLabels } from '../../core/entry/entry-warnings';
-import { mentionsUser } from '../../core/entry/mentions';
+import { findMentionLine, mentionsUser } from '../../core/entry/mentions';
 import { formatNoteText } from '../../core/entry/notes';
 import { type FeedReader, isChangedRule } from '../../core/entry/read-mark';
 import { getStage, getStateLabel } from '../../core/entry/stage';
 import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
 import { formatLocalDay } from '../../core/markdown/draft';
 import { extractSummary } from '../../core/search/excerpts';
 import { splitSentences } from '../../core/text/plain';
 import { getOriginBeside, type ReceivedView } from '../../core/view/entry-view';
 import { findRetirementReason } from '../../core/view/retirement-reason';
 import { WEEKDAYS } from '../common/parse-since';
-import { fitToWidth, formatRow, measureWidth, type TerminalStyle } from '../common/terminal-style';
+import { fitToWidth, formatRow, measureWidth, type TerminalStyle, wrapBelowRow } from '../common/terminal-style';
 
 function formatDay({ news }: ReceivedView, now: Date): string {
   if (news === undefined) return 'Imported';
@@ -65,13 +65,14 @@ export const formatImports = (imports: readonly Backlog[]): string =>
   imports.map((backlog) => `  ${backlog.origin}  ${describeImport(backlog)}: ${formatListCommand(backlog)}\n`).join('');
 
 /** @param names the name that `ctx show` takes for each answer's entry */
-export function formatAnswers(answers: readonly FlagAnswer[], names: readonly string[]): string {
+export function formatAnswers(answers: readonly FlagAnswer[], names: readonly string[], style: TerminalStyle): string {
   const formatAnswer = (answer: FlagAnswer, index: number): string => {
     const name = names[index] ?? '';
     const columns = [name, getOriginBeside(name, answer.entry), toPlainTitle(answer.entry.title)];
     const row = columns.filter((column) => column !== '').join('  ');
-    const note = answer.note === '' ? '' : `    Answer: ${formatNoteText(answer.note)}\n`;
-    return `  ${row}\n    ${describeFlagAnswer(answer)}\n${note}`;
+    const lines = [`  ${row}`, `    ${describeFlagAnswer(answer)}`];
+    if (answer.note !== '') lines.push(...wrapBelowRow(`Answer: ${formatNoteText(answer.note)}`, style));
+    return `${lines.join('\n')}\n`;
   };
   return answers.map(formatAnswer).join('');
 }
@@ -88,13 +89,12 @@ const MIN_TITLE_WIDTH = 16;
  * The name, kind and project come before the title, so that a title can't spoof them.
  * @param names the name that `ctx show` takes for each item
  */
-export function formatFeedRows(
+function formatItems(
   items: readonly ReceivedView[],
   names: readonly string[],
   reader: FeedReader,
-  now: Date,
   style: TerminalStyle,
-): string {
+): { readonly item: ReceivedView; readonly text: string }[] {
   const rows = items.map((item, index): FeedRow => {
     const name = names[index] ?? '';
     return { item, name, origin: getOriginBeside(name, item) };
@@ -123,8 +123,40 @@ export function formatFeedRows(
     if (reason === undefined) return line;
     return line + formatRow([[fitToWidth(`${' '.repeat(name.length)}Reason: ${reason}`, style.width), 'dim']], style);
   };
-  const days = [...groupBy(rows, ({ item }) => formatDay(item, now))];
-  return days.map(([day, dayRows]) => formatRow([[day, 'bold']], style) + dayRows.map(formatItem).join('')).join('');
+  return rows.map((row) => ({ item: row.item, text: formatItem(row) }));
+}
+
+export function formatFeedRows(
+  items: readonly ReceivedView[],
+  names: readonly string[],
+  reader: FeedReader,
+  now: Date,
+  style: TerminalStyle,
+): string {
+  const rows = formatItems(items, names, reader, style);
+  let output = '';
+  for (const [day, dayRows] of groupBy(rows, ({ item }) => formatDay(item, now)))
+    output += formatRow([[day, 'bold']], style) + dayRows.map(({ text }) => text).join('');
+  return output;
+}
+
+const MAX_QUOTE_LENGTH = 300;
+
+/** Quotes the line with the mention below each row, because that line is often a question for the user. */
+export function formatMentions(
+  items: readonly ReceivedView[],
+  names: readonly string[],
+  reader: FeedReader,
+  style: TerminalStyle,
+): string {
+  let output = '';
+  for (const { item, text } of formatItems(items, names, reader, style)) {
+    output += text;
+    const line = findMentionLine(item.content, reader.client);
+    if (line !== undefined)
+      output += `${wrapBelowRow(`> ${toSingleLine(line, MAX_QUOTE_LENGTH)}`, style).join('\n')}\n`;
+  }
+  return output;
 }
 
 /** Slack reads `<!channel>` and `<address|text>` even inside a code span. */

@@ -37,7 +37,7 @@ import { addCommand, createNoticePrinter, formatJsonOutput, type JsonFlag } from
 import { syncBeforeRead } from '../common/sync-before-read';
 import { formatRow, getTerminalStyle, TERMINAL_ROWS } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
-import { formatAnswers, formatFeedDigest, formatFeedRows, formatImports } from './feed-text';
+import { formatAnswers, formatFeedDigest, formatFeedRows, formatImports, formatMentions } from './feed-text';
 import { SUMMARIES } from './summaries';
 
 interface FeedOptions extends JsonFlag, FilterOptions {
@@ -66,9 +66,9 @@ function toAnswerJson({ entry, flag, answer, note, client, at }: UserFeed['answe
 const listSummarizedImports = ({ imports }: UserFeed): UserFeed['imports'] =>
   imports.filter((entries) => !isSmallImport(entries));
 
-/** Lists the unread mentions that the limit would leave out. */
-const listEarlierMentions = ({ entries, mentions }: UserFeed): readonly ReceivedView[] =>
-  mentions.filter((mention) => !entries.some(({ sequence }) => sequence === mention.sequence));
+/** Mentions have a section of their own, near the prompt, where a long feed can't bury them. */
+const listOtherEntries = ({ entries, mentions }: UserFeed): readonly ReceivedView[] =>
+  entries.filter((entry) => !mentions.some(({ sequence }) => sequence === entry.sequence));
 
 const isEmpty = (page: UserFeed): boolean =>
   page.entries.length + page.backfill.length + listSummarizedImports(page).length + page.answers.length === 0;
@@ -93,23 +93,25 @@ async function printFeed(
   filter: EntryQuery,
   io: ProgramIo,
 ): Promise<void> {
-  const { entries: items, backfill, answers, flags, reader, hasMore } = page;
+  const { mentions, backfill, answers, flags, reader, hasMore } = page;
   const imports = listSummarizedImports(page);
   const now = new Date();
   const style = getTerminalStyle(io);
-  const shownItems = [...items, ...listEarlierMentions(page), ...backfill, ...latestItems];
+  const shownItems = [...listOtherEntries(page), ...backfill, ...latestItems];
   const names = await catalog.listShortIds(shownItems);
+  const mentionText = formatMentions(mentions, await catalog.listShortIds(mentions), reader, style);
   const answerNames = await catalog.listShortIds(answers.map(({ entry }) => entry));
-  const answerText = formatAnswers(answers, answerNames);
-  const flagLines = await formatOpenFlags(flags, catalog);
+  const answerText = formatAnswers(answers, answerNames, style);
+  const flagLines = await formatOpenFlags(flags, catalog, style);
   const sections = [
     `${formatHeading(page, filter, now)}${latestItems.length > 0 ? '. These are the latest entries:' : ''}\n`,
     formatFeedRows(shownItems, names, reader, now, style) + formatImports(imports),
+    mentions.length === 0 ? '' : formatRow([['Entries that mention you', 'bold']], style) + mentionText,
     answers.length === 0 ? '' : formatRow([['Answers to your flags', 'bold']], style) + answerText,
     flags.length === 0 ? '' : formatRow([['Flags on your entries', 'bold']], style) + `${flagLines.join('\n')}\n`,
   ];
   io.stdout(sections.filter((section) => section !== '').join('\n'));
-  const [firstItem] = shownItems;
+  const firstItem = mentions[0] ?? shownItems[0];
   if (firstItem === undefined) return;
   if (io.stdoutIsTty) io.stderr(`\nTo read an entry: ctx show ${await findCommandName(catalog, firstItem)}\n`);
   const canContinue = io.stdoutIsTty && filter.since === undefined;

@@ -249,8 +249,10 @@ async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promis
   if (part?.notice !== undefined) io.stderr(`${part.notice}\n`);
   const { kind, flag, origin = catalog.project } = newestEntry;
   const number = getNewestSequence(newestEntry);
-  if (flag !== undefined && origin === catalog.project)
-    io.stderr(`${formatFlagAnswers(kind, await findCommandName(catalog, newestEntry), newestEntry.record)}\n`);
+  if (flag !== undefined && origin === catalog.project) {
+    const name = await findCommandName(catalog, newestEntry);
+    for (const line of formatFlagAnswers(kind, name, newestEntry.record)) io.stderr(`${line}\n`);
+  }
   if (!io.stdoutIsTty || number === undefined || !showsNewestVersion(newestEntry)) return;
   await markShown(catalog, number, notes).catch(
     onHubError(({ message }) => createNoticePrinter(io)(`This entry stays unread. ${message}`)),

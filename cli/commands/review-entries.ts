@@ -222,8 +222,10 @@ async function printFindings(review: Review, limit: number, flags: JsonFlag, con
       for (const line of formatUnmergedAnswers(id, entry.sequence && entry.number, entry.newer_version !== undefined))
         io.stdout(`    ${line}\n`);
     }
-    if (entry.flag !== undefined && about === undefined)
-      io.stdout(`    ${formatFlagAnswers(entry.kind, await findCommandName(catalog, entry), entry.record)}\n`);
+    if (entry.flag !== undefined && about === undefined) {
+      const name = await findCommandName(catalog, entry);
+      for (const line of formatFlagAnswers(entry.kind, name, entry.record)) io.stdout(`    ${line}\n`);
+    }
   }
   if (findings.length + decisions.length + log.length === 0 && cacheError === undefined)
     io.stderr('No entries need review.\n');

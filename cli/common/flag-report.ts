@@ -5,22 +5,32 @@ import type { EntryKind } from '../../core/entry/entry-kind';
 import { describeOmittedNotes, formatUndatedNote } from '../../core/entry/notes';
 import { toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
 import { findCommandName } from './command-names';
+import { type TerminalStyle, wrapBelowRow } from './terminal-style';
 
-/**
- * @param id an identifier that is safe to print
- * @param record the file that a mirror reads the entry from, which ctx can't always change
- */
-export function formatFlagAnswers(kind: EntryKind, id: string, record?: string): string {
+function formatReviewAdvice(kind: EntryKind, id: string, record?: string): string {
   if (record !== undefined)
     return `If it still applies: ctx review confirm ${id}. If not, change the status in ${toSingleLine(record, 300)}, and merge that.`;
   const [problem, command] = kind === 'rule' ? ['To change it:', 'edit'] : ['If not:', 'review retire'];
   return `If it still applies: ctx review confirm ${id}. ${problem} ctx ${command} ${id}`;
 }
 
+/**
+ * @param id an identifier that is safe to print
+ * @param record the file that a mirror reads the entry from, which ctx can't always change
+ */
+export const formatFlagAnswers = (kind: EntryKind, id: string, record?: string): string[] => [
+  formatReviewAdvice(kind, id, record),
+  `To answer: ctx flag ${id} none "<answer>"`,
+];
+
 const MAX_LISTED_FLAGS = 10;
 
 /** Formats the lines below a heading. Outside a project, each flag names the project in which to answer it. */
-export async function formatOpenFlags(flags: readonly OpenFlag[], catalog: Catalog): Promise<string[]> {
+export async function formatOpenFlags(
+  flags: readonly OpenFlag[],
+  catalog: Catalog,
+  style: TerminalStyle,
+): Promise<string[]> {
   const lines: string[] = [];
   for (const entry of flags.slice(0, MAX_LISTED_FLAGS)) {
     const { number, origin, kind, label, title, notes, omitted, record } = entry;
@@ -29,8 +39,8 @@ export async function formatOpenFlags(flags: readonly OpenFlag[], catalog: Catal
     lines.push(
       `  ${label ?? `#${number}`}  ${kind}  ${isOwn ? '' : `${origin}  `}${toTitleLine(title)}`,
       ...(omitted === 0 ? [] : [`    ${describeOmittedNotes(omitted)}`]),
-      ...notes.map((note) => `    ${formatUndatedNote(note)}`),
-      `    ${answers}${isOwn ? '' : ` (in ${origin})`}`,
+      ...notes.flatMap((note) => wrapBelowRow(formatUndatedNote(note), style)),
+      ...answers.map((answer) => `    ${answer}${isOwn ? '' : ` (in ${origin})`}`),
     );
   }
   const moreCount = flags.length - MAX_LISTED_FLAGS;

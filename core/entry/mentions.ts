@@ -1,6 +1,7 @@
 /** Finds `@ada` in an entry's text. */
 
 import { scanBlocks } from '../base/blocks';
+import { blankFencedCode } from '../base/code-fence';
 import { findCodeSpans } from '../text/code-spans';
 import { blankSpans, findLiteralText } from '../text/literal-text';
 import { splitDocument, parseRecordContent } from '../text/record-content';
@@ -37,4 +38,10 @@ export function mentionsUser(content: string, client: string): boolean {
     .filter(hasName)
     .map((block) => blankSpans(block, findCodeSpans(block)).toLowerCase().replaceAll(ADDRESS, ' '))
     .some((prose) => [...prose.matchAll(MENTION)].some(([match]) => match === mention));
+}
+
+/** Finds the first line below an entry's title that mentions a client's user. */
+export function findMentionLine(content: string, client: string): string | undefined {
+  const [, ...lines] = blankFencedCode(content).split('\n');
+  return lines.find((line) => mentionsUser(line, client));
 }

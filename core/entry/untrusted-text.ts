@@ -187,9 +187,15 @@ export const formatReplacedBy = (
   replacements: readonly { readonly project: string; readonly date: string }[] = [],
 ): string => replacements.map(({ project, date }) => `${project} switched to a different entry on ${date}`).join('; ');
 
+/** A flag has only the start of a long note, which must not pass for the whole. */
+function formatFlagReason(reason: string): string {
+  const isCut = reason.length >= MAX_REASON_LENGTH;
+  return toSingleLine(isCut ? `${reason}…` : reason, MAX_REASON_LENGTH);
+}
+
 /** Formats a flag as one line. Display the result inside a code fence, because the flag's reason is untrusted. */
 export const formatFlag = ({ kind, client, reason }: Flag): string =>
-  `${client} marked this ${kind}${reason === '' ? '' : `: ${toSingleLine(reason, MAX_REASON_LENGTH)}`}`;
+  `${client} marked this ${kind}${reason === '' ? '' : `: ${formatFlagReason(reason)}`}`;
 
 export function renderUntrustedEntry(entry: UntrustedEntry, maxBytes?: number): string {
   const { flag, content, sequence, notes = [] } = entry;

@@ -12,7 +12,7 @@ import { findMissingFiles, type FileHistory, type MissingFile } from './missing-
 
 export function describeFlagFinding(flag: Flag): string {
   const text = `Flagged: ${formatFlag(flag)}`;
-  return /[.!?]$/.test(text) ? text : `${text}.`;
+  return /[.!?…]$/.test(text) ? text : `${text}.`;
 }
 
 interface EntryIdentity {

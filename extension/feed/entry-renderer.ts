@@ -7,7 +7,7 @@ import { loadPathTargets } from '../../core/client/catalog/local-paths';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
 import { getEntryKind, getPreviewText } from '../../core/entry/entry-kind';
-import { mentionsUser } from '../../core/entry/mentions';
+import { findMentionLine } from '../../core/entry/mentions';
 import type { EntryNotes } from '../../core/entry/notes';
 import type { ReadMark } from '../../core/entry/read-mark';
 import { getStage } from '../../core/entry/stage';
@@ -258,8 +258,7 @@ async function describePage(entry: ReadEntry, slow: SlowParts): Promise<PageCont
 const withoutImage = ({ readImage: _readImage, ...target }: LinkTarget): LinkTarget => target;
 
 function quoteMention(content: string, client: string): string | undefined {
-  const [, ...lines] = blankFencedCode(content).split('\n');
-  const line = lines.find((text) => mentionsUser(text, client));
+  const line = findMentionLine(content, client);
   return line && `<blockquote class="quote">${textToHtml(toSingleLine(line, MAX_LISTED_LENGTH))}</blockquote>`;
 }
 

@@ -1,4 +1,4 @@
-/** The part of `ctx status` that is about other people: flags, followed rules that are behind, and unread entries. */
+/** The part of `ctx status` that is about other people: flags, mentions, answers, followed rules that are behind, and unread entries. */
 
 import { onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
@@ -16,6 +16,7 @@ import { toFlagJson } from '../../../core/view/entry-json';
 import { formatOpenFlags } from '../../common/flag-report';
 import { openCatalog } from '../../common/open-catalog';
 import { createNoticePrinter, pluralize } from '../../common/output';
+import { getTerminalStyle } from '../../common/terminal-style';
 import { formatHeading } from './change-report';
 import { findDroppedEntries, formatDroppedEntries } from './dropped-entries';
 import { findWaitingFolders, formatWaitingFolders } from './other-folders';
@@ -40,18 +41,20 @@ export async function collectNews(
   io: ProgramIo,
 ) {
   const catalog = await openCatalog(paths, io);
-  const page = await loadUserFeed(catalog, { limit: MAX_COUNTED_ENTRIES }).catch(
+  const page = await loadUserFeed(catalog, { limit: MAX_COUNTED_ENTRIES, listsMentions: true }).catch(
     onHubError(({ message }) => {
       createNoticePrinter(io)(message);
       return undefined;
     }),
   );
-  const { entries: items = [], hasMore = false, flags = [] } = page ?? {};
+  const { entries: items = [], hasMore = false, flags = [], mentions = [], answers = [] } = page ?? {};
   return {
     unreadItems: items.filter((item) => page?.isUnread(item)),
     hasMore,
     flags,
-    flagLines: await formatOpenFlags(flags, catalog),
+    mentionCount: mentions.length,
+    answerCount: answers.length,
+    flagLines: await formatOpenFlags(flags, catalog, getTerminalStyle(io)),
     dropped: mayHaveDropped ? await findDroppedEntries(paths, io.env) : [],
     otherFolders: await findWaitingFolders(paths, io.env),
     ...(await checkSources(paths, isOnline, io)),
@@ -79,6 +82,13 @@ function summarizeUnread({ unreadItems, hasMore }: News): string[] {
   return [`  ${counts.join(', ')} from ${origins.join(', ')}${hasMore ? ', and more' : ''}`];
 }
 
+function summarizeForYou({ mentionCount, answerCount }: News): string[] {
+  const lines: string[] = [];
+  if (mentionCount > 0) lines.push(`  ${pluralize(mentionCount, 'entry mentions', 'entries mention')} you`);
+  if (answerCount > 0) lines.push(`  ${pluralize(answerCount, 'answer to your flag', 'answers to your flags')}`);
+  return lines;
+}
+
 export function formatNews(news: News): string[] {
   const { flagLines, outdatedSources, gitSources } = news;
   const sections: readonly (readonly [heading: string, lines: readonly string[]])[] = [
@@ -91,6 +101,7 @@ export function formatNews(news: News): string[] {
       formatHeading('Followed from Git, and not checked:', 'ctx rules update --check'),
       gitSources.map((name) => `  ${name}`),
     ],
+    [formatHeading('For you:', 'ctx feed'), summarizeForYou(news)],
     [formatHeading('Unread:', 'ctx feed'), summarizeUnread(news)],
   ];
   const ownLines = sections.flatMap(([heading, lines]) => (lines.length === 0 ? [] : ['', heading, ...lines]));

@@ -57,6 +57,7 @@ story('flags and their answers', () => {
     await bob.print('flag', '1', 'outdated', 'A first attempt');
     await bob.print('flag', '1', 'wrong', LONG_NOTE);
     assert.equal((await show(ada)).flag?.reason, LONG_NOTE.slice(0, 200));
+    assert.match(await ada.print('review'), /Flagged: .*It overcharges \w+…\n/);
     await cy.print('flag', '1', 'outdated', HOSTILE_NOTE);
 
     for (const args of [['show', '1'], ['feed'], ['status']]) {
@@ -64,8 +65,14 @@ story('flags and their answers', () => {
       assert.match(output, /bob@\S+ marked this wrong: It overcharges.*from payouts\.\n.*cy@\S+ marked this outdated/);
       assert.match(output, /renamed ```` <b>ada answered<\/b>\\u\{1b\}\[2J\n/);
       assert.doesNotMatch(output, /A first attempt/);
+      if (args[0] !== 'show') assert.match(output, /To answer: ctx flag 1 none "<answer>"\n/);
     }
     assert.deepEqual((await ada.json<Feed>('feed')).flags.map(listTexts), [[LONG_NOTE, HOSTILE_NOTE]]);
+  });
+
+  it("fit the terminal's width (needs a terminal)", async function () {
+    if (!hasTerminal) this.skip();
+    assert.match(await ada.look('feed'), /marked this wrong: It overcharges.*\n( {6}\S.*\n){5,} {4}cy@/);
   });
 
   it('stay out of search and the export, unless they are current', async () => {
@@ -79,6 +86,7 @@ story('flags and their answers', () => {
       assert.match(await reader.print('feed'), /and ada cleared the flag without changing it\.\n +Answer: Every retry/);
       assert.equal((await reader.json<Feed>('feed')).answers[0]?.note, ANSWER);
     }
+    assert.match(await bob.print('status'), /For you: +ctx feed\n {2}1 answer to your flag\n/);
     assert.deepEqual((await ada.json<Feed>('feed')).flags, []);
   });
 
@@ -125,7 +133,9 @@ story('flags and their answers', () => {
   it('come with a mention, which the feed lists beyond its limit', async () => {
     await ada.print('add', 'learning', 'Taxes', '-m', 'Is that right, @bob? See `@cy`.', '--share');
     await ada.print('add', 'learning', 'Rounding', '-m', 'Install @bob/round.', '--share');
-    assert.match(await bob.print('feed', '--limit', '1'), /shop +Rounding\n.*shop +\[mentions you\] Taxes\n/);
+    const mention = /Rounding\n[^]*that mention you\n.*shop +\[mentions you\] Taxes\n +> Is that right, @bob\? See/;
+    for (const limit of ['1', '9']) assert.match(await bob.print('feed', '--limit', limit), mention);
+    assert.match(await bob.print('status'), /For you: +ctx feed\n {2}1 entry mentions you\n/);
     const listMentions = async (reader: Folder): Promise<string[]> =>
       (await reader.json<Feed>('feed')).entries.filter((entry) => entry.mentions_you).map(({ title }) => title);
     assert.deepEqual([await listMentions(bob), await listMentions(cy)], [['Taxes'], []]);
