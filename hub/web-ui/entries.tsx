@@ -2,6 +2,7 @@
 
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { isFlagKind } from '../../core/entry/entry';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { describeCorrections } from '../../core/entry/search-corrections';
 import { listCredits } from '../../core/entry/stage-notes';
@@ -35,7 +36,7 @@ import { FacetMenu } from './facets';
 import { FolderPane } from './guide-folder';
 import { GuidePane, GuideResult } from './guides';
 import { History } from './history';
-import { Notes } from './notes';
+import { ClosedNotes, OpenFlags } from './notes';
 import { PagePane, PageTitle } from './page-pane';
 import { IndexBesidePage, ProjectHomePane } from './project-home';
 import { MentionedBy, ReplacementChain } from './related-entries';
@@ -297,7 +298,10 @@ function Details({ entry }: { readonly entry: EntryDetail }): JSX.Element {
 }
 
 function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
-  const { stage, successor, flags, warnings, reason, replaced_by: newerVersion } = entry;
+  const { stage, successor, flags, reason, replaced_by: newerVersion } = entry;
+  // A flag's warning has only the start of the latest note.
+  const hasOpenNotes = entry.notes.some(({ open }) => open);
+  const warnings = entry.warnings.filter(({ label }) => !(hasOpenNotes && isFlagKind(label)));
   const isRetired = stage === 'obsolete' && (newerVersion ?? successor) === undefined;
   return (
     <>
@@ -330,6 +334,7 @@ function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
           </span>
         </p>
       ))}
+      <OpenFlags entry={entry} />
       {isRetired || reason === undefined ? null : (
         <p class="notice">
           Reason: <bdi>{reason}</bdi>
@@ -387,7 +392,7 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
       )}
       <ReplacementChain entry={entry} />
       <EntryBody entry={entry} />
-      <Notes entry={entry} />
+      <ClosedNotes entry={entry} />
       <MentionedBy entry={entry} />
       <Details entry={entry} />
       <History entry={entry} />

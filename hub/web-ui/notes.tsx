@@ -3,27 +3,51 @@
 import type { JSX } from 'preact';
 import { pluralize } from '../../core/base/units';
 import type { EntryDetail } from '../../core/protocol/web-api';
-import { formatFullDay } from './components';
+import { formatFullDay, Icon } from './components';
 
-export function Notes({ entry: { notes, omitted_notes: omitted } }: { readonly entry: EntryDetail }): JSX.Element {
-  if (notes.length === 0) return <></>;
+/** An operator needs a note's number to erase it. */
+function NoteDetails({ at, sequence }: EntryDetail['notes'][number]): JSX.Element {
+  return <span class="note-details">{at === '' ? '' : ` · ${formatFullDay(at)} · note ${sequence}`}</span>;
+}
+
+/** These go above the title, whole, because a long entry would push them out of view. */
+export function OpenFlags({ entry }: { readonly entry: EntryDetail }): JSX.Element {
+  const flags = entry.notes.filter(({ open }) => open);
+  return (
+    <>
+      {flags.map((flag) => (
+        <p key={flag.sequence} class="notice warning">
+          <Icon name="warning" />
+          <span>
+            <strong>{flag.summary}</strong>
+            {flag.text === '' ? '' : ': '}
+            <bdi>{flag.text}</bdi>
+            <NoteDetails {...flag} />
+          </span>
+        </p>
+      ))}
+    </>
+  );
+}
+
+export function ClosedNotes({ entry }: { readonly entry: EntryDetail }): JSX.Element {
+  const notes = entry.notes.filter(({ open }) => !open);
+  const omitted = entry.omitted_notes;
+  if (notes.length + omitted === 0) return <></>;
   return (
     <section class="notes" aria-labelledby="notes-heading">
       <h2 id="notes-heading">Flags and answers</h2>
       {omitted === 0 ? null : (
-        <p class="soft">{pluralize(omitted, 'earlier note isn’t', 'earlier notes aren’t')} shown.</p>
+        <p class="note-details">{pluralize(omitted, 'earlier note isn’t', 'earlier notes aren’t')} shown.</p>
       )}
       <ol>
-        {notes.map(({ sequence, summary, at, text, open }) => (
-          <li key={sequence}>
+        {notes.map((note) => (
+          <li key={note.sequence}>
             <p>
-              <strong>{summary}</strong>
-              <span class="soft">
-                {at === '' ? '' : ` · ${formatFullDay(at)} · note ${sequence}`}
-                {open ? ' · open' : ''}
-              </span>
+              <strong>{note.summary}</strong>
+              <NoteDetails {...note} />
             </p>
-            {text === '' ? null : <p dir="auto">{text}</p>}
+            {note.text === '' ? null : <p dir="auto">{note.text}</p>}
           </li>
         ))}
       </ol>

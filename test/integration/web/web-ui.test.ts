@@ -587,6 +587,10 @@ describe('the web UI', () => {
     await article.getByText(text).waitFor();
     await article.getByRole('link', { name: 'Previous version' }).waitFor();
     assert.doesNotMatch(await article.innerText(), /Replaces/);
+    const longNote = `They are <b>red</b>. ${'The sea has rusted them. '.repeat(10)}Look at the quay.`;
+    await session.mark({ mark: 'wrong', reason: longNote, of });
+    await article.locator('.notice', { hasText: longNote }).waitFor();
+    assert.equal(await article.getByText('marked this wrong').count(), 1);
     await session.mark({ mark: 'unflagged', reason: 'Only the <i>old</i> ones', of });
     await session.close();
     await article.getByText(text).waitFor({ state: 'detached' });
