@@ -89,7 +89,8 @@ class WhatsNewPage {
       projects.onFeedEvent(([, event]) => {
         // The page's entries and positions were those of a project that has left the window.
         if (event.kind === 'gone') void this.run(() => this.open(this.list?.project));
-        if (event.kind === 'marked' && event.marks.length > 0) this.renderAgain();
+        const mayChangeNotes = event.kind === 'loaded' || (event.kind === 'marked' && event.marks.length > 0);
+        if (mayChangeNotes) this.renderAgain();
       }),
     );
     panel.onDidDispose(() => {

@@ -367,6 +367,9 @@ export class OpenProject {
     this.setStatus({ kind: 'connected', connection, sync, isHubShutDown });
     // Watch the cursor, because the project's own new versions can clear a flag but raise no other event.
     if (sync.phase === 'live' && sync.cursor?.sequence !== progress.reportedSequence) {
+      // A client reports only what is newer than the cache that it opened. So a flag that a command stored while the
+      // client was starting raises no event of its own.
+      if (progress.reportedSequence === undefined) this.emit({ kind: 'loaded' });
       progress.reportedSequence = sync.cursor?.sequence;
       this.reloadReports();
       const hasLedgerChanged = getFileStamp(this.folder.ledger.file) !== this.ledgerStamp;

@@ -250,4 +250,16 @@ story('the inbox', function () {
     await card(ada, 'Nobody is on call.').waitFor();
     await ada.row('Connect This Project').waitFor({ state: 'detached' });
   });
+
+  it('shows a flag that was cached before the window connected', async () => {
+    await output(billing, 'add', 'learning', 'Logs rotate', '-m', 'Every night.', '--id', 'logs', '--share');
+    await ada.webview.getByRole('button', { name: 'Show 1 New' }).click();
+    await card(ada, 'Logs rotate').waitFor();
+    // The window can't reach the hub at its new address until the last step, but it shares the terminal's cache.
+    await hub.stop();
+    hub = await startHub({ dataDir: hub.dataDir });
+    await output(await createProject('depot', 'eve'), 'flag', 'billing/logs', 'outdated', 'Now every hour.');
+    await output(billing, 'join', hub.address);
+    await card(ada, 'Now every hour.').waitFor();
+  });
 });
