@@ -67,15 +67,16 @@ async function findFlaggingProject(app: App, source: string): Promise<Project | 
   if (reader !== undefined && reader !== projects.hubReader) return (await requireTrust()) ? reader : undefined;
 
   const hubId = reader?.connection?.hubId;
-  const project = reader && (await chooseTrustedProject(app));
-  if (reader !== undefined && project === undefined) return undefined;
-  if (project !== undefined) {
+  if (reader !== undefined && projects.all.length > 0) {
+    const project = await chooseTrustedProject(app);
+    if (project === undefined) return undefined;
     const options = { placeHolder: 'To flag an entry, connect a project to its hub', ignoreFocusOut: true };
     const choice = await vscode.window.showQuickPick([`Connect ${toQuickPickText(project.name)}…`], options);
     if (choice === undefined || !(await ensureConnected(app, project))) return undefined;
     if (project.connection?.hubId === hubId) return project;
   }
-  void showInfo('To flag this entry, open a project that is connected to its hub.');
+  const run = (): unknown => vscode.commands.executeCommand('vscode.openFolder');
+  void showInfo('To flag this entry, open a project that is connected to its hub.', { title: 'Open Folder', run });
   return undefined;
 }
 
