@@ -100,7 +100,8 @@ export function wrapParts(parts: readonly RowPart[], style: TerminalStyle): stri
 
 /** Wraps escaped text below a row. Later lines are indented further, so that they can't imitate the start of another text. */
 export function wrapBelowRow(text: string, style: TerminalStyle): string[] {
-  const [firstIndent, indent] = ['    ', '      '];
+  const firstIndent = '    ';
+  const indent = '      ';
   const lines = wrapParts([[text]], { ...style, width: style.width - indent.length });
   return lines.map((line, index) => (index === 0 ? firstIndent : indent) + line);
 }
