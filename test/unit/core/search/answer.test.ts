@@ -82,7 +82,7 @@ describe('the order of an answer', () => {
     });
 
     it('does so with the model too', () => {
-      const similarities = [0.6, 0.5].map((similarity, index) => ({ sequence: index + 1, similarity }));
+      const similarities = [0.6, 0.5].map((similarity, index) => ({ id: '', sequence: index + 1, similarity }));
       const meaning = { text: question, similar: { entries: similarities, indexing: false } };
       const entries = [{ ...replaced, sequence: 1 }, { ...old, id: 'other', sequence: 2 }, replacement];
       assert.deepEqual(listIds(question, [], entries, {}, meaning), ['new', 'old', 'other']);
