@@ -5,4 +5,4 @@ import { pluralize } from '../base/units';
 export const describeUnconfirmedNodes = (nodes: readonly string[]): string =>
   `${pluralize(nodes.length, 'node has', 'nodes have')} not confirmed this change yet: ${nodes.join(', ')}. ` +
   'A node that is running allows the old access until it catches up, or until its --max-auth-age has passed. ' +
-  'A restart starts that time again. To end the access now, stop each one that is still running.';
+  'A restart can start that time again. To end the access now, stop each one that is still running.';

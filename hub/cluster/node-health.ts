@@ -41,7 +41,7 @@ export class NodeHealth {
 
   constructor(private readonly deps: NodeHealthDeps) {}
 
-  /** Call this when the leader or a connection changes. */
+  /** Call this when the leader, a connection or the write error changes. */
   update(): void {
     const { replica, directory, freshness } = this.deps;
     // A follower may hear from its leader and still be unable to forward writes to it.
@@ -49,6 +49,9 @@ export class NodeHealth {
     const hasLostLeader = !reachesLeader && this.cutOffSince === undefined;
     if (hasLostLeader && freshness.isCurrent) this.graceEndsAt = performance.now() + ELECTION_GRACE_MS;
     this.cutOffSince = reachesLeader ? undefined : (this.cutOffSince ?? performance.now());
+
+    // A restart must not let revoked tokens in again. Without a leader, though, this may be the last node that serves.
+    if (reachesLeader && replica.writeError !== undefined) freshness.distrustStart();
   }
 
   get mayBeBehind(): boolean {
@@ -72,8 +75,11 @@ export class NodeHealth {
 
   listAlerts(): readonly AlertCause[] {
     const { store, replica, rejectedEntries, splitCheck } = this.deps;
-    const alerts = [...store.alerts, ...splitCheck.listAlerts()];
-    if (replica.writeError !== undefined) alerts.push(toAlertCause('disk_full', replica.writeError));
+    // A write error says that nothing was stored, but the other nodes may well have stored the entry.
+    const storeAlerts = store.alerts.filter(({ name }) => name !== 'disk_full' || replica.writeError === undefined);
+    const alerts = [...storeAlerts, ...splitCheck.listAlerts()];
+    if (replica.writeError !== undefined)
+      alerts.push({ ...toAlertCause('disk_full', replica.writeError), what: "This node's disk is full." });
     if (rejectedEntries.errorMessage !== undefined)
       alerts.push({ name: 'disk_full', what: rejectedEntries.errorMessage });
     // The other alerts would advise the operator to revive the old cluster.
@@ -99,7 +105,7 @@ export class NodeHealth {
     const trustError = this.getTokenTrustError();
     if (replica.leader !== NO_NODE) {
       if (!freshness.isStalled) return peerMonitor.alerts;
-      const what = `${BEHIND_MESSAGE} ${trustError?.problem ?? 'Clients use other nodes, or are warned.'}`;
+      const what = trustError?.problem ?? `${BEHIND_MESSAGE} Clients use other nodes, or are warned.`;
       // One cause raises one alert.
       const alert: AlertCause =
         replica.writeError === undefined

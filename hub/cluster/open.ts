@@ -3,7 +3,7 @@
  * communicates with later components through events.
  */
 
-import { HubError } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { readFreeBytes } from '../data-dir/disk';
 import { BEHIND_MESSAGE, Freshness } from '../engine/freshness';
 import { type LogEngine, createStoreAccessors } from '../engine/log-engine';
@@ -226,7 +226,9 @@ async function closeNode(parts: NodeParts, peerServer: PeerServer): Promise<void
     await rejectedEntries.close();
     peerServer.close();
     directory.close();
-    await store.close();
+    // A node with a full disk must still stop cleanly, and release its lock.
+    const warn = ({ message }: HubError): void => parts.options.warn(`Could not close the log cleanly: ${message}`);
+    await store.close().catch(onHubError(warn));
   }
 }
 
@@ -271,7 +273,7 @@ async function getMemberInfo({
     sequence: state.head.sequence,
     free_bytes: await readFreeBytes(options.folder),
     sync_ms: log.syncMs,
-    write_fault: replica.writeError?.message,
+    write_fault: replica.writeError === undefined ? undefined : 'its disk is full',
     last,
     stalled: freshness.isStalled,
     // An unreadable file must not make the node look unreachable. `ctx hub rejected` reports the error.

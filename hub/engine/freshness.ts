@@ -31,6 +31,8 @@ export class Freshness {
   private appliedAtMs: number | undefined;
   /** The monotonic time up to which this node knows that it has missed no change to access. */
   private trustedAtMs: number;
+  /** Until then, {@link trustedAtMs} only assumes that the node had missed nothing when it started. */
+  private hasConfirmedAccess = false;
 
   constructor(
     private readonly maxAuthAgeMs: number,
@@ -57,6 +59,12 @@ export class Freshness {
   /** Records that nothing that was committed at that moment, and isn't applied yet, changes access or withholds text. */
   confirmAccess({ monotonicMs }: Moment): void {
     this.trustedAtMs = Math.max(this.trustedAtMs, monotonicMs);
+    this.hasConfirmedAccess = true;
+  }
+
+  /** Call this when the node can't catch up. If it never has since it started, it may have been behind for any time. */
+  distrustStart(): void {
+    if (!this.hasConfirmedAccess) this.trustedAtMs = -Infinity;
   }
 
   /** A node that has just started may have missed anything, so it isn't current until its first confirmation. */
@@ -72,10 +80,13 @@ export class Freshness {
   /** @param state what is wrong with the node, such as "has had no leader" */
   getTokenTrustError(state: string): HubError | undefined {
     if (this.monotonicNow() - this.trustedAtMs <= Math.max(this.maxAuthAgeMs, MAX_LAG_MS)) return undefined;
+    const cause =
+      this.trustedAtMs === -Infinity
+        ? 'has been behind since it started'
+        : `${state} for more than ${formatDuration(this.maxAuthAgeMs)} (--max-auth-age)`;
     return new HubError(
       'no_leader',
-      `This node ${state} for more than ${formatDuration(this.maxAuthAgeMs)} (--max-auth-age). It may have missed token ` +
-        'revocations, so it is rejecting all clients. Use another node.',
+      `This node ${cause}. It may have missed token revocations, so it is rejecting all clients. Use another node.`,
     );
   }
 }

@@ -51,6 +51,15 @@ describe('FM-69: whether a node is current', () => {
     assert.equal(freshness.isCurrent, true);
   });
 
+  it('a node that was already behind when it started rejects tokens until it has missed no change to access', () => {
+    const { freshness, tick, getState } = createNode();
+    freshness.distrustStart();
+    assert.equal(getState(), 'rejecting');
+    freshness.confirmAccess(tick());
+    freshness.distrustStart();
+    assert.equal(getState(), 'behind');
+  });
+
   it('a process that got no CPU time stays in service, but not past --max-auth-age', () => {
     const { freshness, tick, getState } = createNode();
     freshness.confirmApplied(tick());
