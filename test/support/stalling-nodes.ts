@@ -132,7 +132,7 @@ export async function startStallingDatabaseHubs(): Promise<Deployment<PostgresNo
     nodes,
     heal: () => {
       for (const { proxy, setWallClock } of nodes) {
-        Object.assign(proxy, { refuses: false, mute: false, pauseMs: 0 });
+        Object.assign(proxy, { refuses: false, mute: false, trickles: false });
         setWallClock(0);
       }
       return Promise.resolve();

@@ -12,6 +12,9 @@ interface Pair {
   sent: number;
 }
 
+const TRICKLE_BYTES = 4_096;
+const TRICKLE_MS = 1_000;
+
 export class TcpProxy {
   /** Connections accepted so far. */
   accepted = 0;
@@ -26,8 +29,8 @@ export class TcpProxy {
   mute = false;
   /** Whether new connections are reset at once. */
   refuses = false;
-  /** How long to pause after each chunk from the hub, which has at most 64 KiB. */
-  pauseMs = 0;
+  /** Whether large responses only trickle through, slowly enough to take minutes without ever looking idle. */
+  trickles = false;
   /** Modifies the client's bytes in place. */
   rewrite: (bytes: Buffer) => void = () => undefined;
   private readonly target: number;
@@ -85,15 +88,13 @@ export class TcpProxy {
   }
 
   private forward(pair: Pair, bytes: Buffer, cutAt: number | undefined): void {
+    if (this.trickles && bytes.length > TRICKLE_BYTES) return this.trickle(pair, bytes);
     const room = cutAt === undefined ? bytes.length : cutAt - pair.sent;
     pair.sent += bytes.length;
     if (bytes.length <= room) {
       if (!pair.client.write(bytes)) {
         pair.hub.pause();
         pair.client.once('drain', () => pair.hub.resume());
-      } else if (this.pauseMs > 0) {
-        pair.hub.pause();
-        setTimeout(() => pair.hub.resume(), this.pauseMs);
       }
       return;
     }
@@ -101,6 +102,14 @@ export class TcpProxy {
     // Sends FIN after exactly the allowed bytes.
     pair.client.end(bytes.subarray(0, room));
     pair.hub.destroy();
+  }
+
+  private trickle({ client, hub }: Pair, bytes: Buffer): void {
+    this.faults++;
+    hub.pause();
+    hub.unshift(bytes.subarray(TRICKLE_BYTES));
+    client.write(bytes.subarray(0, TRICKLE_BYTES));
+    setTimeout(() => hub.resume(), TRICKLE_MS);
   }
 
   private end(pair: Pair): void {

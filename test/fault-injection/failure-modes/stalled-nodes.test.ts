@@ -68,7 +68,7 @@ const RAFT_WAYS: readonly Way<RaftNode, RaftDeployment>[] = [
     stall: ({ disk }, _cluster, publish) => {
       // The hub writes a small entry on its main thread, which would freeze the whole node.
       disk.command('slow-write entries.jsonl');
-      return publish(150, 70_000);
+      return publish(75, 70_000);
     },
   },
   { title: 'a partition', stall: (node, cluster) => cluster.cut(node) },
@@ -77,9 +77,12 @@ const RAFT_WAYS: readonly Way<RaftNode, RaftDeployment>[] = [
 const POSTGRES_WAYS: readonly Way<PostgresNode, Deployment<PostgresNode>>[] = [
   {
     title: 'a long catch-up',
-    stall: ({ proxy }, _hubs, publish) => {
-      proxy.pauseMs = 2_000;
-      return publish(150, 60_000);
+    stall: async ({ proxy }, _hubs, publish) => {
+      // Each round of a catch-up starts with the changes to access, so the hub must stay in one round throughout.
+      const { faults } = proxy;
+      proxy.trickles = true;
+      await publish(1, 1_000_000);
+      await until('the hub reads the entry', () => proxy.faults > faults, DEADLINE_MS);
     },
   },
   {
@@ -234,12 +237,9 @@ function describeWay<Node extends StallingNode, Nodes extends Deployment<Node>>(
     }
 
     async function publishBacklog(count: number, bytes: number): Promise<void> {
-      const session = await openSession({ address: healthy.address, token: author.token, timeoutMs: DEADLINE_MS });
-      for (let index = 0; index < count; index++) {
-        const entry = published(`backlog-${round}-${index}`, `Backlog\n\n${'la '.repeat(bytes / 3)}`);
-        await session.publish([entry]).catch(() => publishAnywhere([healthy], author.token, entry));
-      }
-      await session.close();
+      const content = `Backlog\n\n${'la '.repeat(bytes / 3)}la`;
+      for (let index = 0; index < count; index++)
+        await publishAnywhere([healthy], author.token, published(`backlog-${round}-${index}`, content));
     }
 
     before(async () => {
@@ -341,15 +341,13 @@ function describeWay<Node extends StallingNode, Nodes extends Deployment<Node>>(
           assert.equal(await requestStatusCode(node.hub, route, revoked.token), 503, route);
       });
 
-      // A hub on PostgreSQL may catch up while the command starts.
-      if (hasOwnLog)
-        itIfRunning('status: says why it rejects a client token', async () => {
-          const { dir: cwd, env } = await newProject(`status-${round}`);
-          const tokenFile = path.join(cwd, 'client.token');
-          fs.writeFileSync(tokenFile, author.token, { mode: 0o600 });
-          const args = ['hub', 'status', '--addr', node.hub.address, '--token-file', tokenFile];
-          assert.match(succeeded(await runCommand(args, { cwd, env })).stdout, /degraded\. .*--max-auth-age/);
-        });
+      itIfRunning('status: says why it rejects a client token', async () => {
+        const { dir: cwd, env } = await newProject(`status-${round}`);
+        const tokenFile = path.join(cwd, 'client.token');
+        fs.writeFileSync(tokenFile, author.token, { mode: 0o600 });
+        const args = ['hub', 'status', '--addr', node.hub.address, '--token-file', tokenFile];
+        assert.match(succeeded(await runCommand(args, { cwd, env })).stdout, /degraded\. .*--max-auth-age/);
+      });
 
       itIfRunning('retraction: lets no client read the text', async () => {
         await assert.rejects(
@@ -471,7 +469,35 @@ describe('FM-69: a stalled Raft node (needs Linux and a C compiler)', function (
       if (fullScale) await until('there is a leader', hasLeader);
     });
 
+    it('FM-20: a node with a full disk stops cleanly', async () => {
+      follower.disk.command('full /data/');
+      assert.equal((await follower.hub.stop()).code, 0);
+      assert.ok(!fs.existsSync(path.join(follower.hub.dataDir, 'hub.lock')), '"ctx hub stop" waits for the lock');
+    });
+
     if (fullScale) {
+      it('a restart gives a node whose disk is still full no new --max-auth-age', async () => {
+        await follower.hub.kill9();
+        follower.disk.command('full entries.jsonl');
+        await publishAnywhere([leader.hub], client.token, published('while-down'));
+        await untilAccepted(() => hubCommand(leader.hub.dataDir, 'client', 'revoke', client.clientId).then(succeeded));
+        await follower.restart();
+        await untilGreets(follower.hub, client.token, 'no_leader');
+        await untilStatusSays(follower, /^Problem: +This node's disk is full\. .*behind since it started/m);
+        await untilStatusSays(leader, /is falling behind: its disk is full\. Run/);
+        await cluster.heal();
+        await untilGreets(follower.hub, client.token, 'unauthenticated');
+      });
+
+      it('equal disks: a node serves reads after a restart', async () => {
+        await follower.hub.kill9();
+        for (const { disk } of cluster.nodes) disk.command('full entries.jsonl');
+        await assert.rejects(ask(leader.hub, client.token, (session) => session.publish([published('no-room-2')])));
+        await follower.restart();
+        await untilStatusSays(follower, /This node's disk is full/);
+        await expectAfterMaxAuthAge('behind');
+      });
+
       it('a node with a slow disk that keeps up stays in service', async () => {
         follower.disk.command('slow-sync raft/log');
         for (let count = 0; count < 10; count++) {
