@@ -109,15 +109,12 @@ export class HubStats {
   }
 }
 
-/** The number of entries that a node must lag by to be shown as behind. */
-const MIN_LAG_BEHIND = 16;
-
 /** Converts the rows of `ctx hub peer list` to node samples. */
 export function toNodeSamples(rows: readonly PeerRow[]): readonly NodeSample[] {
   const hosts = rows.map(({ address }) => address.replace(/:\d+$/, ''));
   const areUnique = new Set(hosts).size === hosts.length;
   return rows.map(({ address, reachable, role, lag = 0, free_bytes, sync_ms, round_trip_ms, why: reason }, index) => {
-    const isBehind = role === 'learner' || lag >= MIN_LAG_BEHIND;
+    const isBehind = role === 'learner' || reason !== undefined;
     return {
       name: areUnique ? (hosts[index] ?? address) : address,
       state: !reachable ? 'away' : role === 'leader' ? 'leads' : isBehind ? 'behind' : 'follows',

@@ -48,8 +48,8 @@ function summarizeHealth({ nodes, head, problems, database }: HubOverview): read
         `The cluster can tolerate ${formatCount(tolerableFailures, 'node failure')}.`,
       ]
     : [
-        `${nodes.length} nodes at #${head}, ${leader} is the leader`,
-        `${lagging.join(' and ')} ${lagging.length === 1 ? 'is' : 'are'} catching up.`,
+        `${nodes.length - lagging.length} of ${nodes.length} nodes in sync, ${leader} is the leader`,
+        `${lagging.join(' and ')} ${lagging.length === 1 ? 'is' : 'are'} behind.`,
       ];
 }
 
@@ -60,8 +60,9 @@ const formatGibibytes = (bytes: number): string =>
 /** Alerts for this node and its peers, each with a suggested fix. */
 function listAlerts({ nodes, problems }: HubOverview): readonly (readonly [subject: string, text: string])[] {
   const alerts = problems.map((text): readonly [string, string] => ['', text]);
-  for (const { name, free_bytes: freeBytes = Infinity } of nodes) {
-    if (nodes.length === 1 || freeBytes >= GIB) continue;
+  for (const { name, why, free_bytes: freeBytes = Infinity } of nodes) {
+    // A node whose disk is already full is among the problems.
+    if (nodes.length === 1 || freeBytes >= GIB || why !== undefined) continue;
     const remedy = 'Free up space: this node stops accepting entries when its disk is full.';
     alerts.push([`${name} is low on disk space.`, `${formatGibibytes(freeBytes)} free. ${remedy}`]);
   }
@@ -114,7 +115,7 @@ const Chart = ({ label, height, columns }: ChartProps): JSX.Element => (
   </svg>
 );
 
-const NODE_STATES = { leads: 'leader', follows: 'in sync', behind: 'catching up', away: 'offline' };
+const NODE_STATES = { leads: 'leader', follows: 'in sync', behind: 'behind', away: 'offline' };
 const toPercent = (samples: number): string => `${(100 * samples) / MAX_SAMPLES}%`;
 
 function Lane({ node: { lane, name, state } }: { readonly node: HubNode }): JSX.Element {
@@ -166,7 +167,7 @@ function describeNode({ state, behind, free_bytes, write_ms, network_ms }: HubNo
   const status = {
     leads: isSingleNode ? '' : 'Leader',
     follows: 'in sync',
-    behind: `${formatEntryCount(behind)} behind`,
+    behind: behind === 0 ? 'behind' : `${formatEntryCount(behind)} behind`,
   };
   const details = [
     status[state],

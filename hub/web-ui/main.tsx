@@ -39,13 +39,23 @@ const isListed = ({ screen }: (typeof SCREENS)[number]): boolean =>
 
 function ConnectionState(): JSX.Element {
   const offlineSince = state.offlineSince.value;
-  const isBehind = state.isBehind.value;
-  let problem = isBehind ? 'May be out of date' : undefined;
+  let problem = state.isBehind.value ? 'May be out of date' : undefined;
   if (offlineSince !== undefined) problem = `Offline since ${formatTime(offlineSince.getTime())}`;
   return (
-    <span role="status" class={problem === undefined ? 'live' : 'offline'} title={isBehind ? BEHIND_NOTICE : undefined}>
+    <span role="status" class={problem === undefined ? 'live' : 'offline'}>
       {problem ?? 'Live'}
     </span>
+  );
+}
+
+function ProblemBanner(): JSX.Element | null {
+  const error = state.loadError.value;
+  if (error === undefined && !state.isBehind.value) return null;
+  return (
+    <p class="notice banner" role="alert">
+      <b>{error === undefined ? 'This page may be out of date.' : 'This page couldn’t be loaded completely.'}</b>{' '}
+      {error ?? BEHIND_NOTICE}
+    </p>
   );
 }
 
@@ -290,11 +300,14 @@ function Page(): JSX.Element {
   const hasTree = project !== undefined && state.projectHome.value?.guides !== undefined;
   const { View } = (hasTree ? undefined : currentScreen) ?? SCREENS[0];
   return (
-    <div class={state.isPageOpen.value || hasTree ? 'frame open' : 'frame'}>
-      <Sidebar />
-      {project === undefined || hasTree ? <View /> : <ProjectHomePane key={project} project={project} />}
-      {state.dialog.value}
-    </div>
+    <>
+      <ProblemBanner />
+      <div class={state.isPageOpen.value || hasTree ? 'frame open' : 'frame'}>
+        <Sidebar />
+        {project === undefined || hasTree ? <View /> : <ProjectHomePane key={project} project={project} />}
+        {state.dialog.value}
+      </div>
+    </>
   );
 }
 

@@ -269,6 +269,8 @@ export function fetchFromHub(path: string, init: RequestInit): Promise<Response>
 
 /** Whether the node says that it may lack newer entries, or serves none for that reason. */
 export const isBehind = signal(false);
+/** Why the hub failed to load something for this screen, which would otherwise just stay empty. */
+export const loadError = signal<string | undefined>(undefined);
 
 export const hasTabSession = (): boolean => sessionStorage.getItem(TAB_SESSION_KEY) !== null;
 
@@ -293,14 +295,20 @@ async function handleUnauthenticated(response: Response): Promise<void> {
 }
 
 const UNAUTHENTICATED = 401;
-const UNAVAILABLE = 503;
+const SERVER_ERROR = 500;
 const FORBIDDEN = 403;
 const NOT_FOUND = 404;
 
-/** A node that is past `--max-auth-age` sends this error without the header. A busy hub or a proxy sends others. */
-async function isBehindError(response: Response): Promise<boolean> {
-  const body = (await response.json().catch(() => undefined)) as { error?: { code?: string } } | undefined;
-  return body?.error?.code === 'no_leader';
+interface ServerError {
+  readonly code?: string;
+  readonly message?: string;
+}
+
+/** @returns undefined unless the hub itself reports a failure. A proxy's error has another body. */
+async function readServerError(response: Response): Promise<ServerError | undefined> {
+  if (response.status < SERVER_ERROR) return undefined;
+  const body = (await response.json().catch(() => undefined)) as { error?: ServerError } | undefined;
+  return body?.error;
 }
 
 let pendingCount = 0;
@@ -326,8 +334,10 @@ async function getJson<T>(
     const body = response.ok ? ((await response.json()) as T) : undefined;
     offlineSince.value = undefined;
     isForbidden.value = response.status === FORBIDDEN;
-    isBehind.value =
-      response.headers.has(BEHIND_HEADER) || (response.status === UNAVAILABLE && (await isBehindError(response)));
+    const error = await readServerError(response);
+    // A node that is past `--max-auth-age` sends this error without the header.
+    isBehind.value = response.headers.has(BEHIND_HEADER) || error?.code === 'no_leader';
+    if (error !== undefined) loadError.value = error.message;
     if (response.status === UNAUTHENTICATED) await handleUnauthenticated(response);
     if (response.status !== NOT_FOUND) return body;
     onNotFound?.((await response.json()) as object);
@@ -482,6 +492,7 @@ export function refresh(): void {
 }
 
 function loadScreen(): void {
+  loadError.value = undefined;
   if (indexedProject.peek() !== undefined) void loadIndexList(() => getProjectPath(indexedProject.peek()));
   if (screen.peek() === 'rules') void loadAdoption();
   else if (screen.peek() !== 'join' && openProject.peek() === undefined)

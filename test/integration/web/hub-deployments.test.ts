@@ -3,12 +3,18 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
+import { BEHIND_NOTICE } from '../../../core/protocol/web-api';
+import { listAccessibilityViolations } from '../../support/accessibility';
 import { CHROME, launchChrome } from '../../support/chrome';
-import { whoLeads } from '../../support/cluster-clients';
+import { publishAnywhere, whoLeads } from '../../support/cluster-clients';
 import { sharedCluster } from '../../support/cluster-processes';
-import { type HubProcess, startHub } from '../../support/hub-process';
+import { diskFaultsImpossible } from '../../support/faults/disk-faults';
+import { hubCommand, published } from '../../support/hub-log';
+import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { ctx, until, userEnv } from '../../support/processes';
+import { fullScale } from '../../support/scale';
+import { startStallingCluster } from '../../support/stalling-nodes';
 
 describe('the Hub screen with multiple nodes', () => {
   const cluster = sharedCluster(3);
@@ -55,7 +61,34 @@ describe('the Hub screen with multiple nodes', () => {
     await page.getByText(`${leader.address} is offline. If another node fails, sharing will stop.`).waitFor();
     await third.hub.kill9();
     await says('No leader: sharing is paused');
+    await page.getByRole('alert').getByText(BEHIND_NOTICE).waitFor();
   });
+
+  if (fullScale)
+    it('FM-69: says that a node with a full disk is behind, and why it shows no entries', async function () {
+      if (diskFaultsImpossible() !== undefined) return this.skip();
+      this.timeout(180_000);
+      const stalling = await startStallingCluster();
+      try {
+        const { hub: leader } = await stalling.findLeader();
+        const follower = await stalling.findFollower();
+        const { token } = await registerClient(leader, 'shop');
+        follower.disk.command('full /data/');
+        await publishAnywhere([leader], token, published('cents', 'Prices are in cents'));
+        const isBehind = async (): Promise<boolean> =>
+          (await hubCommand(follower.hub.dataDir, 'status')).stdout.includes('has fallen behind');
+        await until('the node is behind', isBehind, 60_000);
+
+        const page = await openScreen(follower.hub);
+        await page.getByRole('heading', { name: '2 of 3 nodes in sync' }).waitFor();
+        await page.getByText(`${follower.name} is behind.`).waitFor();
+        await page.getByRole('link', { name: 'Entries' }).click();
+        await page.getByRole('alert').getByText('This page couldn’t be loaded completely.').waitFor();
+        assert.deepEqual(await listAccessibilityViolations(page), []);
+      } finally {
+        await stalling.close();
+      }
+    });
 
   it('shows which database stores the entries', async function () {
     if (!isPostgresHere) return this.skip();
