@@ -12,8 +12,8 @@ interface Pair {
   sent: number;
 }
 
-const TRICKLE_BYTES = 4_096;
-const TRICKLE_MS = 1_000;
+const TRICKLE_BYTES = 1_024;
+const TRICKLE_MS = 250;
 
 export class TcpProxy {
   /** Connections accepted so far. */

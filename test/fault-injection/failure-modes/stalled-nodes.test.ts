@@ -68,7 +68,7 @@ const RAFT_WAYS: readonly Way<RaftNode, RaftDeployment>[] = [
     stall: ({ disk }, _cluster, publish) => {
       // The hub writes a small entry on its main thread, which would freeze the whole node.
       disk.command('slow-write entries.jsonl');
-      return publish(75, 70_000);
+      return publish(50, 70_000);
     },
   },
   { title: 'a partition', stall: (node, cluster) => cluster.cut(node) },
@@ -385,7 +385,15 @@ function describeWay<Node extends StallingNode, Nodes extends Deployment<Node>>(
         await untilGreets(node.hub, revoked.token, 'unauthenticated');
         const search = (): Promise<string> =>
           searchAsAgent(node.hub, splitTrust(author.token).token, `${newWord} ${retractedWord}`);
-        await until('it finds the entry', async () => (await search()).includes('is news'), DEADLINE_MS);
+        const findsEntry = (): Promise<boolean> =>
+          search().then(
+            (text) => text.includes('is news'),
+            (error: unknown) => {
+              assert.match(String(error), /still indexing/);
+              return false;
+            },
+          );
+        await until('it finds the entry', findsEntry, DEADLINE_MS);
         assert.doesNotMatch(await search(), /is secret|^Warning/);
       });
     });

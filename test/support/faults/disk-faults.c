@@ -8,7 +8,7 @@
  *   quota PART        the same with EDQUOT
  *   hang-sync PART    fdatasync doesn't return while the command file exists
  *   slow-sync PART    each fdatasync takes a second while the command file exists
- *   slow-write PART   while the command file exists, each write takes four seconds
+ *   slow-write PART   each write takes six seconds while the command file exists, so even a leader falls behind
  *
  * These commands kill the process once, as `kill -9` does, and remove the command file:
  *
@@ -89,7 +89,7 @@ int fdatasync(int fd) {
 typedef ssize_t (*pwrite_call)(int, const void *, size_t, off_t);
 
 static ssize_t faulty_pwrite(pwrite_call real, int fd, const void *bytes, size_t count, off_t at) {
-  if (commanded("slow-write", fd)) sleep(4);
+  if (commanded("slow-write", fd)) sleep(6);
   if (commanded("write-eio", fd)) {
     done();
     errno = EIO;
