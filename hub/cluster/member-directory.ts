@@ -47,6 +47,11 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
   leader = NO_NODE;
   /** The membership as of the last applied change. Empty until the first snapshot arrives. */
   private members: readonly Member[] = [];
+  /** The ID of the next node to be added, as of the last applied change. */
+  private nextId = 1;
+  /** Nodes that have sent a Raft message, and that were added by a change that this node hasn't applied yet. */
+  private newcomers: readonly Member[] = [];
+  private isClosed = false;
   private readonly connections = new Map<number, Connections>();
   /** The command version that each member last reported, even if that member's connection was then rejected. */
   private readonly versions = new Map<number, number>();
@@ -62,13 +67,29 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
     this.identity = node.identity;
   }
 
-  update(members: readonly Member[]): void {
+  update(members: readonly Member[], nextId: number): void {
     this.members = members;
-    this.connect(this.listMembers());
+    this.nextId = nextId;
+    this.newcomers = this.newcomers.filter(({ id }) => id >= nextId);
+    this.connect([...this.listMembers(), ...this.newcomers]);
     this.emit('changed');
   }
 
+  /**
+   * Connects to the sender of a Raft message if it was added while this node was away. A node learns of new members only
+   * from the leader, so it would never catch up if it couldn't respond to a new member that leads or asks for its vote.
+   */
+  connectIfNew({ cluster, node: id, uid, address }: PeerIdentity): void {
+    if (this.isClosed || this.connections.has(id) || cluster !== this.identity.cluster) return;
+    // IDs are never reused, so an unknown node with a lower one was removed.
+    if (id < this.nextId) return;
+
+    this.newcomers = [...this.newcomers, { id, uid, address }];
+    this.connect([...this.listMembers(), ...this.newcomers]);
+  }
+
   close(): void {
+    this.isClosed = true;
     this.connect([]);
   }
 
@@ -157,6 +178,11 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
     return this.listMembers()
       .filter(({ id }) => id !== this.identity.node)
       .sort((a, b) => getRank(a) - getRank(b));
+  }
+
+  /** Returns the nodes to fetch missing lines from. The members that this node knows may all have been replaced. */
+  listLineSources(): readonly Member[] {
+    return [...this.listOtherMembers(), ...this.newcomers];
   }
 
   /**

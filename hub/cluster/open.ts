@@ -56,7 +56,7 @@ export async function openRaftEngine(options: RaftEngineOptions) {
     const { admin, directory, machine, rejectedEntries, replica, peerMonitor } = parts;
     connectEvents(parts);
     const peerServer = openPeerServer(parts);
-    directory.update(machine.clusterState.members);
+    directory.update(machine.clusterState.members, machine.clusterState.nextId);
     replica.start();
     parts.commitWatch.start(() => parts.stalledLeaderCheck.run());
     rejectedEntries.start(() => replica.catchUp());
@@ -122,7 +122,7 @@ function buildNode(options: RaftEngineOptions, node: JoinedNode, nodeData: NodeD
 
 function connectEvents(parts: NodeParts): void {
   const { directory, machine, replica, engine, health, peerMonitor, splitCheck, commitWatch } = parts;
-  machine.on('members', (members) => directory.update(members));
+  machine.on('members', (members) => directory.update(members, machine.clusterState.nextId));
   directory.on('changed', () => {
     health.update();
     peerMonitor.pollInBackground();
@@ -156,8 +156,9 @@ function openPeerServer(parts: NodeParts): PeerServer {
     crash,
     getTrust: () => key().trust,
     findRejectionReason: (peer, version) => directory.findRejectionReason(peer, version),
-    onMessage: (message, { node }) => {
-      if (incomingCheck.accepts(message, node)) replica.step(message);
+    onMessage: (message, peer) => {
+      directory.connectIfNew(peer);
+      if (incomingCheck.accepts(message, peer.node)) replica.step(message);
     },
     handleRequest: (name, body, frameParts) =>
       handlePeerRequest({ store, engine, admin, getInfo }, name, body, frameParts),

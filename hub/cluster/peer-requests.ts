@@ -84,7 +84,7 @@ export const createLineFetcher =
   (directory: MemberDirectory, warn: (message: string) => void, closeSignal: AbortSignal) =>
   async (afterCursor: Cursor, lastSequence: number): Promise<readonly LogLine[]> => {
     for (let round = 0; !closeSignal.aborted; round++) {
-      for (const { id } of directory.listOtherMembers()) {
+      for (const { id } of directory.listLineSources()) {
         try {
           const { parts } = await directory.request(id, 'lines', { after: afterCursor.sequence, last: lastSequence });
           if (parts.length > 0) return verifyLines(parts, afterCursor);

@@ -1,10 +1,19 @@
 /** Scenarios in which nodes join and leave while others fail. */
 
 import assert from 'node:assert/strict';
-import type { Lab } from '../../support/cluster-lab/lab';
+import type { Lab, LabNode } from '../../support/cluster-lab/lab';
+import { until } from '../../support/processes';
 import type { Scenario } from './scenario';
 
 const GO_ON = 300;
+const DEADLINE_MS = 60_000;
+
+/** The other nodes acknowledge writes without a restarted node, so only its own list shows that it has caught up. */
+async function untilKnowsMembers(lab: Lab, node: LabNode): Promise<void> {
+  const expected = lab.members.map(({ number }) => lab.place(number).advertise).sort();
+  const knowsMembers = async (): Promise<boolean> => (await lab.addresses(node)).toSorted().join() === expected.join();
+  await until(`node ${node.number} lists ${expected.join(', ')}`, knowsMembers, DEADLINE_MS);
+}
 
 /** The leader is killed while it is adding a node. */
 async function addedDuringFailover(lab: Lab): Promise<void> {
@@ -16,7 +25,7 @@ async function addedDuringFailover(lab: Lab): Promise<void> {
   await joining;
   await lab.restart(leader);
   await lab.writers.more(GO_ON);
-  assert.equal((await lab.addresses(leader)).length, 4);
+  await untilKnowsMembers(lab, leader);
 }
 
 /** The leader is killed while it is removing a node. */
@@ -31,7 +40,7 @@ async function removedDuringFailover(lab: Lab): Promise<void> {
   await lab.kill(victim);
   await lab.restart(leader);
   await lab.writers.more(GO_ON);
-  assert.equal((await lab.addresses(leader)).length, 4);
+  await untilKnowsMembers(lab, leader);
 }
 
 /** Every node is replaced by a new one. */
@@ -46,8 +55,30 @@ async function allReplaced(lab: Lab): Promise<void> {
   assert.ok(lab.members.every((node) => !before.includes(node)));
 }
 
+/** A node returns to a cluster whose other members are all new to it. */
+async function othersReplacedWhileDown(lab: Lab): Promise<void> {
+  const absent = await lab.follower();
+  const rest = lab.others(absent);
+  await lab.kill(absent);
+  for (const node of rest) {
+    const added = await lab.join(lab.nodes.length + 1, () => lab.others(absent));
+    // Without the new node's vote, the removal would leave no majority.
+    const isVoter = async (): Promise<boolean> => {
+      const { troubles = [] } = await lab.status(added);
+      return !troubles.some(({ name }) => name === 'membership');
+    };
+    await until('the new node votes', isVoter, DEADLINE_MS);
+    await lab.remove(node, () => lab.others(absent, node));
+    await lab.stop(node);
+  }
+  await lab.writers.more(GO_ON);
+  await lab.restart(absent);
+  await untilKnowsMembers(lab, absent);
+}
+
 export const members: readonly Scenario[] = [
   { title: '3 nodes: one is added while the leader is killed', nodes: 3, spare: 1, run: addedDuringFailover },
   { title: '5 nodes: one is removed while the leader is killed', nodes: 5, run: removedDuringFailover },
   { title: '3 nodes: each is replaced by a new one', nodes: 3, spare: 3, run: allReplaced },
+  { title: '3 nodes: two are replaced while the third is down', nodes: 3, spare: 2, run: othersReplacedWhileDown },
 ];

@@ -1,4 +1,4 @@
-/** Tests two edge cases in a three-node cluster: overload, and commands that one outdated node doesn't support. */
+/** Tests edge cases in a three-node cluster, such as overload, and commands that one outdated node doesn't support. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -105,6 +105,33 @@ describe('three nodes in one process', () => {
     await Promise.all(nodes.slice(1).map((node) => node.open(peers)));
     const seen = { kind: 'seen', ids: [], day: '2026-01-01' } as const;
     assert.notEqual((await (await leader()).engine.propose(seen)).kind, 'refused');
+  });
+
+  it('catches up with a leader that was added while the node was offline', async () => {
+    await Promise.all(nodes.map((node) => node.open(peers)));
+    await until('it is stored', async () => (await outcomeOf(await leader(), 'first')) === 'published', 60_000);
+    await until('all have joined', () => nodes.every(({ opened }) => opened?.engine.head().sequence === 1), 60_000);
+    const [offline] = nodes;
+    assert.ok(offline !== undefined);
+    await offline.close();
+
+    const [port = 0] = await freePorts(1);
+    const added = new LabNode(tempDir('ctx-lab'), port);
+    nodes = [...nodes, added];
+    const add = async (): Promise<string | undefined> =>
+      (await leader()).opened?.cluster.admin.run({ action: 'add', address: added.address }).catch(() => undefined);
+    await Promise.all([added.open([...peers, added.address]), until('the node is added', add, 60_000)]);
+    const handOver = async (): Promise<boolean> => {
+      await (await leader()).opened?.cluster.admin.handOver([4]);
+      return added.engine.status().role === 'leader';
+    };
+    await until('the new node leads', handOver, 60_000);
+    // The leader compacts its Raft log, so the offline node needs a snapshot and the lines that it covers.
+    for (let count = 0; count < 20; count++) await outcomeOf(added, `later-${count}`);
+
+    await offline.open(peers);
+    await until('it has caught up', () => offline.log() === added.log(), 30_000);
+    await until('it knows the new node', () => offline.engine.addresses().includes(added.address));
   });
 
   it('rejects commands without a quorum instead of piling them up on the leader’s disk', async () => {
