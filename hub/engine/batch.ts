@@ -131,6 +131,15 @@ export class EngineLoop extends EventEmitter<{ lines: [lines: readonly LogLine[]
     this.start();
   }
 
+  /** Rejects the commands that were queued by that time and whose write hasn't started. */
+  rejectQueued(latestQueuedAt: number, createError: () => HubError): void {
+    const expiredCount = this.queuedCommands.findLastIndex(({ queuedAt }) => queuedAt <= latestQueuedAt) + 1;
+    for (const { bytes, reject } of this.queuedCommands.splice(0, expiredCount)) {
+      this.queuedBytes -= bytes;
+      reject(createError());
+    }
+  }
+
   private close(): Promise<void> {
     this.closePromise ??= this.drain();
     return this.closePromise;

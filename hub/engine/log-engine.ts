@@ -31,7 +31,7 @@ export interface LogEngine extends LogReader {
   readonly propose: (command: Command) => Promise<CommandResult>;
   /**
    * Resolves when this process has read everything currently in the log.
-   * @throws HubError
+   * @throws HubError, also if that takes more than several seconds
    */
   readonly catchUp: () => Promise<void>;
   readonly status: () => EngineStatus;

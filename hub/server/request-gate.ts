@@ -84,6 +84,9 @@ export class RequestGate {
         : this.auth.authenticate(headers.authorization);
     const identity = findIdentity();
     if (identity !== undefined || this.refreshClients === undefined) return identity;
+    // No node would accept this request, and a browser needs the 401 to offer a sign-in.
+    if (headers.authorization === undefined && this.signIn?.hasSession(headers) !== true) return undefined;
+
     // Reload the clients, because this client may have just registered with another hub process.
     return this.refreshClients().then(
       findIdentity,

@@ -62,7 +62,10 @@ export class SignInCodes {
     return code;
   }
 
-  /** @returns undefined if the code is wrong, expired or used */
+  /**
+   * @returns undefined if the code is wrong, expired or used
+   * @throws HubError if this node is too far behind to tell
+   */
   async redeem(text: string): Promise<CodeOwner | undefined> {
     const digest = this.toDigest(text);
     const local = this.localCodes.get(digest);
@@ -70,7 +73,7 @@ export class SignInCodes {
     if (local !== undefined) return local.expiresAt < Date.now() ? undefined : local.owner;
     if (!canShare(this.engine)) return undefined;
     // Another node may just have created it.
-    await this.engine.catchUp().catch(onHubError(() => undefined));
+    await this.engine.catchUp();
     const isMatch = (pending: PendingCode): boolean => pending.digest === digest;
     const found = listValid(findSharedItem(this.engine.clients.table, ITEM_KEY)?.value).find(isMatch);
     if (found === undefined) return undefined;

@@ -298,6 +298,7 @@ const UNAUTHENTICATED = 401;
 const SERVER_ERROR = 500;
 const FORBIDDEN = 403;
 const NOT_FOUND = 404;
+const UNAVAILABLE = 503;
 
 interface ServerError {
   readonly code?: string;
@@ -556,9 +557,13 @@ export async function sendAdminRequest<K extends AdminRequest['kind']>(
 
 /* Sign-in. */
 
-/** @returns whether the code worked */
+/**
+ * @returns whether the code worked
+ * @throws Error if the hub can't check the code now
+ */
 export async function signIn(code: string): Promise<boolean> {
   const response = await post(SIGN_IN_PATH, { code });
+  if (response.status === UNAVAILABLE) throw new Error('The hub can’t check the code.');
   if (response.ok) await startSession(response);
   return response.ok;
 }

@@ -47,9 +47,17 @@ export interface SharedEngineOptions {
 const MAX_BATCH_BYTES = 1024 * 1024;
 /** The page size for reading entries written by other processes. */
 const PAGE_BYTES = 4 * 1024 * 1024;
-/** How long a command waits while the log is unreachable. */
+/** How long a request waits while the log is unreachable, or while this process is behind. */
 const TIMEOUT_MS = 10_000;
+/** Even a process that is behind gets this long to catch up, because its database may just have come back. */
+const MIN_CATCH_UP_WAIT_MS = 2_000;
 const RETRY_MS = 100;
+
+interface CatchUpWaiter {
+  /** In monotonic milliseconds. */
+  readonly deadline: number;
+  readonly reject: (error: HubError) => void;
+}
 
 /**
  * Opens the engine.
@@ -82,7 +90,7 @@ export async function openSharedEngine(options: SharedEngineOptions): Promise<Lo
       const { sequence, digest } = cursor;
       if (sequence === 0) return digest === emptyLogEnd(log.hubId).digest;
       // Catch up first if necessary, because a client that was connected to another process may be ahead of this one.
-      if (sequence > state.head.sequence) await engine.withRetries(() => engine.catchUp());
+      if (sequence > state.head.sequence) await engine.waitForCatchUp();
       if (sequence >= state.head.sequence) return sequence === state.head.sequence && digest === state.head.digest;
       return (await engine.withRetries(() => log.statements.readPosition(cursor))).isSameHistory;
     },
@@ -91,8 +99,8 @@ export async function openSharedEngine(options: SharedEngineOptions): Promise<Lo
       return lines.find((line) => line.origin === origin);
     },
     marks: () => engine.withRetries(() => log.statements.marks()),
-    catchUp: () => engine.withRetries(() => engine.catchUp()),
-    refreshClients: () => engine.withRetries(() => engine.catchUp(), 0),
+    catchUp: () => engine.waitForCatchUp(),
+    refreshClients: () => engine.waitForCatchUp(0),
     getTokenTrustError: () => engine.getTokenTrustError(),
     addresses: () => processes.addresses(),
     otherAddresses: () => processes.otherAddresses(),
@@ -119,6 +127,7 @@ class SharedEngine {
   });
 
   private pendingCatchUp: Promise<void> | undefined;
+  private readonly catchUpWaiters = new Set<CatchUpWaiter>();
   private logAlert: AlertCause | undefined;
   /** The reason that the last write failed. Cleared by the next successful write. */
   private writeAlert: AlertCause | undefined;
@@ -141,6 +150,7 @@ class SharedEngine {
     this.freshness.confirmApplied(moment);
     log.onWake(() => {
       this.freshness.tick();
+      if (this.freshness.isStalled) this.rejectOverdueRequests();
       // Failures are reported through `alerts`. Don't catch up during shutdown, so that busy peers can't delay the
       // exit.
       if (!this.loop.isClosing) this.catchUp().catch(() => undefined);
@@ -176,10 +186,40 @@ class SharedEngine {
   }
 
   /**
+   * Catches up for a request, which must not wait for as long as that can take.
+   * @param retryMs how long to retry while the log is unreachable
+   * @throws HubError `no_leader` if this process is still behind after that time
+   */
+  async waitForCatchUp(retryMs = TIMEOUT_MS): Promise<void> {
+    const deadline = this.options.clock.monotonic() + Math.max(retryMs, MIN_CATCH_UP_WAIT_MS);
+    await new Promise<void>((resolve, reject) => {
+      const waiter = { deadline, reject };
+      this.catchUpWaiters.add(waiter);
+      this.withRetries(() => this.catchUp(), retryMs)
+        .finally(() => this.catchUpWaiters.delete(waiter))
+        .then(resolve, reject);
+    });
+  }
+
+  /** A long catch-up occupies the write loop, so the requests that wait for it can't time out there. */
+  private rejectOverdueRequests(): void {
+    const now = this.options.clock.monotonic();
+    const createError = (): HubError =>
+      new HubError('no_leader', `${this.logAlert?.what ?? BEHIND_MESSAGE} Try again, or use another node.`);
+
+    for (const waiter of this.catchUpWaiters) {
+      if (waiter.deadline > now) continue;
+      this.catchUpWaiters.delete(waiter);
+      waiter.reject(createError());
+    }
+    this.loop.rejectQueued(now - TIMEOUT_MS, createError);
+  }
+
+  /**
    * Resolves when this process has read everything currently in the log. Calls that are waiting for the next read to
    * start all share that read.
    */
-  catchUp(): Promise<void> {
+  private catchUp(): Promise<void> {
     this.pendingCatchUp ??= new Promise((resolve) => {
       this.loop.schedule(async () => {
         this.pendingCatchUp = undefined;

@@ -10,6 +10,7 @@ import { MINUTE_MS } from '../../../core/base/units';
 import { type HubSession, openSession, withSession } from '../../../core/client/transport/hub-session';
 import { sendHttpRequest } from '../../../core/machine/local-hub/control-client';
 import { splitTrust } from '../../../core/protocol/token';
+import { createLinkSecret } from '../../../hub/sign-in/browser-link';
 import { connectAgent } from '../../support/agent-client';
 import { publishAnywhere, statusOf } from '../../support/cluster-clients';
 import { diskFaultsImpossible } from '../../support/faults/disk-faults';
@@ -30,7 +31,7 @@ import {
   startStallingCluster,
   startStallingDatabaseHubs,
 } from '../../support/stalling-nodes';
-import { type PageVisitor, visitPage } from '../../support/web-ui-client';
+import { type PageVisitor, requestPage, signOut, visitPage } from '../../support/web-ui-client';
 
 const PAST_MAX_AUTH_AGE_MS = 11 * MINUTE_MS;
 const DEADLINE_MS = 60_000;
@@ -146,7 +147,10 @@ async function searchAsAgent({ address }: HubProcess, token: string, query: stri
 }
 
 const requestData = ({ address }: HubProcess, { headers }: PageVisitor, route: string): Promise<Response> =>
-  fetch(`http://${address}${route}`, { headers });
+  fetch(`http://${address}${route}`, {
+    headers: { ...headers, origin: `http://${address}` },
+    signal: AbortSignal.timeout(DEADLINE_MS),
+  });
 
 async function requestStatusCode({ address }: HubProcess, route: string, fullToken: string): Promise<number> {
   return (await sendHttpRequest(address, route, { ...splitTrust(fullToken), timeoutMs: DEADLINE_MS })).status;
@@ -312,6 +316,35 @@ function describeWay<Node extends StallingNode, Nodes extends Deployment<Node>>(
         itIfRunning('/mcp: answers with a warning', async () => {
           await untilLeft();
           assert.match(await searchAsAgent(node.hub, agentToken, 'secret'), /^Warning: .*newer entries may be missing/);
+        });
+
+      // A client that is told that its credential is invalid gives up, although another node would accept it.
+      itIfRunning('a token or browser session that it lacks: gets a 503', async () => {
+        await untilLeft();
+        const { token } = await register(healthy, `newcomer-${round}`);
+        const newBrowser = await untilAccepted(() => visitPage(healthy.address, token));
+        const [statusCode, page] = await Promise.all([
+          requestStatusCode(node.hub, '/v1/hello', token),
+          requestData(node.hub, newBrowser, '/v1/entries'),
+          assert.rejects(searchAsAgent(node.hub, splitTrust(token).token, newWord), /503/),
+        ]);
+        assert.deepEqual([statusCode, page.status], [503, 503]);
+        assert.equal((await requestPage(node.hub.address, '/v1/page/sign-in')).status, 401, 'a visitor may sign in');
+      });
+
+      // These wait as long as a database may take to fail over.
+      if (fullScale)
+        itIfRunning('sign-in and sign-out: fail, and say so', async () => {
+          await untilLeft();
+          const { address } = node.hub;
+          const { headers } = await untilAccepted(() => visitPage(healthy.address, author.token));
+          const code = await ask(healthy, author.token, (session) => session.requestSignInCode());
+          const [withCode, withLink, { ended }] = await Promise.all([
+            requestPage(address, '/v1/page/sign-in', { body: { code } }),
+            requestPage(address, '/v1/page/sign-in', { body: { link: createLinkSecret() } }),
+            signOut(node.hub, headers['cookie'] ?? ''),
+          ]);
+          assert.deepEqual([withCode.status, withLink.status, ended], [503, 503, false]);
         });
 
       itIfRunning('status: is degraded, and not ready', async () => {

@@ -285,6 +285,37 @@ describe('shared log simulation', () => {
     }
   });
 
+  it('keeps no request waiting for a long catch-up, and stores no publish that it has rejected', async () => {
+    const world = new World(1);
+    world.database.trouble = 0;
+    await world.until(Promise.all([world.start(0), world.start(1)]));
+    const [slow, other] = world.processes;
+    assert.ok(slow !== undefined && other !== undefined);
+    const { engine, log } = slow;
+    const { readAfter } = log;
+    const readSlowly: LogStatements['readAfter'] = (sequence, lastSequence) =>
+      world.rest(60_000).then(() => readAfter(sequence, lastSequence));
+    Object.assign(log, { readAfter: readSlowly });
+    await world.until(other.engine.propose(publish(entry('e-1'))));
+    await world.until(world.rest(6_000));
+
+    const requests = [
+      { send: () => engine.refreshClients?.(), maxMs: 3_000 },
+      { send: () => engine.catchUp(), maxMs: 11_000 },
+      { send: () => engine.hasCursor(other.engine.head()), maxMs: 11_000 },
+      { send: () => engine.propose(publish(entry('e-2'))), maxMs: 11_000 },
+    ];
+    for (const { send, maxMs } of requests) {
+      const sentAt = world.queue.now;
+      await assert.rejects(world.until(Promise.resolve(send())), { code: 'no_leader', outcome: 'refused' });
+      assert.ok(world.queue.now - sentAt <= maxMs, `it waited for ${world.queue.now - sentAt} ms`);
+    }
+
+    await world.until(world.rest(60_000));
+    await world.until(engine.catchUp());
+    assert.equal(engine.head().sequence, 1);
+  });
+
   it('does not starve a publish or a shutdown while other processes keep writing', async () => {
     const world = new World(1);
     world.database.trouble = 0;
