@@ -80,7 +80,8 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
    * from the leader, so it would never catch up if it couldn't respond to a new member that leads or asks for its vote.
    */
   connectIfNew({ cluster, node: id, uid, address }: PeerIdentity): void {
-    if (this.isClosed || this.connections.has(id) || cluster !== this.identity.cluster) return;
+    if (this.isClosed || this.connections.has(id)) return;
+    if (cluster !== this.identity.cluster || id === this.identity.node) return;
     // IDs are never reused, so an unknown node with a lower one was removed.
     if (id < this.nextId) return;
 
@@ -174,15 +175,17 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
 
   /** Returns the other members, leader first. */
   listOtherMembers(): readonly Member[] {
-    const getRank = ({ id }: Member): number => (id === this.leader ? 0 : 1);
-    return this.listMembers()
-      .filter(({ id }) => id !== this.identity.node)
-      .sort((a, b) => getRank(a) - getRank(b));
+    return this.sortLeaderFirst(this.listMembers().filter(({ id }) => id !== this.identity.node));
   }
 
   /** Returns the nodes to fetch missing lines from. The members that this node knows may all have been replaced. */
   listLineSources(): readonly Member[] {
-    return [...this.listOtherMembers(), ...this.newcomers];
+    return this.sortLeaderFirst([...this.listOtherMembers(), ...this.newcomers]);
+  }
+
+  private sortLeaderFirst(members: readonly Member[]): readonly Member[] {
+    const getRank = ({ id }: Member): number => (id === this.leader ? 0 : 1);
+    return members.toSorted((a, b) => getRank(a) - getRank(b));
   }
 
   /**

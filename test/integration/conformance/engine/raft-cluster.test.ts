@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../../../core/base/errors';
+import { MemberDirectory } from '../../../../hub/cluster/member-directory';
 import { MAX_QUEUED_BYTES } from '../../../../hub/engine/batch';
 import { freePorts } from '../../../support/cluster-processes';
 import { entry, publish, record } from '../../../support/entries';
@@ -158,5 +159,56 @@ describe('three nodes in one process', () => {
     outcomes.forEach((outcome, i) => {
       if (outcome.includes(' refused: ')) assert.ok(!first.log().includes(`"id":"much-${i}"`), `much-${i}: ${outcome}`);
     });
+  });
+});
+
+describe('a node that hears from a node that it doesn’t know', () => {
+  let directory: MemberDirectory;
+  let address: string;
+
+  const hearFrom = (node: number, cluster = 'ours'): void =>
+    directory.connectIfNew({ cluster, node, uid: `uid-${node}`, address });
+  const applyMembers = (ids: readonly number[], nextId: number): void => {
+    const members = ids.map((id) => ({ id, uid: `uid-${id}`, address }));
+    directory.update(members, nextId);
+  };
+  const listSources = (): readonly number[] => directory.listLineSources().map(({ id }) => id);
+
+  beforeEach(async () => {
+    const [port = 0] = await freePorts(1);
+    address = `127.0.0.1:${port}`;
+    const identity = { cluster: 'ours', node: 1, uid: 'uid-1', address };
+    const node = { identity, contacts: [], formerClusters: [], replacedBy: undefined };
+    directory = new MemberDirectory(node, 'secret', 1, () => 1);
+  });
+  afterEach(() => directory.close());
+
+  it('ignores a removed node, a node of another cluster, and a copy of itself', () => {
+    hearFrom(1);
+    assert.deepEqual(listSources(), []);
+
+    applyMembers([1, 3], 4);
+    hearFrom(2);
+    hearFrom(4, 'theirs');
+    hearFrom(5, '');
+    assert.deepEqual(listSources(), [3]);
+  });
+
+  it('keeps one connection to a new node, until it learns that the node was removed', () => {
+    applyMembers([1, 2], 3);
+    hearFrom(3);
+    hearFrom(3);
+    assert.deepEqual(listSources(), [2, 3]);
+
+    applyMembers([1, 2], 4);
+    hearFrom(3);
+    assert.deepEqual(listSources(), [2]);
+  });
+
+  it('asks a new leader for lines before the members that it may have replaced', () => {
+    applyMembers([1, 2, 3], 4);
+    hearFrom(4);
+    directory.leader = 4;
+    assert.deepEqual(listSources(), [4, 2, 3]);
   });
 });
