@@ -1,4 +1,4 @@
-/** What a mirror may use. docs/hosting/mirrors.md lists these limits. */
+/** What a mirror may use. docs/reference/mirror-reference.md lists these limits. */
 
 export const MIB = 1024 * 1024;
 

@@ -62,7 +62,8 @@ function coveredBy(sources: readonly string[]): ReadonlySet<string> {
 const shownBy = (): ReadonlySet<string> => coveredBy(testFiles().map((file) => fs.readFileSync(file, 'utf8')));
 
 describe('docs/hosting/failure-modes.md', () => {
-  const scenarios = tableRows(DOCUMENT);
+  const tablesWithIds = DOCUMENT.match(/^\| ID +\|.*\n(?:\|.*\n)+/gm) ?? [];
+  const scenarios = tablesWithIds.flatMap(tableRows);
   const rows = scenarios.flatMap(([ids = '']) => ids.split(', '));
 
   it('lists each ID once, and has no empty cells', () => {

@@ -1,4 +1,7 @@
-/** Takes the screenshots for the walkthrough and the manual, with sample entries. Run by take-screenshots.mjs. */
+/**
+ * Takes the screenshots for the walkthrough and the manual, and the frames of the README's recording, with sample
+ * entries. Run by take-screenshots.mjs.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -16,7 +19,7 @@ import { type CliProject, connect, newProject, projectAt, succeeded } from '../.
 import { Driver, FEED_TITLE } from './support/driver';
 import { hubDataDir } from './support/hub';
 import { RESUME_DRAWING } from './support/lean-workbench';
-import { draftDecision, typeEntry } from './support/new-decision';
+import { draftDecision, lastPrompt, typeEntry } from './support/new-decision';
 import type { UiSetup } from './support/ui-setup';
 import { openWorkbench } from './support/workbench';
 
@@ -138,6 +141,7 @@ const SETTINGS = {
 
 /** The feed lists entries by the hub's time, so the hub's clock is set back while it receives the samples. */
 const CLOCK_FILE = path.join(tempDir(), 'clock');
+process.once('exit', removeTempDirs);
 
 async function setHubClock(hoursAgo: number): Promise<void> {
   fs.writeFileSync(CLOCK_FILE, String(-hoursAgo * HOUR_MS));
@@ -220,11 +224,10 @@ function previewShows({ page }: Driver, text: string): (theme: string) => Promis
   return (theme) => preview.locator(`body.vscode-${theme}`, { hasText: text }).waitFor();
 }
 
-async function captureEditor(window: Camera, hub: HubProcess): Promise<void> {
-  const { page } = window;
+async function connectWindow(window: Driver): Promise<void> {
   await window.ready();
   await window.openFeed();
-  await page.addStyleTag({
+  await window.page.addStyleTag({
     content:
       '[id="status.workbench.keyboardLayout"], .progress-badge, .monaco-progress-container, .notifications-toasts { display: none !important }',
   });
@@ -234,18 +237,29 @@ async function captureEditor(window: Camera, hub: HubProcess): Promise<void> {
   await window.connected();
   await window.resizeSideBar(SIDE_BAR_WIDTH);
   await window.row('Webhooks can arrive twice').waitFor();
+}
+
+async function selectTimestampLine({ page }: Driver): Promise<void> {
+  for (const key of ['ArrowDown', 'ArrowDown', 'ArrowDown', 'ArrowDown', 'ArrowDown', 'Shift+End'])
+    await page.keyboard.press(key);
+}
+
+/** In such a small window, the prompt would cover the feed. */
+const PROMPT_BESIDE_FEED = '.quick-input-widget { translate: 172px 190px }';
+
+async function captureEditor(window: Camera, hub: HubProcess): Promise<void> {
+  const { page } = window;
+  await connectWindow(window);
   await shareSamples(hub, SAMPLES.slice(-1));
   await publishProjects(hub, [['security', [createRuleEntry('no-card-logs', 'Never log card numbers')]]]);
   await window.row('Never log card numbers').waitFor();
   await window.openFile('orders.js');
-  for (const key of ['ArrowDown', 'ArrowDown', 'ArrowDown', 'ArrowDown', 'ArrowDown', 'Shift+End'])
-    await page.keyboard.press(key);
+  await selectTimestampLine(window);
   await window.palette('Share a Decision');
   await typeEntry(window, 'Store timestamps in UTC', 'Two services disagreed by an hour.');
   await window.capture({ name: 'write', frame: 'prompt' });
-  // In such a small window, the prompt would cover the feed.
-  await page.addStyleTag({ content: '.quick-input-widget { translate: 172px 190px }' });
-  await window.capture({ name: 'share', frame: 'shareWindow' });
+  await page.addStyleTag({ content: PROMPT_BESIDE_FEED });
+  await window.capture({ name: 'share', frame: 'shareWindow', themes: ['light'] });
   await page.addStyleTag({ content: '.quick-input-widget { translate: none }' });
   await page.keyboard.press('Enter');
   await window.row('Store timestamps in UTC').waitFor();
@@ -327,7 +341,7 @@ async function captureRuleViolation(window: Camera, hub: HubProcess, folder: str
   };
   await window.capture({ name: 'violation', frame: 'editor', isReady });
   await window.resizeSideBar(RULES_WIDTH);
-  await window.capture({ name: 'rules', frame: 'shortWindow', isReady });
+  await window.capture({ name: 'rules', frame: 'shortWindow', themes: ['light'], isReady });
 }
 
 async function captureCode(window: Camera, shop: CliProject): Promise<void> {
@@ -355,7 +369,92 @@ async function captureSearch(window: Camera): Promise<void> {
   await window.capture({ name: 'search', frame: 'search' });
 }
 
-export async function takeScreenshots({ shots, ...setup }: UiSetup): Promise<void> {
+/** Saves one screenshot per frame, each with a fixed duration, so that the machine's speed doesn't affect the result. */
+class Recorder {
+  private readonly frames: string[] = [];
+
+  constructor(
+    private readonly page: Page,
+    private readonly folder: string,
+  ) {}
+
+  async hold(seconds: number): Promise<void> {
+    const name = `${this.frames.length}.png`;
+    await this.page.screenshot({ path: path.join(this.folder, name), animations: 'disabled' });
+    this.frames.push(`file ${name}\nduration ${seconds}\n`);
+  }
+
+  async type(text: string): Promise<void> {
+    for (const letters of text.match(/.{1,2}/g) ?? []) {
+      await this.page.keyboard.type(letters);
+      await this.hold(0.08);
+    }
+  }
+
+  /** Writes the list of frames for FFmpeg, which ignores the last one's duration unless it is repeated. */
+  save(): void {
+    const lastFrame = `file ${this.frames.length - 1}.png\n`;
+    fs.writeFileSync(
+      path.join(this.folder, 'frames.ffconcat'),
+      `ffconcat version 1.0\n${this.frames.join('')}${lastFrame}`,
+    );
+  }
+}
+
+async function recordShare(window: Driver, hub: HubProcess, folder: string): Promise<void> {
+  const { page } = window;
+  const recorder = new Recorder(page, folder);
+  const prompt = page.locator('.quick-input-widget:visible');
+  await connectWindow(window);
+  await page.evaluate(RESUME_DRAWING);
+  await page.emulateMedia({ colorScheme: 'light' });
+  await page.setViewportSize({ width: FRAMES.shareWindow.width, height: FRAMES.shareWindow.height });
+  // The editor's scroll bar would flash when the title appears above the code.
+  await page.addStyleTag({ content: `${PROMPT_BESIDE_FEED} .monaco-editor .scrollbar { display: none }` });
+  await window.openFile('orders.js');
+  await selectTimestampLine(window);
+  await page.mouse.move(500, FRAMES.shareWindow.height - 16);
+  await page.locator('.statusbar .codicon-check').waitFor({ state: 'hidden' });
+  await recorder.hold(1.2);
+
+  await page.keyboard.press('Shift+Alt+S');
+  await prompt.getByRole('option', { name: /Decision/ }).waitFor();
+  await recorder.hold(1.5);
+  await page.keyboard.press('Enter');
+  await prompt.filter({ hasText: 'Enter a title' }).waitFor();
+  await recorder.hold(0.5);
+  await recorder.type('Store timestamps in UTC');
+  await recorder.hold(0.6);
+  await page.keyboard.press('Enter');
+  await lastPrompt(window).waitFor();
+  await recorder.hold(0.5);
+  await recorder.type('Two services disagreed by an hour.');
+  await recorder.hold(1.2);
+  await page.keyboard.press('Enter');
+  await window.row('Store timestamps in UTC').waitFor();
+  await window.lens('Store timestamps in UTC').waitFor();
+  await recorder.hold(2.5);
+
+  await shareSamples(hub, [['billing', 'decision', 0, FEATURED, FEATURED_FIELDS]]);
+  await window.unreadRow(FEATURED).waitFor();
+  await recorder.hold(2);
+  await window.row(FEATURED).click();
+  await page.mouse.move(500, FRAMES.shareWindow.height - 16);
+  await previewShows(window, FEATURED)('light');
+  await window.unreadRow(FEATURED).waitFor({ state: 'detached' });
+  await recorder.hold(4);
+  recorder.save();
+}
+
+interface Scene {
+  readonly window: Camera;
+  readonly hub: HubProcess;
+  /** The project that is open in the window. */
+  readonly folder: string;
+  readonly home: string;
+}
+
+async function withSampleProject({ shots, ...setup }: UiSetup, shoot: (scene: Scene) => Promise<void>): Promise<void> {
   // The editor's user, whom a sample mentions.
   process.env['USER'] = 'ada';
   const bench = await openWorkbench({ ...setup, settings: SETTINGS, deviceScaleFactor: 2 });
@@ -374,15 +473,7 @@ export async function takeScreenshots({ shots, ...setup }: UiSetup): Promise<voi
     await shareSamples(hub, SAMPLES.slice(0, -1));
     const window = new Camera(await bench.openWindow({ open: folder }), shots);
     try {
-      await captureEditor(window, hub);
-      await captureInbox(window, hub);
-      await captureDocument(window);
-      await captureWebUi(window, hub, shots);
-      // Following rules adds their index to AGENTS.md, which would push the instructions out of the picture.
-      await captureAgentSetup(window);
-      await captureRuleViolation(window, hub, folder, bench.home);
-      await captureCode(window, projectAt(folder, bench.home));
-      await captureSearch(window);
+      await shoot({ window, hub, folder, home: bench.home });
     } catch (error) {
       await new Driver(window.page, 'test-output/screenshots').saveScreenshot('failed-pictures');
       throw error;
@@ -390,6 +481,23 @@ export async function takeScreenshots({ shots, ...setup }: UiSetup): Promise<voi
   } finally {
     await bench.close();
     await hub?.stop();
-    removeTempDirs();
   }
+}
+
+export function takeScreenshots(setup: UiSetup): Promise<void> {
+  return withSampleProject(setup, async ({ window, hub, folder, home }) => {
+    await captureEditor(window, hub);
+    await captureInbox(window, hub);
+    await captureDocument(window);
+    await captureWebUi(window, hub, setup.shots);
+    // Following rules adds their index to AGENTS.md, which would push the instructions out of the picture.
+    await captureAgentSetup(window);
+    await captureRuleViolation(window, hub, folder, home);
+    await captureCode(window, projectAt(folder, home));
+    await captureSearch(window);
+  });
+}
+
+export function takeRecording(setup: UiSetup): Promise<void> {
+  return withSampleProject(setup, ({ window, hub }) => recordShare(window, hub, setup.shots));
 }
