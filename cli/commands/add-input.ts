@@ -10,7 +10,6 @@ import type { EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { toFileError } from '../../core/machine/files/file-errors';
 import type { InputFlags } from '../../core/machine/terminal/prompts';
-import { hasColorCodes } from '../../core/markdown/draft';
 import type { Draft } from '../../core/markdown/model';
 import { detectBomEncoding } from '../../core/rules/base/decode';
 import { createNoticePrinter, sanitizeLine } from '../common/output';
@@ -44,8 +43,6 @@ interface EntryInput
   /** The IDs of the entries that this one replaces. */
   readonly replaces: readonly string[];
 }
-
-type EntryText = Pick<EntryInput, 'title' | 'fields' | 'body' | 'source'>;
 
 export async function readFileOrStdin(source: string, io: ProgramIo): Promise<string> {
   if (source === '-') {
@@ -143,15 +140,10 @@ function warnAboutDashes(type: EntryType, options: AddFlags, io: ProgramIo): voi
 }
 
 /** Reading the input to be sure would take it from a loop that runs ctx once for each of its lines. */
-function warnAboutUnreadInput({ fields, body }: EntryText, io: ProgramIo): void {
-  const hasOnlyTitle = body === undefined && Object.keys(fields).length === 0;
-  if (hasOnlyTitle && io.stdinIsRedirected === true)
+function warnAboutUnreadInput({ fields, body }: Pick<EntryInput, 'fields' | 'body'>, io: ProgramIo): void {
+  const hasText = body !== undefined || Object.keys(fields).length > 0;
+  if (!hasText && io.stdinIsRedirected === true)
     createNoticePrinter(io)(`Standard input wasn't read. If it has the entry's text, use "--file -".`);
-}
-
-function warnAboutColorCodes({ title, fields, body = '', source }: EntryText, io: ProgramIo): void {
-  const texts = [title, body, source?.text ?? '', ...Object.values(fields)];
-  if (texts.some(hasColorCodes)) createNoticePrinter(io)('Color codes were removed from the text.');
 }
 
 export async function readEntryInput(
@@ -190,6 +182,5 @@ export async function readEntryInput(
   };
 
   if (options.jsonFile === undefined) warnAboutUnreadInput(input, io);
-  warnAboutColorCodes(input, io);
   return input;
 }

@@ -20,7 +20,7 @@ import type { EntryReference } from '../../core/lifecycle/references';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { createPrompter } from '../../core/machine/terminal/prompts';
 import { hasExplanation } from '../../core/markdown/completeness';
-import { readDraftParts } from '../../core/markdown/draft';
+import { COLOR_CODES_NOTICE, losesColorCodes, readDraftParts } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
 import { capitalize } from '../../core/text/labels';
 import type { EntryView } from '../../core/view/entry-view';
@@ -145,6 +145,7 @@ async function writeEntry(
         ? await checkout.change({ kind: 'add', entry, formatLabel })
         : await checkout.change({ kind: 'add record', folder: adrFolder, entry, formatLabel });
     const warn = createNoticePrinter(io);
+    if (losesColorCodes(givenInput) || losesColorCodes(entry)) warn(COLOR_CODES_NOTICE);
     await place.finish?.()?.catch(onHubError((error) => warn(error.message)));
     return result;
   };

@@ -16,6 +16,7 @@ import { getDeclaredStage } from '../../core/entry/status';
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
+import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/markdown/draft';
 import { toLf } from '../../core/markdown/fields';
 import { editFile, editText } from '../common/draft-file';
 import { offerToClearFlags } from '../common/flag-offer';
@@ -155,9 +156,12 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
     text === toLf(oldText) ? undefined : checkout.change({ kind: 'edit', item, text });
   const save = (document: string, draftFile: string): Promise<ChangeResult | undefined> => {
     if (kind === 'rule') return write(document);
-    return checkout.writeWithPastedFiles({ file: draftFile, text: document, oldText }, (moved) => {
-      for (const warning of moved.warnings) createNoticePrinter(io)(warning);
-      return write(fromEntryDocument(kind, oldText, moved.text));
+    return checkout.writeWithPastedFiles({ file: draftFile, text: document, oldText }, async (moved) => {
+      const warn = createNoticePrinter(io);
+      for (const warning of moved.warnings) warn(warning);
+      const written = await write(fromEntryDocument(kind, oldText, moved.text));
+      if (written !== undefined && hasColorCodes(moved.text)) warn(COLOR_CODES_NOTICE);
+      return written;
     });
   };
   const result = await editText(

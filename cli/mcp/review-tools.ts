@@ -13,6 +13,7 @@ import { getShareNote } from '../../core/entry/share-notes';
 import { formatBranch, formatDraftName, NO_DRAFTS_NOTICE, WITHDRAWAL_NOTE } from '../../core/entry/stage-notes';
 import { isRetiredButNotSuperseded, getDeclaredStage } from '../../core/entry/status';
 import { escapeLine, wrapInFence, renderFencedEntry, toSingleLine } from '../../core/entry/untrusted-text';
+import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/markdown/draft';
 import { findSecret } from '../../core/protocol/secret-scanner';
 import { removeQuestions } from '../../core/text/edit';
 import { getField } from '../../core/text/parse';
@@ -180,9 +181,13 @@ export async function runUpdateTool(args: UpdateArgs, knowledgeBase: KnowledgeBa
   }
   if (args.state === 'accepted') return acceptRecord(checkout, entry.id, args);
   if (args.state === 'withdrawn') return withdrawDraft(checkout, entry.id, args);
-  const result = await updateAndDescribe(checkout, { id: entry.id, ...(await buildUpdate(args, checkout)) });
+
+  const update = await buildUpdate(args, checkout);
+  const paragraphs = [await updateAndDescribe(checkout, { id: entry.id, ...update })];
+  if (hasColorCodes(args.new_text ?? '')) paragraphs.push(COLOR_CODES_NOTICE);
   const resolvesFlag = args.holds !== undefined || args.replaced_by !== undefined || (args.state ?? 'open') !== 'open';
-  return entry.flag === undefined || resolvesFlag ? result : `${result}\n\n${STILL_FLAGGED_NOTICE}`;
+  if (entry.flag !== undefined && !resolvesFlag) paragraphs.push(STILL_FLAGGED_NOTICE);
+  return paragraphs.join('\n\n');
 }
 
 /**

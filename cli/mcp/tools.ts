@@ -28,6 +28,7 @@ import { findRepositoryRoot } from '../../core/git/repository';
 import type { EntryReference } from '../../core/lifecycle/references';
 import { asHubError } from '../../core/machine/files/file-errors';
 import { userHome } from '../../core/machine/files/platform';
+import { COLOR_CODES_NOTICE, losesColorCodes } from '../../core/markdown/draft';
 import { sortNewestFirst } from '../../core/view/entry-query';
 import type { EntryView } from '../../core/view/entry-view';
 import { createBackgroundSync } from '../common/sync-before-read';
@@ -187,7 +188,8 @@ async function runAddTool(
   const superseded = result.steps
     .slice(1)
     .flatMap(({ edit }) => (edit?.kind === 'record' ? `Marked ${edit.path} as superseded.` : []));
-  const notes = [hint, superseded, record?.notes ?? []].flat().map((note) => ` ${escapeLine(note)}`);
+  const colorNote = losesColorCodes(entry) ? COLOR_CODES_NOTICE : [];
+  const notes = [hint, superseded, record?.notes ?? [], colorNote].flat().map((note) => ` ${escapeLine(note)}`);
   const ignoreWarning = await findIgnoredFiles(checkout.paths, [file]);
   const warning = ignoreWarning === undefined ? '' : ` ${ignoreWarning.problem}. Tell the user.`;
   const similarNote = replaces.length > 0 ? '' : await describeSimilarEntries(addedEntry, checkout);

@@ -38,6 +38,18 @@ export const hasColorCodes = (text: string): boolean => text.includes('\u001B');
 export const removeColorCodes = (text: string): string =>
   hasColorCodes(text) ? stripVTControlCharacters(text.replaceAll(COLOR_CODE, '')) : text;
 
+export const COLOR_CODES_NOTICE = 'Color codes were removed from the text.';
+
+interface GivenText extends Pick<Draft, 'title' | 'body'> {
+  readonly fields?: Draft['fields'] | undefined;
+  /** The document that the other parts were read from. */
+  readonly source?: { readonly text: string } | undefined;
+}
+
+/** Whether a new entry will lose color codes, which whoever wrote it should be told. */
+export const losesColorCodes = ({ title, body = '', fields = {}, source }: GivenText): boolean =>
+  [title, body, source?.text ?? '', ...Object.values(fields)].some(hasColorCodes);
+
 export const cleanText = (text: string): string =>
   normalizeContent(toLf(removeColorCodes(text).toWellFormed()).replaceAll(CONTROL_CHARACTERS, ''));
 

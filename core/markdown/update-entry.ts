@@ -4,6 +4,7 @@ import { HubError } from '../base/errors';
 import type { Span } from '../text/fields';
 import { type ParsedText, parseText } from './add-drafts';
 import { findHiddenTextProblems } from './diagnose';
+import { removeColorCodes } from './draft';
 import { applySplice, applySplices, closeEntry, detectLineEnding, setTaskState } from './insert';
 import { getBodyIndent, type MetadataFields, setMetadataFields } from './metadata-fields';
 import type { ContextEntry, TaskState } from './model';
@@ -75,7 +76,7 @@ function correctText(original: EntryInText, { oldText, newText }: Correction): E
   const { source, entry } = original;
   const span = findUniqueSpan(oldText, source.text, entry);
   const indent = getBodyIndent(entry.type, source.text, entry);
-  const lines = newText.trim().split(/\r?\n/);
+  const lines = removeColorCodes(newText).trim().split(/\r?\n/);
   const indentedLines = lines.map((line, index) => (index === 0 || line === '' ? line : indent + line));
   const textAbove = source.text.slice(entry.span.start, span.start);
   const textBelow = source.text.slice(span.end, entry.span.end);

@@ -5,7 +5,7 @@ import { fromEntryDocument, parseNewDocument, toEntryDocument } from '../../core
 import { getErrorMessage, HubError, onHubError } from '../../core/base/errors';
 import type { ShareOutcome } from '../../core/client/operations/change';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { readDraftParts } from '../../core/markdown/draft';
+import { COLOR_CODES_NOTICE, hasColorCodes, readDraftParts } from '../../core/markdown/draft';
 import { toLf } from '../../core/markdown/fields';
 import { showUntilEdited } from '../common/passing-notice';
 import { toMessageText } from '../common/safe-text';
@@ -69,6 +69,7 @@ async function writeEdit(
     if (!mayOverwrite) return undefined;
   }
   await checkout.change({ kind: 'edit', item, text: fromEntryDocument(type, textInFile, text) });
+  if (hasColorCodes(text) && text !== documentInFile) void showWarning(COLOR_CODES_NOTICE);
   return { id: item.id, type, title: parseNewDocument(type, text).title, originalText: item.content };
 }
 

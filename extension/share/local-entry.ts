@@ -5,9 +5,11 @@ import * as vscode from 'vscode';
 import { type NewEntry, requireAddedEntry } from '../../core/client/operations/change';
 import { describeConflict } from '../../core/client/project/local-entries';
 import type { EntryType, StoredEntry } from '../../core/entry/entry';
+import { COLOR_CODES_NOTICE, losesColorCodes } from '../../core/markdown/draft';
 import type { ContextEntry } from '../../core/markdown/model';
 import { parseContext } from '../../core/markdown/parse';
 import { saveDocument } from '../common/save-document';
+import { showWarning } from '../common/vscode-helpers';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
@@ -40,6 +42,7 @@ export async function addLocally(project: Project, entry: NewEntry): Promise<str
   const result = await checkout.change({ kind: 'add', entry, formatLabel: (field) => field });
   const { id, file } = requireAddedEntry(result);
   void showIgnoredWarning(project.paths, [file]);
+  if (losesColorCodes(entry)) void showWarning(COLOR_CODES_NOTICE);
   return id;
 }
 

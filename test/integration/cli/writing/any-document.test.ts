@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { startAgent } from '../../../support/agent-client';
 import { commit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { CTX, removeTempDirs, tempDir } from '../../../support/processes';
@@ -183,6 +184,32 @@ describe('a document that people bring', () => {
     assert.match(await output(ada, 'add', 'learning', 'Tests race', '--lesson', colored), /Color codes were removed/);
     assert.match(await output(ada, 'share', 'task', colored), /warning: The text has color codes/);
     assert.doesNotMatch(await output(ada, 'add', 'task', 'Run it once'), /warning/);
+  });
+
+  it('reports color codes that are pasted into an editor', async () => {
+    const paste = (word: string): string => String.raw`printf '\nIt was \033[31m${word}\033[0m.\n' >> "$1"`;
+    assert.match(
+      await edit(ada, paste('red'), 'add', 'learning', 'Logs', '--id', 'logs', '--edit'),
+      /Color codes were/,
+    );
+    assert.match(await edit(ada, paste('late'), 'edit', 'logs'), /Color codes were removed/);
+    assert.equal((await show(ada, 'logs')).content.endsWith('It was red.\n\nIt was late.'), true);
+    assert.doesNotMatch(await edit(ada, 'echo More. >> "$1"', 'edit', 'logs'), /Color codes/);
+  });
+
+  it('reports color codes to the agent that has sent them', async () => {
+    const agent = await startAgent(ada);
+    try {
+      const entry = { type: 'learning', title: 'Builds', body: 'It was \u001B[31mslow\u001B[0m.', share: false };
+      const added = await agent.call('add_team_entry', entry);
+      assert.match(added, /Color codes were removed/);
+      const [, id = ''] = / as ([\w-]+)\./.exec(added) ?? [];
+      const correction = { id, old_text: 'slow', new_text: '\u001B[32mfast\u001B[0m' };
+      assert.match(await agent.call('update_team_entry', correction), /Color codes were removed/);
+      assert.equal((await show(ada, id)).content, 'Builds\n\nIt was fast.');
+    } finally {
+      await agent.close();
+    }
   });
 
   it('says that it has left piped text unread, if the entry has no other text (needs a POSIX shell)', () => {

@@ -106,6 +106,17 @@ story('sharing', () => {
     assert.equal(fs.readFileSync(project('alpha').files.decision, 'utf8'), before);
   });
 
+  it('shares a new entry although its file has a merge conflict elsewhere', async () => {
+    const file = project('alpha').files.task;
+    const conflict = '\n<<<<<<< HEAD\n- [ ] Ours\n=======\n- [ ] Theirs\n>>>>>>> topic\n';
+    fs.appendFileSync(file, conflict);
+    try {
+      shared(await run('shareTask', { title: 'Resolve the conflict later' }));
+    } finally {
+      fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(/^(?:[<=>]{7}.*|- \[ \] (?:Ours|Theirs))\n/gm, ''));
+    }
+  });
+
   it('preserves unsaved changes in the target file', async () => {
     const editor = await show(project('alpha').files.learning);
     await editor.edit((edit) => edit.insert(new vscode.Position(1, 0), '\nTyped, not saved.\n'));
