@@ -20,6 +20,7 @@ import {
 import { isAnchor, isLabeledId, isNameTemplate, isPodName, isResourceName } from './generated-names';
 import { INVITATION_CODE } from './invitation';
 import { isHarmlessLinkPart, isInGoogleDocumentLink } from './link-values';
+import { type Candidate, findCandidates } from './secret-candidates';
 import { isTechnicalName } from './technical-name';
 import { isMethodName, isTechnicalProse } from './technical-prose';
 import { parseToken, TOKEN_LENGTH } from './token';
@@ -81,67 +82,6 @@ const FILLER_PATTERN = /(.)\1{7}|EXAMPLE$|[_/-](?:your|YOUR)(?:[_/-]|api|key|tok
 function matchKnownFormat(text: string): string | undefined {
   const match = text.match(ANY_FORMAT)?.find((value) => !FILLER_PATTERN.test(value));
   return match === undefined ? undefined : FORMAT_MATCHERS.find(({ pattern }) => pattern.test(match))?.kind;
-}
-
-/**
- * Character classes. A character of class 0 ends a value. Characters of class `CONNECTOR` (`_ - . / *`) connect words and
- * don't affect the randomness score.
- */
-const CONNECTOR = 1;
-const DIGIT = 2;
-const LOWERCASE = 3;
-const UPPERCASE = 4;
-const SYMBOL = 5;
-
-function classifyCharacter(character: string): number {
-  if (/[0-9]/.test(character)) return DIGIT;
-  if (/[a-z]/.test(character)) return LOWERCASE;
-  if (/[A-Z]/.test(character)) return UPPERCASE;
-  if (/[_./*-]/.test(character)) return CONNECTOR;
-  return /["'`<>(){}[\],;:=|\\]/.test(character) ? 0 : SYMBOL;
-}
-
-/** The class of each ASCII character. Values contain only printable characters. */
-const CHARACTER_CLASSES = new Uint8Array(0x80);
-for (let code = 0x21; code < 0x7f; code++) CHARACTER_CLASSES[code] = classifyCharacter(String.fromCharCode(code));
-
-interface Candidate {
-  readonly text: string;
-  readonly offset: number;
-  /**
-   * The number of transitions between character classes. The transition after a word's initial capital isn't counted.
-   */
-  readonly transitionCount: number;
-}
-
-const MIN_CANDIDATE_LENGTH = 8;
-
-/** Returns the class of each UTF-16 code unit. ASCII text is read as bytes, which is several times faster. */
-function classifyCharacters(text: string): Uint8Array {
-  const classes = Buffer.from(text);
-  if (classes.length === text.length) {
-    for (let offset = 0; offset < classes.length; offset++)
-      classes[offset] = CHARACTER_CLASSES[classes[offset] ?? 0] ?? 0;
-    return classes;
-  }
-  const codeUnitClasses = classes.subarray(0, text.length);
-  for (let offset = 0; offset < text.length; offset++)
-    codeUnitClasses[offset] = CHARACTER_CLASSES[text.charCodeAt(offset)] ?? 0;
-  return codeUnitClasses;
-}
-
-function countTransitions(classes: Uint8Array, start: number, end: number): number {
-  let transitionCount = 0;
-  let previousClass = classes[start];
-  for (let offset = start + 1; offset < end; offset++) {
-    const currentClass = classes[offset];
-    if (currentClass === previousClass || currentClass === CONNECTOR) continue;
-    const isCapitalizedWord =
-      previousClass === UPPERCASE && currentClass === LOWERCASE && classes[offset - 2] !== UPPERCASE;
-    if (previousClass !== CONNECTOR && !isCapitalizedWord) transitionCount++;
-    previousClass = currentClass;
-  }
-  return transitionCount;
 }
 
 /** Matches the separator between a name and its value: `"name": "`, `**name**: `, `name => `, `<name>`, `name is: `. */
@@ -357,19 +297,10 @@ function* findUrlPasswords(text: string): Generator<Finding> {
   }
 }
 
-/** Checks each token delimited by whitespace, quotes, brackets or assignment operators, skipping short words. */
 function* findSecretValues(text: string): Generator<Finding> {
-  const classes = classifyCharacters(text);
-  let start = 0;
-  for (let offset = 0; offset <= classes.length; offset++) {
-    if (offset < classes.length && classes[offset] !== 0) continue;
-    const transitionCount = offset - start >= MIN_CANDIDATE_LENGTH ? countTransitions(classes, start, offset) : 0;
-    if (transitionCount > 0 || offset - start >= 2 * MIN_CANDIDATE_LENGTH) {
-      const candidate = { text: text.slice(start, offset), offset: start, transitionCount };
-      const kind = matchKnownFormat(candidate.text) ?? classifyCandidate(candidate, text);
-      if (kind !== undefined) yield { kind, offset: start, end: offset };
-    }
-    start = offset + 1;
+  for (const candidate of findCandidates(text)) {
+    const kind = matchKnownFormat(candidate.text) ?? classifyCandidate(candidate, text);
+    if (kind !== undefined) yield { kind, offset: candidate.offset, end: candidate.offset + candidate.text.length };
   }
 }
 
