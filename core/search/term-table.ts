@@ -54,37 +54,46 @@ export class TermTableBuilder {
   private readonly indexesByTerm = new Map<string, number>();
   private readonly cells: number[] = [];
   private readonly rowEnds: number[] = [];
+  /** For each table that rows are copied from, what its terms' indexes are here, or -1 if no row has had one yet. */
+  private readonly indexMaps = new Map<TermTable, Int32Array>();
 
   addRow(counts: TermCounts): void {
-    const { indexesByTerm, cells } = this;
-    for (const [term, count] of counts) {
-      let index = indexesByTerm.get(term);
-      if (index === undefined) {
-        index = indexesByTerm.size;
-        indexesByTerm.set(term, index);
-      }
-      cells.push(index * (MAX_COUNT + 1) + Math.min(count, MAX_COUNT));
+    for (const [term, count] of counts) this.addCell(this.addTerm(term), Math.min(count, MAX_COUNT));
+    this.rowEnds.push(this.cells.length);
+  }
+
+  /** Copies another table's row. Terms that only its other rows have stay behind, because those may be retracted. */
+  copyRow(table: TermTable, row: number): void {
+    const { vocabulary, cells, rowEnds } = table;
+    const indexes = this.indexMaps.get(table) ?? new Int32Array(vocabulary.length).fill(-1);
+    this.indexMaps.set(table, indexes);
+
+    for (let offset = rowEnds[row - 1] ?? 0, end = rowEnds[row] ?? 0; offset < end; offset++) {
+      const cell = cells[offset] ?? 0;
+      const oldIndex = cell >>> COUNT_BITS;
+      if (indexes[oldIndex] === -1) indexes[oldIndex] = this.addTerm(vocabulary[oldIndex] ?? '');
+      this.addCell(indexes[oldIndex] ?? 0, cell & MAX_COUNT);
     }
-    this.rowEnds.push(cells.length);
+    this.rowEnds.push(this.cells.length);
   }
 
   build(): TermTable {
-    return { vocabulary: [...this.indexesByTerm.keys()], cells: Uint32Array.from(this.cells), rowEnds: this.rowEnds };
+    return { vocabulary: [...this.indexesByTerm.keys()], cells: new Uint32Array(this.cells), rowEnds: this.rowEnds };
+  }
+
+  /** @returns the term's index in the vocabulary */
+  private addTerm(term: string): number {
+    const knownIndex = this.indexesByTerm.get(term);
+    if (knownIndex !== undefined) return knownIndex;
+    const index = this.indexesByTerm.size;
+    this.indexesByTerm.set(term, index);
+    return index;
+  }
+
+  private addCell(index: number, count: number): void {
+    this.cells.push(index * (MAX_COUNT + 1) + count);
   }
 }
-
-/** @param readRow is called once for each row, so that only one row's terms are in memory at a time */
-export function buildTermTable(rowCount: number, readRow: (row: number) => TermCounts): TermTable {
-  const builder = new TermTableBuilder();
-  for (let row = 0; row < rowCount; row++) builder.addRow(readRow(row));
-  return builder.build();
-}
-
-export const readTermCounts = ({ vocabulary, cells, rowEnds }: TermTable, row: number): TermCounts =>
-  Array.from(cells.subarray(rowEnds[row - 1] ?? 0, rowEnds[row]), (cell) => [
-    vocabulary[cell >>> COUNT_BITS] ?? '',
-    cell & MAX_COUNT,
-  ]);
 
 /** Returns the indexes of the groups that a term of the vocabulary belongs to. */
 export type TermClassifier = (term: string) => readonly number[] | undefined;

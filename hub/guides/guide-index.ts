@@ -13,7 +13,7 @@ import type { GuideCoverage, GuideSearchRequest, PageSimilarity } from '../../co
 import { abridgeCandidates } from '../../core/search/abridge';
 import { type GuideCandidates, type GuideCorpus, selectGuideCandidates } from '../../core/search/guide-candidates';
 import { parseAllWordsQuery, parseQuery, QUOTED_PHRASE } from '../../core/search/query';
-import { countEntryTerms, readTermCounts, TermTableBuilder } from '../../core/search/term-table';
+import { countEntryTerms, TermTableBuilder } from '../../core/search/term-table';
 import {
   type Chapter,
   encodeGuide,
@@ -84,7 +84,7 @@ export class GuideIndex {
       const previous = this.load(project) && readGuideFile(file);
       for (const [row, guide] of previous?.guides.entries() ?? []) {
         if (previous === undefined || replacedPaths.has(guide.info.path)) continue;
-        builder.addRow(readTermCounts(previous.terms, row));
+        builder.copyRow(previous.terms, row);
         guides.push(guide);
       }
       for (const guide of changed) {

@@ -12,7 +12,7 @@ import { parseGuide } from '../../guides/parse-guide';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { SETTINGS_FILE } from '../../records/paths';
 import type { FileTree, SkippedFile } from '../../records/record';
-import { countEntryTerms, readTermCounts, TermTableBuilder } from '../../search/term-table';
+import { countEntryTerms, TermTableBuilder } from '../../search/term-table';
 import type { ProjectPaths } from '../project/project-directory';
 import type { RecordSet } from '../records/load-records';
 import { readOnDemand, readRecordBytes } from '../records/record-bytes';
@@ -97,7 +97,7 @@ export async function readGuides(
     const kept = unread.has(file) ? undefined : knownRows.get(file);
     if (known && kept) {
       guides.push(kept.guide);
-      terms.addRow(readTermCounts(known.readTerms(), kept.row));
+      terms.copyRow(known.readTerms(), kept.row);
       continue;
     }
     report?.(readCount++, unread.size);

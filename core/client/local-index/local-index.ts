@@ -5,13 +5,12 @@
 
 import fs from 'node:fs';
 import { onHubError } from '../../base/errors';
-import { getAt } from '../../base/get-at';
 import { lazy } from '../../base/lazy';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry-types';
 import { buildVersionChains } from '../../entry/version-chains';
 import type { Env } from '../../machine/files/platform';
 import { MISSING_STAMP, readTrustedStamp } from '../../machine/files/trusted-stamp';
-import { type TermTable, buildTermTable, readTermCounts, countEntryTerms } from '../../search/term-table';
+import { countEntryTerms, type TermTable, TermTableBuilder } from '../../search/term-table';
 import { type EntryVersion, readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
 import { listContextFiles } from '../project/context-file';
@@ -73,11 +72,13 @@ async function readLeanVersions(folder: HubFolder, entries: readonly IndexedEntr
 export function updateTerms(entries: readonly IndexedEntry[], known: IndexData | undefined): TermTable {
   const table = known?.readTerms?.();
   const knownRows = new Map(known && listEntries(known).map((entry, row) => [getTextKey(entry), row]));
-  return buildTermTable(entries.length, (row) => {
-    const entry = getAt(entries, row);
+  const builder = new TermTableBuilder();
+  for (const entry of entries) {
     const knownRow = knownRows.get(getTextKey(entry));
-    return table && knownRow !== undefined ? readTermCounts(table, knownRow) : countEntryTerms(toFileEntry(entry));
-  });
+    if (table !== undefined && knownRow !== undefined) builder.copyRow(table, knownRow);
+    else builder.addRow(countEntryTerms(toFileEntry(entry)));
+  }
+  return builder.build();
 }
 
 const hasSameFiles = (a: IndexData, b: Pick<IndexData, 'files'>, field: 'stamp' | 'sha256'): boolean =>
