@@ -10,11 +10,12 @@ import {
 } from '../../core/client/operations/checkout';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { escapeLine } from '../../core/entry/untrusted-text';
+import type { AskGit } from '../../core/git/answers';
 import { toCheckoutOptions } from './checkout-options';
 import { createNoticePrinter } from './output';
 
-export const openCommandCheckout = (paths: ProjectPaths, io: ProgramIo): Promise<Checkout> =>
-  openCheckout(paths, { ...toCheckoutOptions(io, 'ctx'), cwd: io.cwd }, PERSON_POLICY);
+export const openCommandCheckout = (paths: ProjectPaths, io: ProgramIo, askGit?: AskGit): Promise<Checkout> =>
+  openCheckout(paths, { ...toCheckoutOptions(io, 'ctx'), cwd: io.cwd, askGit }, PERSON_POLICY);
 
 /** Rules work without a hub, so this reports no problem with the connection. */
 export const openRuleCheckout = (paths: ProjectPaths, io: ProgramIo): Promise<Checkout> =>

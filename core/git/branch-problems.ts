@@ -2,6 +2,7 @@
 
 import { shellCommand } from '../base/shell-quote';
 import { toSingleLine } from '../entry/untrusted-text';
+import { askAfresh, type AskGit } from './answers';
 import { type DefaultBranch, findDefaultBranch, listFetchedBranches, readCurrentBranch } from './default-branch';
 import { findGitFailure } from './git-failure';
 import { PROJECT_FILE, readBranchSetting, readSavedBranchSetting } from './project-settings';
@@ -15,13 +16,17 @@ export interface BranchProblem {
 const DEFAULT_NAMES = ['main', 'master', 'trunk'];
 
 /** A fetch neither moves the remote's `HEAD` nor, by default, deletes the branch that it still names. */
-async function findRenamedBranch(root: string, branch: DefaultBranch): Promise<BranchProblem | undefined> {
+async function findRenamedBranch(
+  root: string,
+  branch: DefaultBranch,
+  askGit: AskGit,
+): Promise<BranchProblem | undefined> {
   const { ref, name, remoteUrl } = branch;
   if (remoteUrl === undefined) return undefined;
   const remote = ref.slice('refs/remotes/'.length, -name.length - 1);
   const refs = new Set(await readGitLines(root, ['for-each-ref', '--format=%(refname)', 'refs/heads', 'refs/remotes']));
   const fetched = (await listFetchedBranches(root, remoteUrl)).flatMap(({ names }) => names);
-  const current = await readCurrentBranch(root);
+  const current = await askGit(readCurrentBranch, root);
   const isSuccessor = (other: string): boolean =>
     other !== name &&
     refs.has(`refs/remotes/${remote}/${other}`) &&
@@ -41,11 +46,11 @@ export const toGitProblem = (failure: string): BranchProblem => ({
   advice: 'Make sure that "git status" works here, or set CTX_GIT to the path of Git.',
 });
 
-export async function findBranchProblem(root: string): Promise<BranchProblem | undefined> {
+export async function findBranchProblem(root: string, askGit: AskGit = askAfresh): Promise<BranchProblem | undefined> {
   const [setting, savedSetting, branch] = await Promise.all([
-    readBranchSetting(root),
+    askGit(readBranchSetting, root),
     readSavedBranchSetting(root),
-    findDefaultBranch(root),
+    findDefaultBranch(root, askGit),
   ]);
   const failure = branch === undefined ? await findGitFailure(root) : undefined;
   if (failure !== undefined) return toGitProblem(failure);
@@ -54,7 +59,7 @@ export async function findBranchProblem(root: string): Promise<BranchProblem | u
     const problem = `the change to defaultBranch in ${PROJECT_FILE} isn't committed`;
     return { problem, advice: 'Commit it. Until then, ctx ignores it.' };
   }
-  if (setting === undefined) return branch && findRenamedBranch(root, branch);
+  if (setting === undefined) return branch && findRenamedBranch(root, branch, askGit);
   if (branch !== undefined) return undefined;
   return {
     problem: `${PROJECT_FILE} names the default branch ${toSingleLine(setting)}, which this clone doesn't have`,

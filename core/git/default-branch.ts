@@ -2,6 +2,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
+import { askAfresh, type AskGit } from './answers';
 import { findGitFailure } from './git-failure';
 import { isOtherProject, readBranchSetting, readSavedBranchSetting } from './project-settings';
 import { PLAIN_LOG } from './query';
@@ -77,29 +78,29 @@ async function readBranchRefs(cwd: string): Promise<BranchFacts['refs']> {
  * @param cwd the project's folder, or the repository's root
  * @returns undefined if the repository doesn't show which branch is the default, as in a single-branch clone
  */
-export const findDefaultBranch = (cwd: string): Promise<DefaultBranch | undefined> =>
-  findBranch(cwd, readBranchSetting(cwd));
+export async function findDefaultBranch(cwd: string, askGit: AskGit = askAfresh): Promise<DefaultBranch | undefined> {
+  const [facts, settingName] = await Promise.all([askGit(readBranchFacts, cwd), askGit(readBranchSetting, cwd)]);
+  return chooseBranch(cwd, facts, settingName, askGit);
+}
 
 /** Like {@link findDefaultBranch}, but ignores `defaultBranch`, as a code host does. */
-export const findHostDefaultBranch = (cwd: string): Promise<DefaultBranch | undefined> => findBranch(cwd, undefined);
+export const findHostDefaultBranch = async (cwd: string): Promise<DefaultBranch | undefined> =>
+  chooseBranch(cwd, await readBranchFacts(cwd), undefined);
 
-async function findBranch(
-  cwd: string,
-  setting: Promise<string | undefined> | undefined,
-): Promise<DefaultBranch | undefined> {
-  const [refs, remoteUrls, initialName, settingName] = await Promise.all([
+async function readBranchFacts(cwd: string): Promise<BranchFacts> {
+  const [refs, remoteUrls, initialName] = await Promise.all([
     readBranchRefs(cwd),
     readRemoteUrls(cwd),
     tryGit(cwd, ['config', '--get', 'init.defaultBranch']),
-    setting,
   ]);
-  return chooseBranch(cwd, { refs, remoteUrls, initialName }, settingName);
+  return { refs, remoteUrls, initialName };
 }
 
 async function chooseBranch(
   cwd: string,
   { refs, remoteUrls, initialName }: BranchFacts,
   settingName: string | undefined,
+  askGit: AskGit = askAfresh,
 ): Promise<DefaultBranch | undefined> {
   const listWithoutRemote = (name: string): string[] =>
     [...remoteUrls.keys()].flatMap((remote) => (name.startsWith(`${remote}/`) ? name.slice(remote.length + 1) : []));
@@ -126,7 +127,7 @@ async function chooseBranch(
   const cloned = findOnRemote(chooseMainRemote([...remoteUrls.keys()]));
   const upstream = findOnRemote('upstream') ?? findOnRemote(refs.get(local?.ref ?? '')?.trackedRemote);
   if (upstream === undefined || cloned === undefined || upstream.ref === cloned.ref) return cloned ?? upstream ?? local;
-  return (await isOtherProject(cwd, upstream.ref, cloned.ref))
+  return (await askGit(isOtherProject, cwd, upstream.ref, cloned.ref))
     ? { ...cloned, otherRef: upstream.ref }
     : { ...upstream, otherRef: cloned.ref };
 }
@@ -166,9 +167,9 @@ export async function isOnDefaultBranchByFiles(cwd: string): Promise<boolean> {
   return branch.otherRef === undefined || branch.otherRef.replace(/^refs\/remotes\/[^/]+\//, '') === name;
 }
 
-export async function isOnDefaultBranch(cwd: string): Promise<boolean> {
-  const defaultBranch = await findDefaultBranch(cwd);
-  if (defaultBranch !== undefined) return defaultBranch.name === (await readCurrentBranch(cwd));
+export async function isOnDefaultBranch(cwd: string, askGit: AskGit = askAfresh): Promise<boolean> {
+  const defaultBranch = await findDefaultBranch(cwd, askGit);
+  if (defaultBranch !== undefined) return defaultBranch.name === (await askGit(readCurrentBranch, cwd));
   return (await findGitFailure(cwd)) !== undefined && isOnDefaultBranchByFiles(cwd);
 }
 

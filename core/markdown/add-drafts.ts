@@ -188,7 +188,7 @@ function createIdConflictError(file: string, line: number, id: string): HubError
 
 /**
  * Adds drafts to one file.
- * @returns the new text if it changed, and one outcome per draft
+ * @returns the file if it changed, and one outcome per draft
  */
 function addToFile(originalFile: ParsedText, checkedDrafts: readonly CheckedDraft[], target: TargetFile) {
   const { file, matchContent } = target;
@@ -222,7 +222,7 @@ function addToFile(originalFile: ParsedText, checkedDrafts: readonly CheckedDraf
     if (!isSame(match)) return createIdConflictError(file, match.line, id);
     return { ...match, id, added: addedDrafts.has(draft), updated: updatedDrafts.has(draft) };
   });
-  return { text: finalFile === originalFile ? undefined : finalFile.text, outcomes };
+  return { changedFile: finalFile === originalFile ? undefined : finalFile, outcomes };
 }
 
 export interface AddDraftsOptions extends Omit<TargetFile, 'file'> {
@@ -235,6 +235,8 @@ export interface AddDraftsOptions extends Omit<TargetFile, 'file'> {
 export interface FileChange {
   readonly file: string;
   readonly text: string;
+  /** The new text as it was read back, so that its next reader needn't parse it again. */
+  readonly parsed?: ParsedText;
 }
 
 export interface Addition {
@@ -257,7 +259,7 @@ export function addDrafts(files: readonly ParsedFile[], drafts: readonly Draft[]
   // If there are duplicates, the first one wins.
   locatedEntries.reverse();
   const fileById = new Map(locatedEntries.map(({ file, entry }) => [entry.id, file]));
-  const fileByContent = new Map(locatedEntries.map(({ file, entry }) => [entry.content, file]));
+  const fileByContent = new Map(matchContent ? locatedEntries.map(({ file, entry }) => [entry.content, file]) : []);
   const chooseFile = ({ draft, content }: CheckedDraft): string => {
     if (content instanceof HubError) return getNewFile(draft);
     const file = fileById.get(draft.id) ?? (matchContent ? fileByContent.get(content) : undefined);
@@ -273,9 +275,9 @@ export function addDrafts(files: readonly ParsedFile[], drafts: readonly Draft[]
   const outcomes = new Map<CheckedDraft, AddOutcome | undefined>();
   for (const [file, fileDrafts] of groupBy(checkedDrafts, chooseFile)) {
     const originalFile = filesByPath.get(file) ?? parseText(type, template);
-    const result = addToFile(originalFile, fileDrafts, { ...options, file });
-    if (result.text !== undefined) changes.push({ file, text: result.text });
-    for (const [index, checkedDraft] of fileDrafts.entries()) outcomes.set(checkedDraft, result.outcomes[index]);
+    const { changedFile, outcomes: fileOutcomes } = addToFile(originalFile, fileDrafts, { ...options, file });
+    if (changedFile !== undefined) changes.push({ file, text: changedFile.text, parsed: changedFile });
+    for (const [index, checkedDraft] of fileDrafts.entries()) outcomes.set(checkedDraft, fileOutcomes[index]);
   }
   return { changes, outcomes: checkedDrafts.flatMap((checkedDraft) => outcomes.get(checkedDraft) ?? []) };
 }

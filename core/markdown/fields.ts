@@ -3,7 +3,7 @@
 import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
 import { toFieldKey, capitalize } from '../text/labels';
 
-export const toLf = (text: string): string => text.replaceAll(/\r\n?/g, '\n');
+export const toLf = (text: string): string => (text.includes('\r') ? text.replaceAll(/\r\n?/g, '\n') : text);
 
 /** Compares by code unit, so that the sort order is the same on every machine. */
 export const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);

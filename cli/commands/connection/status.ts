@@ -22,6 +22,7 @@ import { openProjectSession } from '../../../core/client/transport/address-failo
 import { withSession } from '../../../core/client/transport/hub-session';
 import { getTitle } from '../../../core/entry/entry';
 import { describeMirrorState } from '../../../core/entry/mirror-notes';
+import { type AskGit, rememberAnswers } from '../../../core/git/answers';
 import { findBranchProblem, formatBranchProblem } from '../../../core/git/branch-problems';
 import type { StaleSource } from '../../../core/import/stale-source';
 import { getWaitMs } from '../../../core/machine/wait-setting';
@@ -86,13 +87,18 @@ async function receiveUnlessCurrent(
  * Collects the data for both status commands.
  * @param isBrief true for `ctx status`, which syncs before it compares entries
  */
-async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImports: readonly StaleSource[]) {
+async function collectStatus(
+  { io }: CommandContext,
+  isBrief: boolean,
+  staleImports: readonly StaleSource[],
+  askGit: AskGit,
+) {
   const { env, signal } = io;
   const paths = await requireHubProject(io.cwd, env);
   const connection = await requireConnection(paths, env);
   const nameWarning = explainWorktreeName(paths, connection.project);
   if (nameWarning !== undefined) createNoticePrinter(io)(`${nameWarning.problem} ${nameWarning.advice}`);
-  const folder = ensureHubFolder(paths, env);
+  const folder = { ...ensureHubFolder(paths, env), askGit };
   const outbox = viewOutbox(folder);
   const cursor = await readCursor(paths, env);
   const sessionPromise = openProjectSession({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal);
@@ -116,13 +122,13 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
     for (const { message } of await fetchWithheldRules({ paths, env, signal })) createNoticePrinter(io)(message);
   }
   const isCurrent = syncResult !== undefined && syncResult.failure === undefined;
-  if (isCurrent) await promoteDrafts(paths, toCheckoutOptions(io, 'ctx'));
+  if (isCurrent) await promoteDrafts(paths, { ...toCheckoutOptions(io, 'ctx'), askGit });
   const isMirrored = hub instanceof HubError ? connection.mirrored === true : hub.hello.mirrored === true;
   const { mirrors = [] } = hub instanceof HubError || hub.status instanceof HubError ? {} : hub.status;
   const { held = {} } = (isMirrored ? await readSyncProgress(paths, env) : undefined) ?? {};
   return {
     heldCount: Object.keys(held).filter((key) => key.startsWith(`${connection.project}/`)).length,
-    drafts: await (await openCommandCheckout(paths, io)).listOwnDrafts(),
+    drafts: await (await openCommandCheckout(paths, io, askGit)).listOwnDrafts(),
     connection,
     cursor,
     hub,
@@ -335,7 +341,8 @@ async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?
   const paths = await requireHubProject(context.io.cwd, context.io.env);
   const staleImports = await findStaleSources(paths, context.io.signal);
   const cloneLines = isBrief === true && json !== true ? await describeClone(paths, context.io) : undefined;
-  const status = await collectStatus(context, isBrief === true, staleImports).catch((error: unknown) => {
+  const askGit = rememberAnswers();
+  const status = await collectStatus(context, isBrief === true, staleImports, askGit).catch((error: unknown) => {
     for (const line of cloneLines ?? []) printLines([line]);
     // Imports don't need a hub, so report them even if the project isn't connected.
     if (json !== true && staleImports.length > 0) printLines(formatStaleImports(staleImports).slice(1));
@@ -346,7 +353,7 @@ async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?
   else if (isBrief === true) printLines(formatSummary(displayState, cloneLines));
   else printLines(formatDetails(displayState));
   const branchProblem =
-    status.drafts.length > 0 && status.mirror === undefined ? await findBranchProblem(paths.root) : undefined;
+    status.drafts.length > 0 && status.mirror === undefined ? await findBranchProblem(paths.root, askGit) : undefined;
   if (branchProblem !== undefined) createNoticePrinter(context.io)(formatBranchProblem(branchProblem));
   // A repository that was never connected doesn't depend on the hub that its user happens to run.
   if (status.connection.own_hub === true && cloneLines !== undefined) return;

@@ -46,8 +46,6 @@ interface TextHistory {
 export interface BranchHistory {
   /** Each entry's history, by entry ID. */
   readonly texts: ReadonlyMap<string, TextHistory>;
-  /** The time of the last commit that changed these files on this branch, in epoch milliseconds, or 0. */
-  readonly lastCommitMs: number;
   /** Whether older commits may have been left unread. */
   readonly isTruncated: boolean;
 }
@@ -128,8 +126,6 @@ async function readTexts(
 ): Promise<BranchHistory> {
   const { root } = paths;
   const historiesById = new Map<string, { commits: CommittedText[]; title: string; content: string }>();
-  const files = types.flatMap((type) => getEntryPaths(paths, type));
-  const lastCommitMs = (await readLastCommit(root, files).catch(onHubError(() => undefined)))?.timeMs ?? 0;
   let isTruncated = false;
   for (const type of types) {
     const { batchInput, ...listing } = await listVersions(paths, type, refs);
@@ -147,11 +143,13 @@ async function readTexts(
       }
     }
   }
-  return {
-    texts: historiesById,
-    isTruncated,
-    lastCommitMs,
-  };
+  return { texts: historiesById, isTruncated };
+}
+
+/** Returns the time of this branch's last commit that changed a type's files, in epoch milliseconds, or 0. */
+export async function readLastChangeTime(paths: ProjectPaths, type: EntryType): Promise<number> {
+  const commit = await readLastCommit(paths.root, getEntryPaths(paths, type)).catch(onHubError(() => undefined));
+  return commit?.timeMs ?? 0;
 }
 
 /**
@@ -242,14 +240,14 @@ export async function readRestoreTime(
 
 /** Returns the IDs of all entries ever committed to the branch, or `undefined` if the history is unavailable. */
 export async function readBranchIds(
-  { project: paths, branchIds }: HubFolder,
+  { project: paths, branchIds, askGit }: HubFolder,
   projectNames: readonly string[],
 ): Promise<ReadonlySet<string> | undefined> {
   const { root } = paths;
   const ids = new Set<string>();
   if (findRepositoryRoot(root) === undefined) return ids;
   // The query fails if the repository has no commits yet or Git isn't installed.
-  const repositoryState = await Promise.all([hasShallowHistory(root), queryHead(root)]).catch(
+  const repositoryState = await Promise.all([askGit(hasShallowHistory, root), queryHead(root)]).catch(
     onHubError(() => undefined),
   );
   if (repositoryState === undefined) return ids;

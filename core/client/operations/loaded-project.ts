@@ -4,6 +4,7 @@ import { HubError, onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import { getTitle } from '../../entry/entry';
 import { getRuleEntryId, getRuleKey } from '../../entry/rule-id';
+import { type AskGit, rememberAnswers } from '../../git/answers';
 import type { EntryReference } from '../../lifecycle/references';
 import type { Env } from '../../machine/files/platform';
 import { getSourcePath } from '../../text/parse';
@@ -31,6 +32,8 @@ export interface CheckoutOptions {
   readonly signal?: AbortSignal | undefined;
   /** Receives warnings for the user. */
   readonly onNotice?: ((message: string) => void) | undefined;
+  /** Set by a command that never waits for its user, so that Git's answers outlast each snapshot of the project. */
+  readonly askGit?: AskGit | undefined;
   /** Receives the messages of a sync. */
   readonly log?: ((message: string) => void) | undefined;
 }
@@ -47,6 +50,8 @@ function withOneSidedState(item: ItemFacts): ProjectItem {
 
 /** A snapshot. After a file, the outbox or the ledger has changed, call {@link reload}. */
 export class LoadedProject {
+  readonly askGit: AskGit;
+
   constructor(
     readonly paths: ProjectPaths,
     /** The project's name on the hub. */
@@ -54,14 +59,19 @@ export class LoadedProject {
     readonly options: CheckoutOptions,
     /** The versions that this folder knew to be retracted before the command received anything. */
     private readonly earlierVersions?: VersionIndex,
-  ) {}
+  ) {
+    this.askGit = options.askGit ?? rememberAnswers();
+  }
 
   reload(): LoadedProject {
     return new LoadedProject(this.paths, this.project, this.options, this.earlierVersions);
   }
 
   /** Creates the user's key if it is missing, so a purely local change doesn't use it. */
-  readonly getFolder = lazy((): HubFolder => ensureHubFolder(this.paths, this.options.env));
+  readonly getFolder = lazy((): HubFolder => ({
+    ...ensureHubFolder(this.paths, this.options.env),
+    askGit: this.askGit,
+  }));
 
   readonly isMirrored = lazy(() => isMirrored(this.paths, this.options.env));
   readonly getCatalog = lazy(
@@ -85,6 +95,11 @@ export class LoadedProject {
       onHubError(() => readLocalEntries(this.paths, this.project, { skipsUnreadable: true }), 'bad_data'),
     ),
   );
+
+  /** Reads only the files that have an entry or refer to it. For a single entry, that is faster than reading all. */
+  readEntriesAround(id: string): Promise<readonly LocalEntry[]> {
+    return readLocalEntries(this.paths, this.project, { skipsUnreadable: true, onlyId: id });
+  }
 
   readonly readEntryStates = lazy(async () =>
     readProjectEntryStates(this.getFolder(), this.project, {
@@ -162,10 +177,11 @@ export class LoadedProject {
 
   /**
    * @param id the ID of any version of an entry, rule or decision record
+   * @param nearbyEntries the result of {@link readEntriesAround}, if the caller has it
    * @returns undefined if the project neither has it nor has shared it
    */
-  async findItem(id: string): Promise<ProjectItem | undefined> {
-    const item = await this.findContextItem(id);
+  async findItem(id: string, nearbyEntries?: readonly LocalEntry[]): Promise<ProjectItem | undefined> {
+    const item = await this.findContextItem(id, nearbyEntries);
     if (item === undefined) return this.findRecordItem(id);
     if (item.type !== 'decision' || item.record !== undefined) return item;
     // In a mirrored project, a record beats its imported copy.
@@ -187,8 +203,8 @@ export class LoadedProject {
   }
 
   /** Like {@link findItem}, but finds the imported copy of a mirrored record. */
-  async findContextItem(id: string): Promise<ProjectItem | undefined> {
-    const localEntry = (await this.indexEntries()).get(id);
+  async findContextItem(id: string, nearbyEntries?: readonly LocalEntry[]): Promise<ProjectItem | undefined> {
+    const localEntry = nearbyEntries?.find((entry) => entry.id === id) ?? (await this.indexEntries()).get(id);
     const ruleId = localEntry === undefined ? getRuleEntryId(id) : undefined;
     if (ruleId !== undefined) return this.findRule(ruleId);
     const index = await this.readVersions();

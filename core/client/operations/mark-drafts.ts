@@ -49,12 +49,12 @@ function toDraftName(branch: string | undefined): string {
 }
 
 /** @returns no branch if what is shared from here counts, and an empty one for a detached commit or an unusable name */
-async function findDraftBranch({ paths: { root, contextDir } }: LoadedProject): Promise<{
+async function findDraftBranch({ paths: { root, contextDir }, askGit }: LoadedProject): Promise<{
   readonly branch?: string;
   readonly warning?: string | undefined;
 }> {
   if (findRepositoryRoot(root) === undefined) return {};
-  const [branch, defaultBranch] = await Promise.all([readCurrentBranch(root), findDefaultBranch(root)]);
+  const [branch, defaultBranch] = await Promise.all([askGit(readCurrentBranch, root), findDefaultBranch(root, askGit)]);
   if (defaultBranch !== undefined && branch === defaultBranch.name) return {};
 
   const failure = defaultBranch === undefined ? await findGitFailure(root) : undefined;
@@ -65,10 +65,10 @@ async function findDraftBranch({ paths: { root, contextDir } }: LoadedProject): 
 
   // What Git ignores is never merged.
   if (await isFileIgnored(contextDir, 'DECISIONS.md')) return {};
-  const problem = await findBranchProblem(root);
+  const problem = await findBranchProblem(root, askGit);
   const warning = problem && formatBranchProblem(problem);
   // Without the default branch, its name is still enough to tell that this is another one.
-  if (defaultBranch === undefined && (await readBranchSetting(root)) === undefined)
+  if (defaultBranch === undefined && (await askGit(readBranchSetting, root)) === undefined)
     return { warning: warning ?? (await describeSingleBranchClone(root)) };
   return { branch: toDraftName(branch), warning };
 }
@@ -95,7 +95,7 @@ async function replacesDraftedType(loaded: LoadedProject, content: string, count
 
 /** Whether the default branch has had an entry. This clone's own copy of that branch may not be pushed yet. */
 async function wasMerged(loaded: LoadedProject, step: Step, versions: readonly EntryVersion[]): Promise<boolean> {
-  const branch = await findDefaultBranch(loaded.paths.root);
+  const branch = await findDefaultBranch(loaded.paths.root, loaded.askGit);
   if (branch === undefined) return true;
   const refs = ['--ignore-missing', branch.ref, `refs/heads/${branch.name}`];
   const history = loaded.getHistory();

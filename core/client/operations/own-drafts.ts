@@ -36,11 +36,12 @@ class DraftLocator {
 
   private readonly readRefs = lazy(async () => {
     const { root } = this.loaded.paths;
+    const { askGit } = this.loaded;
     const [main, current, branches, stashes] = await Promise.all([
-      findDefaultBranch(root),
-      readCurrentBranch(root),
+      findDefaultBranch(root, askGit),
+      askGit(readCurrentBranch, root),
       listBranches(root),
-      listStashCommits(root),
+      askGit(listStashCommits, root),
     ]);
     return { main, current, branches, stashes };
   });

@@ -11,6 +11,7 @@ import { isBehindDefaultBranch } from '../../git/default-branch';
 import { REMOVED_STATUS } from '../../lifecycle/verdicts';
 import { sha256Hex } from '../../machine/files/sha256';
 import { setStatusField } from '../../text/edit';
+import { readLastChangeTime } from '../history/entry-history';
 import { buildVersion } from '../outbox/build-version';
 import { wasRetracted } from '../outbox/share-ledger';
 import { describeUnreadEntryFiles } from '../project/entry-files';
@@ -51,7 +52,8 @@ function createPlanner(loaded: LoadedProject, imports: ImportEvidence | undefine
   const isBranchNewer = async ({ type, versions }: ProjectItem): Promise<boolean> => {
     const newest = versions.at(-1);
     const branch = await history.readHistory(type);
-    return newest !== undefined && isCommittedAfter(newest, branch?.lastCommitMs);
+    if (newest === undefined || branch === undefined) return false;
+    return isCommittedAfter(newest, await loaded.askGit(readLastChangeTime, loaded.paths, type));
   };
   // The default branch may override a draft from another branch, but an old checkout must not override a correction.
   const mayOverride = async (item: ProjectItem): Promise<boolean> =>

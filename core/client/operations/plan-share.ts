@@ -13,6 +13,7 @@ import { VIA_NO_FILE } from '../history/provenance';
 import { buildVersion } from '../outbox/build-version';
 import { viewOutbox } from '../outbox/outbox-view';
 import { listLocalImages } from '../project/link-folder';
+import type { LocalEntry } from '../project/local-entries';
 import type { ProjectItem } from '../share-states/project-item';
 import { isNewAndCurrent, type ProjectStates } from '../share-states/project-states';
 import { toBulkStep } from './bulk-step';
@@ -23,22 +24,32 @@ import { listReplacedIds, listRetirements, type Replacement } from './superseded
 
 /** Plans the change `share`: one step for each item, and the retirements of the entries that those items replace. */
 export async function planShare(loaded: LoadedProject, change: Change<'share'>, policy: Policy): Promise<Plan> {
+  const [firstId = ''] = change.ids;
+  const isOneAddition = change.isAddition === true && change.ids.length === 1;
+  const nearbyEntries = isOneAddition ? await loaded.readEntriesAround(firstId) : undefined;
+
   const itemSteps: Step[] = [];
   for (const id of change.ids) {
     if (change.optionalIds?.has(id) === true) {
       const item = await loaded.findItem(id);
       if (item?.state === 'behind') continue;
     }
-    itemSteps.push(await planById(loaded, id, change));
+    itemSteps.push(await planById(loaded, id, change, nearbyEntries));
   }
+
   const { isDeliberate = false, shouldReplace = false, originalText } = change;
-  const steps = await addRetirements(loaded, itemSteps, policy);
+  const steps = await addRetirements(loaded, itemSteps, policy, nearbyEntries);
   return { steps, shareOptions: { isDeliberate, shouldReplace, originalText } };
 }
 
 /** @throws HubError `bad_data` if there is nothing to send */
-async function planById(loaded: LoadedProject, id: string, change: Change<'share'>): Promise<Step> {
-  const item = await loaded.findItem(id);
+async function planById(
+  loaded: LoadedProject,
+  id: string,
+  change: Change<'share'>,
+  nearbyEntries?: readonly LocalEntry[],
+): Promise<Step> {
+  const item = await loaded.findItem(id, nearbyEntries);
   if (item?.ownerId !== undefined) return planById(loaded, item.ownerId, change);
   // The outbox would create `.context`, and so change where the next decision goes.
   if (!fs.existsSync(loaded.paths.contextDir)) {
@@ -101,8 +112,14 @@ async function addText(item: ProjectItem): Promise<ItemWithText> {
 }
 
 /** Adds the retirements that go with these steps. A handwritten `Replaces` field then works like `--replaces`. */
-async function addRetirements(loaded: LoadedProject, steps: readonly Step[], policy: Policy): Promise<Step[]> {
-  const waitingRetirements = await planWaitingRetirements(loaded, steps);
+async function addRetirements(
+  loaded: LoadedProject,
+  steps: readonly Step[],
+  policy: Policy,
+  nearbyEntries?: readonly LocalEntry[],
+): Promise<Step[]> {
+  const localEntries = nearbyEntries ?? (await loaded.readEntries());
+  const waitingRetirements = await planWaitingRetirements(loaded, steps, localEntries);
   const recordRetirements = await planRecordRetirements(loaded, steps);
   const plannedSteps = [...steps, ...waitingRetirements, ...recordRetirements];
   const stepsById = new Map(plannedSteps.map((step) => [step.id, step]));
@@ -132,14 +149,17 @@ async function addRetirements(loaded: LoadedProject, steps: readonly Step[], pol
 }
 
 /** Plans the retirements that have waited for these new entries. */
-async function planWaitingRetirements(loaded: LoadedProject, steps: readonly Step[]): Promise<Step[]> {
+async function planWaitingRetirements(
+  loaded: LoadedProject,
+  steps: readonly Step[],
+  localEntries: readonly LocalEntry[],
+): Promise<Step[]> {
   const newSteps = steps.filter(({ version, base }) => version !== undefined && base === undefined);
   const newIds = new Set(newSteps.map(({ id }) => id));
   const isReplaced = (content = ''): boolean => {
     const successor = findSuccessorReference(content);
     return successor !== undefined && newIds.has(successor.id);
   };
-  const localEntries = await loaded.readEntries();
   if (!localEntries.some(({ entry }) => isReplaced(entry.content))) return [];
   const plannedIds = new Set(steps.map(({ id }) => id));
   const retirements: Step[] = [];

@@ -136,7 +136,7 @@ function wouldDiscardNewest(item: ProjectItem): boolean {
 async function mayReplaceDraft(loaded: LoadedProject, { state, newerVersion }: ProjectItem): Promise<boolean> {
   const isOpenDraft = newerVersion?.draft !== undefined && newerVersion.merged !== true;
   if (state === 'diverged' || !isOpenDraft) return false;
-  return isOnDefaultBranch(loaded.paths.root);
+  return isOnDefaultBranch(loaded.paths.root, loaded.askGit);
 }
 
 /** @param originalText the text before the edit, if ctx made the edit itself */
@@ -269,7 +269,7 @@ async function readTextsSinceCounted(loaded: LoadedProject, { versions }: Projec
   // A change would take a queued draft's place, which only a change on the default branch may do.
   const isNewestQueued = versions.at(-1)?.sequence === undefined;
   if (isNewestQueued) {
-    const isDefaultBranch = await isOnDefaultBranch(loaded.paths.root);
+    const isDefaultBranch = await isOnDefaultBranch(loaded.paths.root, loaded.askGit);
     if (!isDefaultBranch) return [];
   }
   return getContents(versions.slice(finalCount - 1));

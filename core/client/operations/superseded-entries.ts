@@ -73,7 +73,7 @@ export async function findPreviousStatus(
     .flatMap((version) => texts.get(version) ?? [])
     .filter(({ content }) => getDeclaredStage({ type, content }) !== 'obsolete');
   const hasDrafts = activeTexts.some(({ meta }) => meta?.draft !== undefined);
-  const branch = (hasDrafts ? await readCurrentBranch(folder.project.root) : undefined) ?? '';
+  const branch = (hasDrafts ? await folder.askGit(readCurrentBranch, folder.project.root) : undefined) ?? '';
   // Another branch's draft has no say, unless the entry has never counted.
   const { content: lastCurrentText } =
     activeTexts.findLast(({ meta }) => (meta?.draft ?? branch) === branch) ?? activeTexts.at(-1) ?? {};

@@ -1,9 +1,11 @@
 /** Reads and updates `.context` files. An update takes a lock, rereads the file and writes it atomically. */
 
+import { isUtf8 } from 'node:buffer';
 import type { Stats } from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { validate as isUuid } from 'uuid';
 import { HubError, onHubError } from '../../base/errors';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { requireCheckedOut } from '../../git/sparse-checkout';
@@ -49,13 +51,25 @@ function decodeUtf8(file: string, bytes: Buffer): string {
 const parseCached = createParseCache<ParsedFile>();
 
 /**
+ * Whether a file's bytes show that it neither has an entry nor refers to it. Only a generated ID is sure to be spelled
+ * out: another one may be derived from a heading. A file that isn't UTF-8 can't show anything.
+ */
+const isUnrelated = (bytes: Buffer, id: string): boolean => isUuid(id) && !bytes.includes(id) && isUtf8(bytes);
+
+/**
  * Reads one file, or returns `undefined` if it's missing.
+ * @param onlyId also returns `undefined`, without parsing the file, if it has nothing to do with this entry
  * @throws HubError `bad_data` if it isn't UTF-8
  */
-export async function readContextFile(file: string, type: EntryType): Promise<ContextFile | undefined> {
+export async function readContextFile(
+  file: string,
+  type: EntryType,
+  onlyId?: string,
+): Promise<ContextFile | undefined> {
   const contents = await readRegularFile(file);
   if (contents === undefined) return undefined;
   const { bytes, stats } = contents;
+  if (onlyId !== undefined && isUnrelated(bytes, onlyId)) return undefined;
   return { ...parseCached(file, bytes, () => ({ file, ...parseText(type, decodeUtf8(file, bytes)) })), stats };
 }
 
@@ -70,10 +84,15 @@ export function listContextFiles(paths: ProjectPaths, type: EntryType): readonly
 
 /**
  * Reads all of a type's files.
+ * @param onlyId may leave out the files that have nothing to do with this entry
  * @throws HubError `bad_data` if one isn't UTF-8
  */
-export async function readContextFiles(paths: ProjectPaths, type: EntryType): Promise<readonly ContextFile[]> {
-  const files = await Promise.all(listContextFiles(paths, type).map((file) => readContextFile(file, type)));
+export async function readContextFiles(
+  paths: ProjectPaths,
+  type: EntryType,
+  onlyId?: string,
+): Promise<readonly ContextFile[]> {
+  const files = await Promise.all(listContextFiles(paths, type).map((file) => readContextFile(file, type, onlyId)));
   return files.filter((file) => file !== undefined);
 }
 
@@ -82,6 +101,8 @@ export interface UpdateFileOptions {
   readonly signal?: AbortSignal;
   /** Report the changes without writing them. */
   readonly dryRun?: boolean;
+  /** The update only creates this entry's own file, unless another file already has the entry. */
+  readonly onlyId?: string | undefined;
 }
 
 /** Git doesn't track empty folders, so an entry folder is missing until its first file is written. */
@@ -102,14 +123,14 @@ export async function updateContextFiles<T>(
   computeUpdate: (files: readonly ContextFile[]) => { readonly changes: readonly FileChange[]; readonly result: T },
 ): Promise<T> {
   const attemptUpdate = async (): Promise<T> => {
-    const files = await readContextFiles(paths, type);
+    const files = await readContextFiles(paths, type, options.onlyId);
     const { changes, result } = computeUpdate(files);
     // Updating a large file blocks the event loop. Yield so that pending signals are handled before the write.
     await setImmediate();
     options.signal?.throwIfAborted();
     if (options.dryRun === true) return result;
     const filesByPath = new Map(files.map((contextFile) => [contextFile.file, contextFile]));
-    for (const { file, text } of changes) {
+    for (const { file, text, parsed } of changes) {
       const existingFile = filesByPath.get(file);
       if (text === existingFile?.text) continue;
       // An entry's own file goes with the entry.
@@ -119,6 +140,7 @@ export async function updateContextFiles<T>(
       }
       if (existingFile === undefined) await createParentFolder(file);
       await writeFileAtomic(file, text, { lockHeld: true, expected: { stats: existingFile?.stats } });
+      if (parsed !== undefined) parseCached(file, Buffer.from(text), () => ({ ...parsed, file }));
     }
     return result;
   };
@@ -179,7 +201,9 @@ export async function addEntry(
   draft: Draft,
   options: AddEntriesOptions = {},
 ): Promise<AddedEntry> {
-  const [outcome] = await addEntries(paths, draft.type, [draft], options);
+  const needsOtherEntries = options.matchContent === true || !usesOneFilePerEntry(paths);
+  const onlyId = needsOtherEntries ? undefined : draft.id;
+  const [outcome] = await addEntries(paths, draft.type, [draft], { ...options, onlyId });
   if (outcome === undefined) throw new Error('expected one outcome per draft');
   if (outcome instanceof HubError) throw outcome;
   return outcome;

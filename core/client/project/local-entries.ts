@@ -36,15 +36,21 @@ export function describeConflict(file: string, text: string, conflicts = findCon
 export const getLocalId = (entry: Pick<ContextEntry, 'id' | 'type' | 'title' | 'date'>, project: string): string =>
   entry.id ?? deriveId(project, entry.type, getEntryHeading(entry), sha256);
 
-/** @param skipsUnreadable leaves out a type if one of its files isn't UTF-8, instead of failing */
+interface ReadOptions {
+  /** Leaves out a type if one of its files isn't UTF-8, instead of failing. */
+  readonly skipsUnreadable?: boolean;
+  /** May leave out the files that neither have this entry nor refer to it. */
+  readonly onlyId?: string;
+}
+
 export async function readLocalEntries(
   paths: ProjectPaths,
   project: string,
-  { skipsUnreadable = false } = {},
+  { skipsUnreadable = false, onlyId }: ReadOptions = {},
 ): Promise<LocalEntry[]> {
   const localEntries: LocalEntry[] = [];
   for (const type of ENTRY_TYPES) {
-    const files = readContextFiles(paths, type);
+    const files = readContextFiles(paths, type, onlyId);
     for (const source of await (skipsUnreadable ? files.catch(onHubError(() => [], 'bad_data')) : files)) {
       const { file, text, document } = source;
       const blocker = describeConflict(file, text, document.conflicts);

@@ -35,7 +35,7 @@ export class MergedTexts {
     folder: HubFolder,
     project: string,
     private readonly ref: string,
-    private readonly readTip: TipReader = (type) => readBranchTip(folder.project, project, type, ref),
+    private readonly readTip: TipReader = (type) => folder.askGit(readBranchTip, folder.project, project, type, ref),
   ) {
     this.history = new VersionHistory(folder, project);
     this.root = folder.project.root;
@@ -43,7 +43,7 @@ export class MergedTexts {
 
   /** @returns undefined if Git can't tell what was merged. A colleague's working copy may have unreviewed commits. */
   static async open(folder: HubFolder, project: string): Promise<MergedTexts | undefined> {
-    const branch = await findDefaultBranch(folder.project.root);
+    const branch = await findDefaultBranch(folder.project.root, folder.askGit);
     return branch === undefined || branch.isInWorkingCopy ? undefined : new MergedTexts(folder, project, branch.ref);
   }
 

@@ -95,7 +95,7 @@ function createComparer(query: StateQuery, history: VersionHistory): ItemCompare
         const merged = await (await history.openRecords()).readTip(recordTexts, ref);
         return merged && (merged[0] === undefined ? 'deleted' : { text: merged[0] });
       }
-      const tip = tips.get(item.type) ?? readBranchTip(folder.project, project, item.type, ref);
+      const tip = tips.get(item.type) ?? folder.askGit(readBranchTip, folder.project, project, item.type, ref);
       tips.set(item.type, tip);
       const texts = await tip;
       const [text] = listVersionIds(item, item.versions).flatMap((id) => texts?.get(id) ?? []);

@@ -52,7 +52,7 @@ export class EvidenceCache {
 
   private async read(): Promise<CacheRecord> {
     const [refs, lines] = await Promise.all([
-      readRefsStamp(this.folder.project.root),
+      this.folder.askGit(readRefsStamp, this.folder.project.root),
       this.file.read().catch(onHubError(() => undefined)),
     ]);
     const [record] = (lines?.values ?? []) as readonly CacheRecord[];

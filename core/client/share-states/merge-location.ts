@@ -187,15 +187,17 @@ export class MergeLocator {
 
   /** Returns when this clone last looked at the default branch, in epoch milliseconds. */
   readonly readCheckTime = lazy(async (): Promise<number> => {
-    const branch = await findDefaultBranch(this.root);
+    const branch = await findDefaultBranch(this.root, this.folder.askGit);
     return branch === undefined ? 0 : readLastFetchTime(this.root, branch);
   });
 
   /** A shallow clone lacks history, and some teams don't commit `.context` at all. */
   private readonly findBranch = lazy(async (): Promise<DefaultBranch | undefined> => {
     if (findRepositoryRoot(this.root) === undefined) return undefined;
-    const branch = await findDefaultBranch(this.root);
-    if (branch === undefined || (await hasShallowHistory(this.root).catch(onHubError(() => true)))) return undefined;
+    const branch = await findDefaultBranch(this.root, this.folder.askGit);
+    if (branch === undefined) return undefined;
+    const isShallow = await this.folder.askGit(hasShallowHistory, this.root).catch(onHubError(() => true));
+    if (isShallow) return undefined;
     const hasProject = await hasCommittedPath(
       this.root,
       branch.ref,
@@ -206,7 +208,10 @@ export class MergeLocator {
 
   /** A stash keeps untracked files in its third parent. */
   private readonly listOtherRefs = lazy(async (): Promise<readonly string[]> => {
-    const stashes = (await listStashCommits(this.root)).flatMap((commit) => [commit, `${commit}^3`]);
+    const stashes = (await this.folder.askGit(listStashCommits, this.root)).flatMap((commit) => [
+      commit,
+      `${commit}^3`,
+    ]);
     return ['--ignore-missing', '--all', ...stashes, '^HEAD'];
   });
 

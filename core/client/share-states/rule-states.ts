@@ -78,7 +78,7 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
       // has since switched branches or stashed the file.
       const isOnOtherBranch = ({ sha256 }: CommittedRule): boolean =>
         isEdit ? sha256 === newest.sha256 : !branchCommits.some((commit) => commit.sha256 === sha256);
-      const otherCommits = await listCommits(id, ['--all', ...(await listStashCommits(root)), '^HEAD']);
+      const otherCommits = await listCommits(id, ['--all', ...(await folder.askGit(listStashCommits, root)), '^HEAD']);
       return otherCommits?.some(isOnOtherBranch) !== true;
     },
     isDeletedIn: async ({ id }, refs) => (await listCommits(id, refs))?.some(({ rule }) => rule === undefined) === true,

@@ -61,7 +61,7 @@ export class StateResolver {
     readonly isMirrored: boolean,
   ) {
     this.cache = new EvidenceCache(folder, cacheName);
-    this.isOnDefaultBranch = lazy(() => isOnDefaultBranch(folder.project.root));
+    this.isOnDefaultBranch = lazy(() => isOnDefaultBranch(folder.project.root, folder.askGit));
     this.locator = new MergeLocator(folder, texts, comparer);
   }
 

@@ -9,6 +9,7 @@ import { lazy } from '../../base/lazy';
 import { type EntryType, getTitle, type PublishedEntry } from '../../entry/entry';
 import { findRecordPath } from '../../entry/record-source';
 import { isMergeTool } from '../../entry/stage';
+import { type AskGit, rememberAnswers } from '../../git/answers';
 import { readCurrentBranch } from '../../git/default-branch';
 import { listStashCommits } from '../../git/revisions';
 import { isWithdrawal } from '../../lifecycle/draft-ends';
@@ -125,25 +126,22 @@ const includesNewestChange = (text: string, { newestText, baseTexts }: Compariso
 
 /** Caches Git history so that it can be reused for many entries. Use one instance per command. */
 export class VersionHistory {
-  private readonly histories = new Map<string, Promise<BranchHistory | undefined>>();
+  private readonly askGit: AskGit;
   private readonly fileEntries = new Map<EntryType, Promise<ReadonlyMap<string, ContextEntry>>>();
-  private stashCommits: Promise<readonly string[]> | undefined;
-  private readonly readBranch = lazy(async () => (await readCurrentBranch(this.folder.project.root)) ?? 'HEAD');
 
   constructor(
     private readonly folder: HubFolder,
     private readonly project: string,
-  ) {}
+  ) {
+    this.askGit = rememberAnswers(folder.askGit);
+  }
 
   /**
    * Returns the committed text of all entries of one type.
    * @param refs revisions in `git log` syntax. Defaults to the current branch.
    */
   readHistory(type: EntryType, refs: readonly string[] = []): Promise<BranchHistory | undefined> {
-    const key = [type, ...refs].join(' ');
-    const history = this.histories.get(key) ?? readBranchHistory(this.folder.project, this.project, [type], refs);
-    this.histories.set(key, history);
-    return history;
+    return this.askGit(readBranchHistory, this.folder.project, this.project, [type], refs);
   }
 
   private async readFileEntries(type: EntryType): Promise<ReadonlyMap<string, ContextEntry>> {
@@ -240,19 +238,21 @@ export class VersionHistory {
       text.sha256 === chain.at(-1)?.sha256 ||
       (isMissingHere(text) && (isOlderVersion || includesNewestChange(text.content, comparison)));
     const { project } = this.folder;
-    this.stashCommits ??= listStashCommits(project.root);
-    const stashes = await this.stashCommits;
+    const stashes = await this.askGit(listStashCommits, project.root);
     const stashed = stashes.length === 0 ? [] : await this.listCommits(localText, chain, [...stashes, '^HEAD']);
     if (stashed.some(isMissingHere)) return 'older';
     // After an amend or a rebase, this branch's remote copy still has the original commit.
-    const ownRemote = isOlderVersion
-      ? []
-      : [`--exclude=refs/remotes/*/${await this.readBranch()}`, '--exclude=refs/remotes/*/HEAD'];
+    const ownRemote = isOlderVersion ? [] : await this.excludeOwnRemote();
     const otherRefs = [...ownRemote, '--all', ...stashes, '^HEAD'];
     const isOwnRemoval = isRemoval(chain.at(-1)?.entry?.content);
     const localEntry = { ...localText, title: getTitle(localText.content) };
     if (isOwnRemoval && (await isDeletedInCommits(project, localEntry, otherRefs))) return 'older';
     return (await this.listCommits(localText, chain, otherRefs)).some(isNewer) ? 'older' : 'newest';
+  }
+
+  private async excludeOwnRemote(): Promise<string[]> {
+    const branch = (await this.askGit(readCurrentBranch, this.folder.project.root)) ?? 'HEAD';
+    return [`--exclude=refs/remotes/*/${branch}`, '--exclude=refs/remotes/*/HEAD'];
   }
 
   /**

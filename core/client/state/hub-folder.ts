@@ -6,6 +6,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
+import { askAfresh } from '../../git/answers';
 import { withFileErrors } from '../../machine/files/file-errors';
 import { ctxHome, type Env, joinNormalized, PRIVATE_DIR_MODE } from '../../machine/files/platform';
 import { createIgnoredDir } from '../project/hub-directory';
@@ -42,6 +43,8 @@ export function buildHubFolder(project: ProjectPaths, env: Env, key: Uint8Array,
     realRoot,
     signer,
     dir,
+    /** A command replaces this with one that remembers. A sync client keeps its folder for days. */
+    askGit: askAfresh,
     connection: createSignedFile(CONNECTION_FILE),
     /** See `worktree-link.ts`. */
     worktreeLink: createSignedFile(WORKTREE_FILE),

@@ -62,7 +62,9 @@ const TABLE_MUTANTS = [
     name: 'state table: an edit overwrites a correction in a stash',
     tests: [HISTORIES],
     grep: 'earlier stash',
-    edits: [['VersionHistory.findBaseAfterOwnVersion', 'listStashCommits(project.root)', 'Promise.resolve([])']],
+    edits: [
+      ['VersionHistory.findBaseAfterOwnVersion', 'this.askGit(listStashCommits, project.root)', 'Promise.resolve([])'],
+    ],
   },
   {
     name: "state table: undoing a deletion overwrites a teammate's edit",

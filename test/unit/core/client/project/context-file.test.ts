@@ -9,6 +9,7 @@ import {
   createContextFiles,
   readContextFile,
 } from '../../../../../core/client/project/context-file';
+import { enableOneFilePerEntry } from '../../../../../core/client/project/entry-files';
 import { projectPaths, type ProjectPaths } from '../../../../../core/client/project/project-directory';
 import type { EntryType } from '../../../../../core/entry/entry';
 import { cleanDraft, getParsedTitle } from '../../../../../core/markdown/draft';
@@ -45,6 +46,23 @@ async function refusesUntouched(paths: ProjectPaths, entry: Draft, code: string,
 
 describe('context file', () => {
   after(removeTempDirs);
+
+  it('is found among the files of other entries when its entry is added again, under any kind of ID', async () => {
+    for (const id of ['0190f3c2-7b1e-7c3a-9d4f-2a6b8c0d1e2f', 'handwritten-id']) {
+      const paths = project();
+      await enableOneFilePerEntry(paths);
+      await addEntry(paths, draft('decision'));
+      const first = await addEntry(paths, draft('decision', { id }));
+      assert.equal(path.dirname(first.file), paths.entryFolders.decision);
+
+      const renamed = path.join(paths.entryFolders.decision, 'renamed.md');
+      fs.renameSync(first.file, renamed);
+      const again = await addEntry(paths, draft('decision', { id }));
+      assert.deepEqual([again.added, again.file], [false, renamed]);
+      await assert.rejects(addEntry(paths, draft('decision', { id, title: 'Another title' })), HubError);
+      assert.equal(fs.readdirSync(paths.entryFolders.decision).length, 2);
+    }
+  });
 
   it('is created from its template with the first entry, whose location is returned', async () => {
     const paths = project();

@@ -1,0 +1,51 @@
+/** A command asks Git each question once, and a process that lives long never answers from an earlier command. */
+
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { findGitOnPath } from '../../../../core/git/process';
+import { useDraftTeam } from '../../../support/draft-team';
+import { commit, git } from '../../../support/git';
+import { CTX, run, tempDir } from '../../../support/processes';
+import { type CliProject, succeeded } from '../../../support/projects';
+import { output } from '../../../support/two-clones';
+
+/** Starts a process, because ctx looks for Git in its own environment. */
+async function listRepeatedQuestions({ dir, env }: CliProject, ...args: string[]): Promise<string[]> {
+  const program = path.join(tempDir(), 'git');
+  const script = `#!/bin/sh\necho "$*" >> "$0.log"\nexec "${findGitOnPath() ?? ''}" "$@"\n`;
+  fs.writeFileSync(program, script, { mode: 0o755 });
+  succeeded(await run([process.execPath, CTX, ...args], { cwd: dir, env: { ...env, CTX_GIT: program } }).finished);
+
+  const lines = fs.readFileSync(`${program}.log`, 'utf8').trim().split('\n');
+  const questions = lines.map((line) => line.replace(/^(?:-c \S+ )+/, ''));
+  const repeats = questions.filter((question, index) => questions.indexOf(question) < index);
+  // This guard runs right before other projects' entries are written, and trusts no earlier answer.
+  return repeats.filter((question) => !/^ls-files .*\.context\/hub$/.test(question));
+}
+
+describe('the questions that ctx asks Git (needs Git and a POSIX shell)', () => {
+  const team = useDraftTeam();
+  const addDecision = (title: string): string[] => ['add', 'decision', title, '-m', 'It is faster.', '--share'];
+
+  before(function () {
+    if (process.platform === 'win32') this.skip();
+  });
+
+  it('are not repeated by a share from a branch, or by the status of its draft', async () => {
+    const { ada } = await team.setUp();
+    git(ada, 'switch', '-qc', 'idea');
+    assert.deepEqual(await listRepeatedQuestions(ada, ...addDecision('Use a queue')), []);
+    commit(ada);
+    git(ada, 'switch', '-q', 'main');
+    assert.deepEqual(await listRepeatedQuestions(ada, 'status'), []);
+  });
+
+  it('are asked again by the next command of the same process', async () => {
+    const { ada } = await team.setUp();
+    await output(ada, ...addDecision('On main'));
+    git(ada, 'switch', '-qc', 'idea');
+    await output(ada, ...addDecision('On a branch'));
+    assert.deepEqual(await team.readStages(), ['current: On main', 'current: Payment timeout', 'draft: On a branch']);
+  });
+});
