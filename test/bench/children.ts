@@ -26,6 +26,8 @@ process.once('exit', () => {
   for (const child of running) child.kill('SIGKILL');
 });
 
+export const listRunningPids = (): number[] => [...running].flatMap(({ pid }) => pid ?? []);
+
 export interface ChildOptions {
   readonly cwd: string;
   readonly env?: NodeJS.ProcessEnv;

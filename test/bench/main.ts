@@ -22,7 +22,7 @@ import { postgresGroup } from './groups/postgres';
 import { projectHomeGroup } from './groups/project-home';
 import { promptsGroup } from './groups/prompts';
 import { publishGroup } from './groups/publish';
-import { readsGroup } from './groups/reads';
+import { readsGroup, shareGroup } from './groups/reads';
 import { recallGroup } from './groups/recall';
 import { recordsGroup } from './groups/records';
 import { recoveryGroup } from './groups/recovery';
@@ -46,6 +46,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   startup: startupGroup,
   commands: commandsGroup,
   reads: readsGroup,
+  share: shareGroup,
   check: checkGroup,
   editor: editorGroup,
   'whats-new': whatsNewGroup,
@@ -70,20 +71,24 @@ const GROUPS: Readonly<Record<string, Group>> = {
 };
 
 const RESULT = 'test-output/bench.json';
-const USAGE = `usage: npm run bench -- [--only ${Object.keys(GROUPS).join(',')}] [--quick]`;
+const USAGE = `usage: npm run bench -- [--only ${Object.keys(GROUPS).join(',')}] [--quick] [--in-memory]`;
 const EXIT_USAGE = 64;
 
 interface Arguments {
   readonly groups: readonly (readonly [string, Group])[];
   readonly quick: boolean;
+  /** Keeps every server's data on a RAM disk, where an fsync costs nothing. */
+  readonly inMemory: boolean;
 }
 
 function parseArguments(argv: readonly string[]): Arguments | undefined {
   let names = Object.keys(GROUPS);
   let quick = false;
+  let inMemory = false;
   const rest = [...argv];
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     if (word === '--quick') quick = true;
+    else if (word === '--in-memory') inMemory = true;
     else if (word === '--only') names = (rest.shift() ?? '').split(',');
     else return undefined;
   }
@@ -91,7 +96,7 @@ function parseArguments(argv: readonly string[]): Arguments | undefined {
     const group = GROUPS[name];
     return group === undefined ? [] : [[name, group] as const];
   });
-  return groups.length === names.length ? { groups, quick } : undefined;
+  return groups.length === names.length ? { groups, quick, inMemory } : undefined;
 }
 
 async function runGroup(name: string, group: Group, bench: Bench): Promise<readonly Row[]> {
@@ -106,11 +111,16 @@ async function main(): Promise<number> {
     console.error(USAGE);
     return EXIT_USAGE;
   }
-  const place = new Place();
+  const place = new Place(chosen);
   process.once('exit', () => place.remove());
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));
   const peers = findPeers();
-  const machine = { ...describeMachine(), peers: describePeers(peers), quick: String(chosen.quick) };
+  const machine = {
+    ...describeMachine(),
+    peers: describePeers(peers),
+    quick: String(chosen.quick),
+    inMemory: String(chosen.inMemory),
+  };
   console.log(
     Object.entries(machine)
       .map(([key, value]) => `${key}: ${value}`)

@@ -1,6 +1,6 @@
 /**
- * The benchmarks' scratch directory. The directory must be on a real disk, because fdatasync takes no time on an
- * in-memory file system.
+ * The benchmarks' scratch directory. By default, it is on a real disk, because fdatasync takes no time on an in-memory
+ * file system.
  */
 
 import fs from 'node:fs';
@@ -10,17 +10,20 @@ import path from 'node:path';
 const TMPFS_MAGIC = 0x01021994;
 const SHARED_MEMORY = '/dev/shm';
 
-const inMemory = (dir: string): boolean => fs.statfsSync(dir).type === TMPFS_MAGIC;
+const isInMemory = (dir: string): boolean => fs.statfsSync(dir).type === TMPFS_MAGIC;
 
 export class Place {
   readonly root: string;
   private readonly memory: string | undefined;
 
-  constructor() {
-    const parent = inMemory(os.tmpdir()) ? path.resolve('test-output') : os.tmpdir();
+  constructor({ inMemory = false } = {}) {
+    const hasMemory = fs.existsSync(SHARED_MEMORY) && isInMemory(SHARED_MEMORY);
+    if (inMemory && !hasMemory) throw new Error(`${SHARED_MEMORY} is not an in-memory file system`);
+
+    const diskParent = isInMemory(os.tmpdir()) ? path.resolve('test-output') : os.tmpdir();
+    const parent = inMemory ? SHARED_MEMORY : diskParent;
     fs.mkdirSync(parent, { recursive: true });
     this.root = fs.realpathSync(fs.mkdtempSync(path.join(parent, 'ctx-bench-')));
-    const hasMemory = fs.existsSync(SHARED_MEMORY) && inMemory(SHARED_MEMORY);
     this.memory = hasMemory ? fs.mkdtempSync(path.join(SHARED_MEMORY, 'ctx-bench-')) : undefined;
   }
 

@@ -10,6 +10,8 @@ import { median, quantile } from './statistics';
 export interface Sample {
   readonly count: number;
   readonly seconds: number;
+  /** The CPU seconds that each side used for that work, if they were measured. */
+  readonly cpu?: { readonly server: number; readonly client: number };
 }
 
 export interface Contender {

@@ -7,10 +7,11 @@ import path from 'node:path';
 import { Closer, race, roundsWanted, type Bench } from '../bench';
 import { BARE_REPLICA, BARE_REPLICA_DURABILITY, startBareReplica } from '../floors/bare-replica';
 import { HubCluster } from '../hub-cluster';
-import { publishLoop, type PublishOne } from '../loops';
+import type { PublishOne } from '../loops';
 import { ETCD_CLUSTER, ETCD_CLUSTER_DURABILITY, EtcdCluster } from '../peers/etcd-cluster';
 import { JETSTREAM_CLUSTER, JETSTREAM_CLUSTER_DURABILITY, startNatsCluster } from '../peers/nats-cluster';
 import { NO_ETCD, noJetStream } from '../peers/peers';
+import { cpuRows, type Publisher, startPublisher, toContender } from '../publishers';
 import { atLeast, atMost, comparisonRow, figureRow, missingRow, type Goal, type Row } from '../report';
 import { median, quantile } from '../statistics';
 
@@ -29,48 +30,54 @@ export async function clusterGroup(bench: Bench): Promise<readonly Row[]> {
   return [...(await publishRows(bench)), ...(await failoverRows(bench))];
 }
 
+async function startPublishers({ place, peers }: Bench, closer: Closer): Promise<Map<string, Publisher>> {
+  const publishers = new Map<string, Publisher>();
+  const add = async (name: string, start: () => Promise<PublishOne>): Promise<void> => {
+    publishers.set(name, await startPublisher(start));
+  };
+  const startHubs = async (program?: string): Promise<PublishOne> => {
+    const cluster = closer.add(await HubCluster.start(place.dir('cluster'), program));
+    return closer.add(await cluster.openSession()).publish;
+  };
+
+  await add(HUB, startHubs);
+  const dirs = [place.dir('bare'), place.dir('bare'), place.dir('bare')] as const;
+  await add(BARE_REPLICA, async () => closer.add(await startBareReplica(dirs, LINE_BYTES)).publish);
+  const baseline = process.env['CTX_BASELINE'];
+  if (baseline !== undefined) await add(BASELINE, () => startHubs(path.resolve(baseline)));
+
+  const { etcd, nats } = peers;
+  if (etcd !== undefined)
+    await add(ETCD_CLUSTER, async () => closer.add(await EtcdCluster.start(etcd, place.dir('etcd'))).publisher());
+  if (nats?.syncsAlways === true)
+    await add(
+      JETSTREAM_CLUSTER,
+      async () => closer.add(await startNatsCluster(nats.command, place.dir('nats'))).publish,
+    );
+  return publishers;
+}
+
 async function publishRows(bench: Bench): Promise<readonly Row[]> {
-  const { place, peers } = bench;
+  const { peers } = bench;
   const closer = new Closer();
   try {
-    const hub = closer.add(await HubCluster.start(place.dir('cluster')));
-    const session = closer.add(await hub.openSession());
-    const dirs = [place.dir('bare'), place.dir('bare'), place.dir('bare')] as const;
-    const publishers = new Map<string, PublishOne>([
-      [HUB, session.publish],
-      [BARE_REPLICA, closer.add(await startBareReplica(dirs, LINE_BYTES)).publish],
-    ]);
-    const baseline = process.env['CTX_BASELINE'];
-    if (baseline !== undefined) {
-      const cluster = closer.add(await HubCluster.start(place.dir('baseline'), path.resolve(baseline)));
-      publishers.set(BASELINE, closer.add(await cluster.openSession()).publish);
-    }
-    if (peers.etcd !== undefined) {
-      const etcd = closer.add(await EtcdCluster.start(peers.etcd, place.dir('etcd')));
-      publishers.set(ETCD_CLUSTER, await etcd.publisher());
-    }
-    if (peers.nats?.syncsAlways === true) {
-      publishers.set(
-        JETSTREAM_CLUSTER,
-        closer.add(await startNatsCluster(peers.nats.command, place.dir('nats'))).publish,
-      );
-    }
+    const publishers = await startPublishers(bench, closer);
     bench.say(`cluster, ${IN_FLIGHT} in flight`);
     const finished = await race(
       bench,
-      [...publishers].map(([name, publish]) => ({ name, slice: (ms) => publishLoop(publish, IN_FLIGHT, ms) })),
+      [...publishers].map(([name, publisher]) => toContender(name, publisher, IN_FLIGHT)),
     );
-    const row = (other: string, goal: Goal, durability: string, missing?: string): Row => {
+    const buildRows = (other: string, goal: Goal, durability: string, missing?: string): Row[] => {
       const facts = { group: GROUP, name: `3 nodes, ${IN_FLIGHT} in flight`, goal };
-      if (missing !== undefined) return missingRow({ ...facts, against: other, note: missing });
-      const how = { ours: HUB, other, unit: 'entries/s', durability: `${HUB_DURABILITY}; ${durability}` };
-      return comparisonRow(finished, roundsWanted(bench), { ...facts, ...how });
+      if (missing !== undefined) return [missingRow({ ...facts, against: other, note: missing })];
+      const spec = { ...facts, ours: HUB, other, unit: 'entries/s', durability: `${HUB_DURABILITY}; ${durability}` };
+      return [comparisonRow(finished, roundsWanted(bench), spec), ...cpuRows(finished, roundsWanted(bench), spec)];
     };
     return [
-      row(BARE_REPLICA, atLeast(0.8), BARE_REPLICA_DURABILITY),
-      row(JETSTREAM_CLUSTER, atLeast(5), JETSTREAM_CLUSTER_DURABILITY, noJetStream(peers)),
-      row(ETCD_CLUSTER, atLeast(2), ETCD_CLUSTER_DURABILITY, peers.etcd === undefined ? NO_ETCD : undefined),
-      ...(baseline === undefined ? [] : [row(BASELINE, atLeast(0.9), 'baseline: the same')]),
+      ...buildRows(BARE_REPLICA, atLeast(0.8), BARE_REPLICA_DURABILITY),
+      ...buildRows(JETSTREAM_CLUSTER, atLeast(5), JETSTREAM_CLUSTER_DURABILITY, noJetStream(peers)),
+      ...buildRows(ETCD_CLUSTER, atLeast(2), ETCD_CLUSTER_DURABILITY, peers.etcd === undefined ? NO_ETCD : undefined),
+      ...(publishers.has(BASELINE) ? buildRows(BASELINE, atLeast(0.9), 'baseline: the same') : []),
     ];
   } finally {
     await closer.closeAll();

@@ -8,11 +8,12 @@ import { Closer, race, roundsWanted, type Bench } from '../bench';
 import { BARE_LOG, BARE_LOG_DURABILITY, startBareLog } from '../floors/bare-log';
 import { SYNC_LOOP, SYNC_LOOP_DURABILITY, syncLoop } from '../floors/sync-loop';
 import { HUB_DURABILITY, startHub } from '../hub';
-import { publishLoop, warmUp, type PublishOne } from '../loops';
+import { warmUp, type PublishOne } from '../loops';
 import { ETCD, ETCD_DURABILITY, startEtcd } from '../peers/etcd';
 import { JETSTREAM, JETSTREAM_DURABILITY, startNats } from '../peers/nats';
 import { NO_ETCD, NO_REDIS, noJetStream } from '../peers/peers';
 import { REDIS, REDIS_DURABILITY, startRedis } from '../peers/redis';
+import { cpuRows, type Publisher, startPublisher, toContender } from '../publishers';
 import { atLeast, comparisonRow, missingRow, type Goal, type Row } from '../report';
 import type { Contender, Finished } from '../rounds';
 
@@ -57,18 +58,18 @@ export async function publishGroup(bench: Bench): Promise<readonly Row[]> {
     const floor = closer.add(syncLoop(bench.place.dir('floor'), LINE_BYTES));
     const results = new Map<number, Finished>();
     bench.say('publish, warming up');
-    for (const publish of publishers.values()) await warmUp(publish);
+    for (const { publish } of publishers.values()) await warmUp(publish);
     for (const inFlight of new Set(GOALS.map(([, count]) => count))) {
       bench.say(`publish, ${inFlight} in flight`);
       const names = GOALS.filter(([, count]) => count === inFlight).map(([name]) => name);
       const contenders = [HUB, ...names].flatMap((name): Contender[] => {
-        const publish = publishers.get(name);
-        return publish === undefined ? [] : [{ name, slice: (sliceMs) => publishLoop(publish, inFlight, sliceMs) }];
+        const publisher = publishers.get(name);
+        return publisher === undefined ? [] : [toContender(name, publisher, inFlight)];
       });
       results.set(inFlight, await race(bench, names.includes(SYNC_LOOP) ? [...contenders, floor] : contenders));
     }
-    return GOALS.map(([name, inFlight, goal]) =>
-      row(bench, opponents.get(name), results.get(inFlight), inFlight, goal),
+    return GOALS.flatMap(([name, inFlight, goal]) =>
+      buildRows(bench, opponents.get(name), results.get(inFlight), inFlight, goal),
     );
   } finally {
     await closer.closeAll();
@@ -78,9 +79,12 @@ export async function publishGroup(bench: Bench): Promise<readonly Row[]> {
 async function open(
   bench: Bench,
   closer: Closer,
-): Promise<{ publishers: Map<string, PublishOne>; opponents: Map<string, Opponent> }> {
+): Promise<{ publishers: Map<string, Publisher>; opponents: Map<string, Opponent> }> {
   const { place, peers } = bench;
-  const publishers = new Map<string, PublishOne>();
+  const publishers = new Map<string, Publisher>();
+  const add = async (name: string, start: () => Promise<PublishOne>): Promise<void> => {
+    publishers.set(name, await startPublisher(start));
+  };
   const opponents: Opponent[] = [
     { name: SYNC_LOOP, durability: SYNC_LOOP_DURABILITY },
     { name: BARE_LOG, durability: BARE_LOG_DURABILITY },
@@ -88,10 +92,10 @@ async function open(
     { name: ETCD, durability: ETCD_DURABILITY, missing: peers.etcd === undefined ? NO_ETCD : undefined },
     { name: REDIS, durability: REDIS_DURABILITY, missing: peers.redis === undefined ? NO_REDIS : undefined },
   ];
-  publishers.set(BARE_LOG, closer.add(await startBareLog(place.dir('bare'), LINE_BYTES)).publish);
-  publishers.set(HUB, await hubPublisher(place.dir('hub'), closer));
+  await add(BARE_LOG, async () => closer.add(await startBareLog(place.dir('bare'), LINE_BYTES)).publish);
+  await add(HUB, () => hubPublisher(place.dir('hub'), closer));
   const memory = place.memoryDir('hub');
-  if (memory !== undefined) publishers.set(NO_SYNC, await hubPublisher(memory, closer));
+  if (memory !== undefined) await add(NO_SYNC, () => hubPublisher(memory, closer));
   opponents.push({
     name: NO_SYNC,
     durability: 'hub without sync: the same hub with its data directory in memory',
@@ -99,21 +103,19 @@ async function open(
   });
   const baseline = process.env['CTX_BASELINE'];
   if (baseline !== undefined) {
-    publishers.set(BASELINE, await hubPublisher(place.dir('baseline'), closer, path.resolve(baseline)));
+    await add(BASELINE, () => hubPublisher(place.dir('baseline'), closer, path.resolve(baseline)));
   }
   opponents.push({
     name: BASELINE,
     durability: 'baseline hub: another build of ctx with the same settings',
     missing: baseline === undefined ? 'set $CTX_BASELINE to the ctx.js of another build' : undefined,
   });
-  if (peers.redis !== undefined) {
-    publishers.set(REDIS, closer.add(await startRedis(peers.redis, place.dir('redis'))).publish);
-  }
-  if (peers.etcd !== undefined)
-    publishers.set(ETCD, closer.add(await startEtcd(peers.etcd, place.dir('etcd'))).publish);
-  if (peers.nats?.syncsAlways === true) {
-    publishers.set(JETSTREAM, closer.add(await startNats(peers.nats.command, place.dir('nats'), true)).publish);
-  }
+  const { redis, etcd, nats } = peers;
+  if (redis !== undefined)
+    await add(REDIS, async () => closer.add(await startRedis(redis, place.dir('redis'))).publish);
+  if (etcd !== undefined) await add(ETCD, async () => closer.add(await startEtcd(etcd, place.dir('etcd'))).publish);
+  if (nats?.syncsAlways === true)
+    await add(JETSTREAM, async () => closer.add(await startNats(nats.command, place.dir('nats'), true)).publish);
   return { publishers, opponents: new Map(opponents.map((opponent) => [opponent.name, opponent])) };
 }
 
@@ -122,21 +124,22 @@ async function hubPublisher(dataDir: string, closer: Closer, program?: string): 
   return session.publish;
 }
 
-function row(
+function buildRows(
   bench: Bench,
   opponent: Opponent | undefined,
   finished: Finished | undefined,
   inFlight: number,
   goal: Goal | undefined,
-): Row {
+): Row[] {
   if (opponent === undefined || finished === undefined) throw new Error('a goal has no matching opponent');
   const facts = { group: GROUP, name: `${inFlight} in flight`, ...(goal && { goal }) };
-  if (opponent.missing !== undefined) return missingRow({ ...facts, against: opponent.name, note: opponent.missing });
-  return comparisonRow(finished, roundsWanted(bench), {
+  if (opponent.missing !== undefined) return [missingRow({ ...facts, against: opponent.name, note: opponent.missing })];
+  const spec = {
     ...facts,
     ours: HUB,
     other: opponent.name,
     unit: 'entries/s',
     durability: `${HUB_DURABILITY}; ${opponent.durability}`,
-  });
+  };
+  return [comparisonRow(finished, roundsWanted(bench), spec), ...cpuRows(finished, roundsWanted(bench), spec)];
 }

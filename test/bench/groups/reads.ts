@@ -1,6 +1,6 @@
 /**
- * Measures whether reading costs what it shows: everyday commands in a large project, and the feed after an import of
- * ten times as many entries. The things that are compared run in turns.
+ * Measures whether a command costs what it does: everyday commands and a share in a large project, and the feed after an
+ * import of ten times as many entries. The things that are compared run in turns.
  */
 
 import fs from 'node:fs';
@@ -28,6 +28,14 @@ const COMMANDS = [
   [['status'], 11],
   [['review'], 45],
 ] as const;
+
+/** The number of decisions in a project, and the goal for a share there as a multiple of an empty process. */
+const SHARE_GOALS = [
+  [0, 11],
+  [300, 15],
+  [3_000, 30],
+] as const;
+const SHARE = ['add', 'decision', 'Renew certificates early', '-m', 'One expired on a weekend.', '--share'];
 
 const FIRST_FEED = path.resolve('dist-test/bench/first-feed.js');
 
@@ -65,9 +73,9 @@ async function startProject({ place }: Bench, closer: Closer, count: number): Pr
   return { hub, tree };
 }
 
-function formatDecisions(): string {
+function formatDecisions(count: number): string {
   const { entryAt } = loadTexts();
-  const entries = Array.from({ length: OWN_ENTRIES }, (_, index) => {
+  const entries = Array.from({ length: count }, (_, index) => {
     const [title, ...lines] = entryAt(OTHER_ENTRIES + index).content.split('\n');
     // The text must not start another entry, or hide the next one.
     const body = lines.join('\n').replaceAll(/^[ \t#]*#|```|~~~|<!--|-->|^(?:-{3,}|={3,})$/gm, '');
@@ -76,13 +84,19 @@ function formatDecisions(): string {
   return `# Decisions\n\n${entries.join('')}`;
 }
 
-async function measureLargeProject(bench: Bench, closer: Closer): Promise<Row[]> {
+/** Starts a project whose decisions are committed and shared. */
+async function startFilledProject(bench: Bench, closer: Closer, decisionCount: number): Promise<string> {
   const { tree } = await startProject(bench, closer, OTHER_ENTRIES);
-  fs.writeFileSync(path.join(tree, '.context/DECISIONS.md'), formatDecisions());
+  fs.writeFileSync(path.join(tree, '.context/DECISIONS.md'), formatDecisions(decisionCount));
   runIn(tree, ['git', 'add', '-A']);
   runIn(tree, ['git', 'commit', '-qm', 'Add decisions']);
-  runCtx(tree, 'share', '--type', 'decision');
+  if (decisionCount > 0) runCtx(tree, 'share', '--type', 'decision');
   runCtx(tree, 'sync');
+  return tree;
+}
+
+async function measureLargeProject(bench: Bench, closer: Closer): Promise<Row[]> {
+  const tree = await startFilledProject(bench, closer, OWN_ENTRIES);
   return COMMANDS.flatMap(([args, goal]) => {
     const [emptyMs = NaN, ms = NaN] = measureInTurns(bench, [
       () => timeNode(tree, ['-e', '0']),
@@ -126,6 +140,28 @@ export const readsGroup: Group = async (bench) => {
   const closer = new Closer();
   try {
     return [...(await measureLargeProject(bench, closer)), ...(await measureFeeds(bench, closer))];
+  } finally {
+    await closer.closeAll();
+  }
+};
+
+/** Times the main job, from the command to the hub's acknowledgment, in projects of several sizes. */
+export const shareGroup: Group = async (bench) => {
+  const closer = new Closer();
+  try {
+    const rows: Row[] = [];
+    for (const [decisionCount, goal] of SHARE_GOALS) {
+      const tree = await startFilledProject(bench, closer, decisionCount);
+      const [emptyMs = NaN, ms = NaN] = measureInTurns(bench, [
+        () => timeNode(tree, ['-e', '0']),
+        () => timeNode(tree, [CTX, ...SHARE]),
+      ]);
+      rows.push(
+        row(`ctx add --share, ${decisionCount} decisions`, ms, 'ms'),
+        row('… / node -e 0', ms / emptyMs, '', goal),
+      );
+    }
+    return rows.map((shareRow) => ({ ...shareRow, group: 'share' }));
   } finally {
     await closer.closeAll();
   }
