@@ -4,7 +4,8 @@ import path from 'node:path';
 import { MAX_RULE_FOLDER_ENTRIES } from '../rules/base/limits';
 import { readGitBlobs } from './changes';
 import { hasGitSucceeded } from './process';
-import { PLAIN_LOG, runGit } from './query';
+import { runGit } from './query';
+import { parseRawLog, RAW_LOG } from './raw-log';
 import { readGit, splitNul } from './stream';
 
 export interface TreeEntry {
@@ -122,8 +123,7 @@ export class CommittedTree {
 
 /** @returns the blobs that a file has had on the current branch, newest first, with undefined for a deletion */
 export async function listFileBlobs(repository: string, file: string, limit: number): Promise<(string | undefined)[]> {
-  const options = ['--first-parent', '-m', '--raw', '--no-abbrev', '--no-renames', '--format=', `-${limit}`];
-  const changes = await readGit(repository, [...PLAIN_LOG, ...options, 'HEAD', '--', `:(literal)${file}`]);
-  const blobs = Array.from(changes.matchAll(/^:\d+ \d+ \w+ (\w+) /gm), ([, blob = '']) => blob);
-  return blobs.map((blob) => (/^0+$/.test(blob) ? undefined : blob));
+  const args = [...RAW_LOG, '--first-parent', '-m', `-${limit}`, 'HEAD', '--', `:(literal)${file}`];
+  const changes = parseRawLog(await readGit(repository, args));
+  return changes.map(({ newBlob }) => (/^0+$/.test(newBlob) ? undefined : newBlob));
 }

@@ -1,6 +1,7 @@
 /** Reads what past commits changed in some files. `refs` are revisions in `git log` syntax. */
 
 import { PLAIN_LOG, queryGit } from './query';
+import { parseRawLog, RAW_LOG } from './raw-log';
 import { splitNul, streamGitLines, tryGit } from './stream';
 
 /** A file's new blob, which is all zeros if the file was deleted. */
@@ -16,15 +17,11 @@ export async function listFileChanges(
   pathspecs: readonly string[],
   maxCommits: number,
 ): Promise<FileChange[]> {
-  const formatArgs = ['--format=%H', '--raw', '-z', '-m', '--root', '--no-abbrev', '--no-renames', '--relative'];
-  const limitArgs = ['--full-history', '--topo-order', `--max-count=${maxCommits}`];
-  const log = await queryGit(root, [...PLAIN_LOG, ...formatArgs, ...limitArgs, ...refs, '--', ...pathspecs]);
-  let commit = '';
-  const matches = log.matchAll(/:\d+ (\d+) [0-9a-f]+ ([0-9a-f]+) [A-Z]\0([^\0]+)\0|([0-9a-f]{40,})/g);
-  return [...matches].flatMap(([, mode = '', blob = '', file = '', nextCommit]): FileChange[] => {
-    commit = nextCommit ?? commit;
-    return /^(?:100\d+|0+)$/.test(mode) ? [[blob, file, commit]] : [];
-  });
+  const options = ['-m', '--root', '--relative', '--full-history', '--topo-order', `--max-count=${maxCommits}`];
+  const log = await queryGit(root, [...RAW_LOG, ...options, ...refs, '--', ...pathspecs]);
+  return parseRawLog(log)
+    .filter(({ newMode }) => /^(?:100\d+|0+)$/.test(newMode))
+    .map(({ newBlob, path, commit }) => [newBlob, path, commit]);
 }
 
 /**
