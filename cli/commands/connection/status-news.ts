@@ -37,11 +37,11 @@ async function checkSources(paths: ProjectPaths, isOnline: boolean, { env, signa
 
 export async function collectNews(
   paths: ProjectPaths,
-  { isOnline, mayHaveDropped }: Readonly<Record<'isOnline' | 'mayHaveDropped', boolean>>,
+  { isOnline, mayHaveDropped, isText }: Readonly<Record<'isOnline' | 'mayHaveDropped' | 'isText', boolean>>,
   io: ProgramIo,
 ) {
   const catalog = await openCatalog(paths, io);
-  const page = await loadUserFeed(catalog, { limit: MAX_COUNTED_ENTRIES, listsMentions: true }).catch(
+  const page = await loadUserFeed(catalog, { limit: MAX_COUNTED_ENTRIES, listsMentions: isText }).catch(
     onHubError(({ message }) => {
       createNoticePrinter(io)(message);
       return undefined;

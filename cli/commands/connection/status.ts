@@ -89,7 +89,7 @@ async function receiveUnlessCurrent(
  */
 async function collectStatus(
   { io }: CommandContext,
-  isBrief: boolean,
+  { isBrief, isText }: Readonly<Record<'isBrief' | 'isText', boolean>>,
   staleImports: readonly StaleSource[],
   askGit: AskGit,
 ) {
@@ -141,7 +141,7 @@ async function collectStatus(
     staleImports: omitRecords(staleImports, isMirrored),
     news: await collectNews(
       paths,
-      { isOnline: !(hub instanceof HubError), mayHaveDropped: mayHaveDropped(await readVersions()) },
+      { isOnline: !(hub instanceof HubError), mayHaveDropped: mayHaveDropped(await readVersions()), isText },
       io,
     ),
     /** The number of outbox lines that weren't signed with this user's key. */
@@ -342,7 +342,8 @@ async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?
   const staleImports = await findStaleSources(paths, context.io.signal);
   const cloneLines = isBrief === true && json !== true ? await describeClone(paths, context.io) : undefined;
   const askGit = rememberAnswers();
-  const status = await collectStatus(context, isBrief === true, staleImports, askGit).catch((error: unknown) => {
+  const form = { isBrief: isBrief === true, isText: json !== true };
+  const status = await collectStatus(context, form, staleImports, askGit).catch((error: unknown) => {
     for (const line of cloneLines ?? []) printLines([line]);
     // Imports don't need a hub, so report them even if the project isn't connected.
     if (json !== true && staleImports.length > 0) printLines(formatStaleImports(staleImports).slice(1));
