@@ -43,7 +43,7 @@ export class Outline {
     const isTitle = mainLevel === 1 && headings.findLastIndex(({ level }) => level === 0) === 0;
     const topLevel = isTitle ? 1 : 0;
     return headings
-      .slice(isTitle ? 1 : 0)
+      .slice(topLevel)
       .filter(({ level }) => level <= mainLevel + 1)
       .map(({ level, id, text }) => buildOutlineItem(id, replaceSymbols(text), ITEM_KINDS[level - topLevel]));
   }

@@ -154,7 +154,7 @@ export interface Query {
   readonly isSynonymList?: boolean;
 }
 
-/** In a phrase's pattern, this stands where a line may end although there is no space. */
+/** Matches a line break between characters that have no space between them. */
 export const OPTIONAL_BREAK = String.raw`\s*`;
 /** A pattern with many thousands of those is too large to compile. */
 const MAX_WRAPPED_LENGTH = 500;
