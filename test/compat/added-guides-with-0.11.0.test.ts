@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { hubCommand } from '../support/hub-log';
 import { type HubProcess, startHub } from '../support/hub-process';
+import { MirrorNodes } from '../support/mirror-nodes';
 import { freePort } from '../support/ports';
 import { removeTempDirs, tempDir } from '../support/processes';
 import { succeeded } from '../support/projects';
@@ -15,9 +16,11 @@ const RELEASE = 'be4bf72';
 
 describe('added guides and 0.11.0 (needs Git history)', () => {
   let hub: HubProcess | undefined;
+  let nodes: MirrorNodes | undefined;
 
   after(async () => {
     await hub?.kill9();
+    await nodes?.close();
     removeTempDirs();
   });
 
@@ -46,5 +49,28 @@ describe('added guides and 0.11.0 (needs Git history)', () => {
     hub = await startHub({ dataDir, args });
     succeeded(await hubCommand(dataDir, 'mirror', '--now'));
     assert.equal(await listServedGuides(hub), 'shop/docs/start.md');
+  });
+
+  it("are dropped by a cluster's rollback too", async function () {
+    this.timeout(600_000);
+    if (lacksReleasedProgram(RELEASE)) this.skip();
+    const shop = newUpstream('shop', {
+      'docs/start.md': formatGuide('Start'),
+      'docs/contracts/basket.md': formatGuide('Basket'),
+    });
+    nodes = await MirrorNodes.start('Raft');
+    const [runner] = nodes.all;
+    await runner.run('mirror', shop.dir, '--guides', '--add-guides', 'docs/contracts', '--yes');
+    await nodes.waitForGuides('shop/basket shop/start');
+
+    for (const program of [unpackReleasedProgram(RELEASE), undefined]) {
+      for (const node of nodes.all) {
+        await node.restart(program);
+        await nodes.waitUntilHealthy();
+      }
+      await runner.run('mirror', '--now');
+      await nodes.waitForGuides('shop/start', [runner]);
+    }
+    await nodes.waitForGuides('shop/start');
   });
 });
