@@ -3,6 +3,7 @@
 import { lazy } from '../base/lazy';
 import type { FileOrigin } from '../records/record';
 import { PLAIN_LOG } from './query';
+import { parseRawLog, RAW_LOG } from './raw-log';
 import { readGit, splitNul } from './stream';
 
 const DOCUMENT_EXTENSIONS = ['md', 'markdown', 'mdown', 'mkd', 'mdx', 'mdc', 'adoc', 'asciidoc', 'asc', 'rst', 'rest'];
@@ -70,19 +71,15 @@ export function createHistoryReader(repository: string, prefix: string): History
   };
 }
 
-/** Lists every content that a document has had in the history of `HEAD`. For `prefix`, see {@link createHistoryReader}. */
-export async function listDocumentVersions(
-  repository: string,
-  prefix: string,
-): Promise<readonly { readonly path: string; readonly blob: string }[]> {
-  const options = ['--raw', '--no-abbrev', '--no-renames', '-z', '--format=', `--relative=${prefix}`];
-  const output = await readGit(repository, [...PLAIN_LOG, ...options, 'HEAD', '--', ...PATHSPECS], {
-    maxBytes: MAX_HISTORY_BYTES,
-  });
-  const fields = splitNul(output);
-  // A merge's changes aren't listed, so its result appears only as the old side of a later change.
-  return fields.flatMap((field, index) => {
-    const blobs = /^\s*:\d+ \d+ (\w+) (\w+) \w$/.exec(field)?.slice(1) ?? [];
-    return blobs.map((blob) => ({ path: fields[index + 1] ?? '', blob }));
+/** Lists every content that a document has had in the history of `HEAD`. */
+export type VersionLister = () => Promise<readonly { readonly path: string; readonly blob: string }[]>;
+
+/** Like {@link createHistoryReader}, this walks the history at most once. */
+export function createVersionLister(repository: string, prefix: string): VersionLister {
+  const args = [...RAW_LOG, `--relative=${prefix}`, 'HEAD', '--', ...PATHSPECS];
+  return lazy(async () => {
+    const changes = parseRawLog(await readGit(repository, args, { maxBytes: MAX_HISTORY_BYTES }));
+    // A merge's changes aren't listed, so its result appears only as the old side of a later change.
+    return changes.flatMap(({ path, oldBlob, newBlob }) => [oldBlob, newBlob].map((blob) => ({ path, blob })));
   });
 }

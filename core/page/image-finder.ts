@@ -45,14 +45,25 @@ export class ImageFinder {
    * @returns the path of its file
    */
   find(href: string, from: string): string | undefined {
+    const { byPath, byName } = this.match(href, from);
+    return byPath[0] ?? findNearest(byName, from);
+  }
+
+  /** Lists every file that {@link find} might return if the others were gone. */
+  listMatches(href: string, from: string): readonly string[] {
+    const { byPath, byName } = this.match(href, from);
+    return [...byPath, ...byName];
+  }
+
+  private match(href: string, from: string): Readonly<Record<'byPath' | 'byName', readonly string[]>> {
     const { file, isWikiLink } = splitHref(href.replace(MDX_CALL, '$1'));
     const path = file.replaceAll('\\', '/');
-    const candidates = this.listCandidates(path, from);
-    const found = candidates.flatMap((candidate) =>
-      this.paths.has(candidate) ? candidate : (this.getPathsByKey().get(toKey(candidate)) ?? []),
-    );
+    const byPath = this.listCandidates(path, from).flatMap((candidate) => {
+      const spellings = this.getPathsByKey().get(toKey(candidate)) ?? [];
+      return this.paths.has(candidate) ? [candidate, ...spellings] : spellings;
+    });
     // For any other link, a file of the same name might be the old copy of a screenshot that had to go.
-    return found[0] ?? (isWikiLink ? this.findByName(path, from) : undefined);
+    return { byPath, byName: isWikiLink ? this.listByName(path) : [] };
   }
 
   /** The most likely come first. */
@@ -79,12 +90,9 @@ export class ImageFinder {
     ].flat();
   }
 
-  private findByName(name: string, from: string): string | undefined {
+  private listByName(name: string): readonly string[] {
     const ending = toKey(`/${name}`);
     const namesakes = this.getPathsByName().get(ending.split('/').at(-1)) ?? [];
-    return findNearest(
-      namesakes.filter((path) => toKey(`/${path}`).endsWith(ending)),
-      from,
-    );
+    return namesakes.filter((path) => toKey(`/${path}`).endsWith(ending));
   }
 }

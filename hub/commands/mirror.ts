@@ -324,7 +324,10 @@ function checkFlags(flags: MirrorFlags, address: string | undefined): void {
   if (org === undefined && count(flags.tokenFile, flags.include, flags.exclude, flags.private) > 0)
     throw new HubError('usage', '--token-file, --include, --exclude and --private need --org.');
   if (dryRun === true && count(address, org, reread) === 0 && !changesPaths)
-    throw new HubError('usage', '--dry-run works only with an address, --org or --reread. Nothing was changed.');
+    throw new HubError(
+      'usage',
+      '--dry-run works only with an address, --org, --reread, --add-guides or --drop-guides. Nothing was changed.',
+    );
   if (flags.guides === false && flags.images === true) throw new HubError('usage', '--images needs --guides.');
   const extra = flags.guides ?? flags.images;
   const extraName = flags.guides === undefined ? 'images' : 'guides';

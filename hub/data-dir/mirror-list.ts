@@ -58,6 +58,10 @@ export const mirrorSettingsSchema = z.object({
   guideCommit: commitSchema.optional(),
   /** The only pages that may be published while an item there has stopped matching. The index is disposable. */
   pinnedPaths: z.array(z.string()).readonly().optional(),
+  /** The records with chapters that readers didn't get, also once they are deleted. Version 0.11.0 drops it. */
+  unpublishedRecords: z.array(z.string()).readonly().optional(),
+  /** The files that must not take the place of a deleted image. Version 0.11.0 drops it. */
+  shadowedImages: z.array(z.string()).readonly().optional(),
   /** Hashes of the ADR template's lines that weren't withheld when a pass first saw them. */
   templateLines: z.array(z.string()).readonly().optional(),
 });

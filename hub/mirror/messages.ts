@@ -103,7 +103,7 @@ export interface ImagePlan extends Pick<ImageRequest, 'withheld'> {
   }[];
 }
 
-export type GuideCheck = Pick<MirrorSettings, 'guideCommit' | 'pinnedPaths'>;
+export type GuideCheck = Pick<MirrorSettings, 'guideCommit' | 'pinnedPaths' | 'shadowedImages'>;
 
 export interface GuideReport {
   /** How many guides readers get. For a mirror without `--guides`, how many files would be read. */
@@ -169,6 +169,7 @@ export interface PassReport {
   readonly baseline?: Baseline;
   /** See `MirrorSettings`. */
   readonly templateLines?: readonly string[];
+  readonly unpublishedRecords?: readonly string[];
   /** An entry has a `file` if that is still there, but the entry was never a record. */
   readonly retired: readonly { readonly id: string; readonly title: string; readonly file?: string }[];
   readonly held: readonly HeldEntry[];

@@ -253,7 +253,12 @@ export class MirrorService {
     const { project } = settings;
     let previous: StoredMirror | undefined;
     await context.mirrors.update(async (mirrors) => {
-      const { allowed = [], keptLines } = this.findExisting(settings, project) ?? {};
+      const {
+        allowed = [],
+        keptLines,
+        unpublishedRecords,
+        shadowedImages,
+      } = this.findExisting(settings, project) ?? {};
       const others = mirrors.filter((mirror) => mirror.project !== project);
       if (others.length >= MAX_MIRRORS)
         throw new HubError('too_large', `A hub can run at most ${MAX_MIRRORS} mirrors.`);
@@ -261,7 +266,8 @@ export class MirrorService {
       if (previous !== undefined) await context.guides.copyHolds(project, previous.folder, settings.folder);
       const position = context.hub.engine.head();
       const runner = context.sharing.nodeId;
-      const mirror = await setPublisher(context, { ...settings, position, allowed, keptLines, paused: false, runner });
+      const kept = { allowed, keptLines, unpublishedRecords, shadowedImages };
+      const mirror = await setPublisher(context, { ...settings, ...kept, position, paused: false, runner });
       this.passes.start(project);
       return [...others, mirror];
     });
@@ -322,11 +328,13 @@ export class MirrorService {
     await this.load();
     // Images and added pages need a new yes once the guides were off.
     const change = { guides, allGuides, ...(guides !== true && { images: undefined, addedGuides: undefined }) };
+    const previous = new Map(projects.map((project) => [project, findMirror(this.context, project)]));
     await this.context.mirrors.update((all) =>
       all.map((mirror) => (projects.includes(mirror.project) ? { ...mirror, ...change } : mirror)),
     );
     for (const project of projects) {
       this.context.hub.audit.note('mirror_guides', { by: 'control', project, guides: guides === true ? 'on' : 'off' });
+      if (guides !== true) this.noteAddedGuides(project, previous.get(project), []);
       this.passes.markOutdated(project);
     }
   }
@@ -415,10 +423,14 @@ export class MirrorService {
     const isWidened = previous !== undefined && hasFormerGuides(previous) && !hasFormerGuides(settings);
     if (guides !== (previous?.guides === true) || isWidened)
       this.context.hub.audit.note('mirror_guides', { by: 'control', project, guides: guides ? 'on' : 'off' });
-    const added = settings.addedGuides?.join(', ') ?? '';
+    this.noteAddedGuides(project, previous, settings.addedGuides ?? []);
+    if ((settings.images === true) !== (previous?.images === true)) this.noteImages(project, settings.images);
+  }
+
+  private noteAddedGuides(project: string, previous: MirrorSettings | undefined, paths: readonly string[]): void {
+    const added = paths.join(', ');
     if (added !== (previous?.addedGuides?.join(', ') ?? ''))
       this.context.hub.audit.note('mirror_added_guides', { by: 'control', project, added });
-    if ((settings.images === true) !== (previous?.images === true)) this.noteImages(project, settings.images);
   }
 
   private noteImages(project: string, images: boolean | undefined): void {

@@ -161,7 +161,11 @@ export async function previewMirror(
   if (isUnrelated && request.continues === true) throw createUnrelatedError(settings);
   const planRequest = {
     clone: context.clones.getPath(source),
-    settings,
+    settings: {
+      ...settings,
+      unpublishedRecords: existing?.unpublishedRecords,
+      shadowedImages: existing?.shadowedImages,
+    },
     log: await readProjectLog(hub, project, await hub.lines.count(project)),
     allowed: existing?.allowed ?? [],
     guides: await context.guides.prepare(project, existing?.keptLines, true),
@@ -179,7 +183,8 @@ export async function previewMirror(
   } = await retryWithNewClone(planRequest.clone, plan, fetchAndPlan);
   return {
     ...report,
-    settings: { ...settings, baseline: report.baseline, ...report.guideCheck },
+    // The first pass finds the shadowed images again, and they may be too many for the request that adds the mirror.
+    settings: { ...settings, baseline: report.baseline, ...report.guideCheck, shadowedImages: undefined },
     commit,
     replaces: hub.mirrorAdmin.findPublisherKind(project),
     isUnrelated,

@@ -151,10 +151,22 @@ async function saveGuideDecisions(
   { project, publisher }: StoredMirror,
   decisions: GuideCheck & Pick<GuideUpdate, 'keptLines'>,
 ): Promise<void> {
-  const { guideCommit, pinnedPaths, keptLines } = findMirror(context, project) ?? {};
-  if (isDeepStrictEqual({ guideCommit, pinnedPaths, keptLines }, decisions)) return;
+  const { guideCommit, pinnedPaths, shadowedImages, keptLines } = findMirror(context, project) ?? {};
+  if (isDeepStrictEqual({ guideCommit, pinnedPaths, shadowedImages, keptLines }, decisions)) return;
   await changeMirror(context, project, (stored) =>
     stored.publisher === publisher ? { ...stored, ...decisions } : stored,
+  );
+}
+
+/** This comes before the report of the commit too, because the next commit may delete one of them. */
+async function saveUnpublishedRecords(
+  context: PassContext,
+  { project, publisher }: StoredMirror,
+  unpublishedRecords: readonly string[],
+): Promise<void> {
+  if (isDeepStrictEqual(findMirror(context, project)?.unpublishedRecords ?? [], unpublishedRecords)) return;
+  await changeMirror(context, project, (stored) =>
+    stored.publisher === publisher ? { ...stored, unpublishedRecords } : stored,
   );
 }
 
@@ -175,13 +187,14 @@ export async function planClone(
   await hub.engine.catchUp();
   await context.sync();
   const guideRevision = context.guides.getRevision(project);
-  const { keptLines } = findMirror(context, project) ?? mirror;
+  const { keptLines, unpublishedRecords, shadowedImages } = findMirror(context, project) ?? mirror;
   const guides =
     mirror.guides === true ? await context.guides.prepare(project, keptLines, mirror.images === true) : undefined;
   const counts = await hub.lines.count(project);
   const log = await readProjectLog(hub, project, counts);
   const clone = context.clones.getPath(mirror);
-  const request = { clone, settings: mirror, log, allowed, guides, lastCommit: findLastCommit(context, project) };
+  const settings = { ...mirror, unpublishedRecords, shadowedImages };
+  const request = { clone, settings, log, allowed, guides, lastCommit: findLastCommit(context, project) };
   const { versions, guideUpdate, ...plan } = await process.call('plan', request, signal).catch(
     onHubError(async (error): Promise<never> => {
       // The commit that can't be read may have deleted a guide, or turned guides off.
@@ -206,6 +219,7 @@ export async function planClone(
   };
   const applied = guideUpdate && (await applyGuides(guideUpdate).catch(toHubError));
   if (applied === true) context.guides.indexedCommits.set(project, commit);
+  if (isRunner) await saveUnpublishedRecords(context, mirror, plan.unpublishedRecords);
   const report: PassResult = { ...plan, commit, guideRevision, counts };
   return { versions, report, applied };
 }

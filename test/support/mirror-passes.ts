@@ -25,6 +25,7 @@ export class Mirror {
   readonly guides = new Map<string, string>();
   baseline: Baseline | undefined;
   private templateLines: readonly string[] | undefined;
+  private unpublishedRecords: readonly string[] | undefined;
   private guideCheck: GuideCheck | undefined;
 
   constructor(
@@ -46,6 +47,7 @@ export class Mirror {
     const plan = await this.plan(reread);
     this.baseline = plan.baseline;
     this.templateLines = plan.templateLines;
+    this.unpublishedRecords = plan.unpublishedRecords;
     this.guideCheck = plan.guideCheck ?? this.guideCheck;
     for (const path of plan.guideUpdate?.removed ?? []) this.guides.delete(path);
     for (const { path, hash } of plan.guideUpdate?.changed ?? []) this.guides.set(path, hash);
@@ -108,6 +110,7 @@ export class Mirror {
         allGuides: true,
         ...this.guideCheck,
         templateLines: this.templateLines,
+        unpublishedRecords: this.unpublishedRecords,
       },
       reread,
       guides:

@@ -7,8 +7,6 @@ import { fitToLimits } from '../../../core/guides/budget';
 import type { Publishing } from '../../../core/guides/classify-page';
 import { findGuides, type FoundGuides, type PageReader, type Pages, listPages } from '../../../core/guides/find-guides';
 import { type GuideGlob, parseAddedGuides } from '../../../core/guides/settings';
-import { getName } from '../../../core/records/paths';
-import { readRecords } from '../../../core/records/read-records';
 import { hasFormerGuides } from '../../data-dir/mirror-list';
 import type { GuideRequest, PlanRequest } from '../messages';
 import { listFormerGuides } from './former-guide-paths';
@@ -36,12 +34,10 @@ export async function listMirroredPages({ tip, request }: PassFacts): Promise<Pa
 }
 
 /** `--records` may be there to keep other records from readers, and a glob in the repository can't overrule that. */
-export async function createRecordGuard(facts: PassFacts): Promise<RecordGuard> {
-  const { tip, request, unpublishedFiles, deletedRecords } = facts;
-  const { files, records } = tip;
-  const usual = request.settings.records.length === 0 ? [] : [(await readRecords(files.toTree())).files];
-  const published = records.all.map(({ path }) => path).filter((path) => !unpublishedFiles.has(path));
-  return new RecordGuard([records.files, ...usual], new Set(published), deletedRecords);
+export async function createRecordGuard(facts: PassFacts, { settings }: Pages): Promise<RecordGuard> {
+  const { tip, unpublishedFiles, deletedRecords } = facts;
+  const published = tip.records.all.map(({ path }) => path).filter((path) => !unpublishedFiles.has(path));
+  return new RecordGuard(await tip.records.listReadings(), new Set(published), settings.added, deletedRecords);
 }
 
 function createReader(clone: string, files: TipFiles): PageReader {
@@ -87,18 +83,6 @@ function describePin(pages: Pages): string {
   return `No new pages are published, because an excluded folder may have been renamed. In .context/project.yml, correct or remove these items of "excludeGuides": ${globs.slice(0, 10).join(', ')}`;
 }
 
-/** Readers had only parts of a page that explains records, so the rest waits until an operator adds it by its name. */
-function findRecordReason(
-  page: string,
-  { settings }: Pages,
-  guard: RecordGuard,
-): ReturnType<RecordGuard['findReason']> {
-  const isAddedByName = ({ text, line, matches }: GuideGlob): boolean =>
-    line === undefined && matches(page) && text.toLowerCase().includes(getName(page).toLowerCase());
-  if (guard.explanations.has(page) && !settings.added.some(isAddedByName)) return 'possible_record';
-  return guard.findReason(page);
-}
-
 export async function chooseGuides(
   { request, tip }: PassFacts,
   pages: Pages,
@@ -108,7 +92,7 @@ export async function chooseGuides(
   const reader = createReader(request.clone, tip.files);
   const pinnedPaths = await findPinnedPaths(request, pages, known);
   const publishing = {
-    findRecordReason: (page: string) => findRecordReason(page, pages, guard),
+    findRecordReason: guard.findReason,
     pinnedPaths: pinnedPaths && new Set(pinnedPaths),
   };
   const all = await findGuides(withPublishing(pages, publishing), reader);

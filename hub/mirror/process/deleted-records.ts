@@ -1,6 +1,10 @@
-/** Finds the withheld records whose files were deleted. Their chapters must not reach readers because of that. */
+/**
+ * Finds the deleted records that readers didn't get. Their chapters must not reach readers because of the deletion. The
+ * log knows a record that was withheld, but not one that was never published, so each pass notes those for the next.
+ */
 
-import { type HistoryReader, listDocumentVersions } from '../../../core/git/document-history';
+import { onHubError } from '../../../core/base/errors';
+import type { HistoryReader, VersionLister } from '../../../core/git/document-history';
 import { isRemoval } from '../../../core/lifecycle/verdicts';
 import { sha256 } from '../../../core/machine/files/sha256';
 import { isImportable } from '../../../core/records/formats/source-locations';
@@ -10,6 +14,7 @@ import { readRecords } from '../../../core/records/read-records';
 import type { FileTree } from '../../../core/records/record';
 import type { PlanRequest } from '../messages';
 import type { Tip } from './doubts';
+import { keepRecordsWithChapters, listRecordFiles } from './record-guard';
 import type { Chain, ProjectChains, TipItem } from './tip';
 
 /** Discovery only has to take it for a record. */
@@ -28,8 +33,8 @@ function guessMainFiles(paths: readonly string[]): string[] {
 }
 
 /** A redacted version no longer names its file, but its ID comes from a path that the file once had. */
-export async function findDeletedRecords(
-  { clone, prefix, readHistory }: { clone: string; prefix: string; readHistory: HistoryReader },
+export async function findWithheldRecords(
+  { readHistory, listVersions }: { readHistory: HistoryReader; listVersions: VersionLister },
   { files }: Tip,
   chains: ProjectChains,
   items: readonly TipItem[],
@@ -38,12 +43,33 @@ export async function findDeletedRecords(
   for (const { id } of items) lostChains.delete(chains.find(id));
   if (lostChains.size === 0) return [];
 
-  const pathsInHistory = (await listDocumentVersions(clone, prefix)).map(({ path }) => path);
+  const pathsInHistory = (await listVersions()).map(({ path }) => path);
   const paths = new Set([...pathsInHistory, ...guessMainFiles(files.paths)]);
   const missingPaths = [...paths].filter((path) => !files.exists(path));
   const { formerPaths } = await readHistory(missingPaths);
   const isLost = (path: string): boolean => lostChains.has(chains.find(deriveRecordId({ path, key: '' }, sha256)));
   return missingPaths.filter((path) => [path, ...(formerPaths.get(path) ?? [])].some(isLost));
+}
+
+/**
+ * Lists the records with chapters that readers don't get after this pass, including those that were deleted.
+ * @param missingRecords those of the last pass that the tip doesn't have
+ */
+export async function listUnpublishedRecords(
+  { files, records }: Tip,
+  readHistory: HistoryReader,
+  unpublishedFiles: ReadonlySet<string>,
+  missingRecords: readonly string[],
+): Promise<readonly string[]> {
+  const published = new Set(records.all.map(({ path }) => path).filter((path) => !unpublishedFiles.has(path)));
+  // This limit keeps only the guides from readers, and their plan reports it.
+  const readings = await records.listReadings().catch(onHubError(() => [records.files], 'too_large'));
+  const present = listRecordFiles(readings).filter((path) => !published.has(path));
+
+  const { formerPaths } = await readHistory(missingRecords.length === 0 ? [] : [...published]);
+  const renamed = new Set([...formerPaths.values()].flat());
+  const unpublished = [...present, ...missingRecords.filter((path) => !renamed.has(path))];
+  return unpublished.length === 0 ? [] : keepRecordsWithChapters(unpublished, files.paths.filter(isImportable));
 }
 
 /** Marks the new records that would be chapters, notes or translations if the deleted records were still there. */

@@ -64,7 +64,7 @@ export function createHoldFinder(input: HoldInput): (item: TipItem, chain: Chain
       ...(withheldIds.length > 0 ? [isHidden ? 'It is hidden.' : 'It was retracted or redacted.'] : []),
       ...(withheldParts.length > 0 ? ['An entry that was retracted, redacted or hidden may be a part of it.'] : []),
     ];
-    if (item.isFormerChapter === true) notes.push('It belongs to a record that was retracted, redacted or hidden.');
+    if (item.isFormerChapter === true) notes.push("It belongs to a deleted record that readers didn't get.");
     if (notes.length + findings.length === 0) return undefined;
     return {
       id,

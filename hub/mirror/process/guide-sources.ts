@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../../core/base/group-by';
 import type { PublishedEntry } from '../../../core/entry/entry';
-import { type HistoryReader, listDocumentVersions } from '../../../core/git/document-history';
+import type { HistoryReader, VersionLister } from '../../../core/git/document-history';
 import { sha256 } from '../../../core/machine/files/sha256';
 import { deriveRecordId } from '../../../core/records/identity';
 import { readRecords } from '../../../core/records/read-records';
@@ -25,11 +25,12 @@ export interface PassFacts {
   readonly chains: ProjectChains;
   readonly withheld: WithheldText;
   readonly readHistory: HistoryReader;
+  readonly listVersions: VersionLister;
   /** What the pass is about to publish. */
   readonly versions: readonly PublishedEntry[];
   /** The files whose entries or records the pass holds back, or can't publish. */
   readonly unpublishedFiles: ReadonlySet<string>;
-  /** The paths that withheld records had before they were deleted. */
+  /** The paths that withheld or unpublished records had before they were deleted. */
   readonly deletedRecords: readonly string[];
 }
 
@@ -59,7 +60,7 @@ async function listAliases(
   const { formerPaths } = await facts.readHistory(readsHistory ? paths : []);
   const versions = [
     ...files.paths.map((path) => ({ path, blob: files.getBlob(path) })),
-    ...(readsHistory ? await listDocumentVersions(facts.request.clone, facts.prefix) : []),
+    ...(readsHistory ? await facts.listVersions() : []),
   ];
   const byBlob = groupBy(versions, ({ blob }) => blob);
   return paths.map((path) => {

@@ -32,6 +32,7 @@ import { listChapters, type PassFacts, traceGuides } from './guide-sources';
 import { findGuideHold } from './hold-guide';
 import { KeptLineTracker } from './kept-line-tracker';
 import { planImages } from './plan-images';
+import type { RecordGuard } from './record-guard';
 import { tryRead } from './tip-files';
 
 /** Increase this when the parser or the secret scanner changes, so that mirrors read their guides again. */
@@ -98,14 +99,23 @@ async function readChanged(
 }
 
 const BAD_PATH = /[\p{Cc}\\]/u;
+const EXPLANATION_MESSAGE =
+  'It explains decision records, and may quote some. To publish it, name the file with --add-guides.';
 
 /** Lists the files that the team may expect to be published, because they are guides in a checkout or a setting names them. */
-function listRefusals({ paths, leftOut }: ChosenGuides, { settings }: Pages): readonly FileProblem[] {
+function listRefusals(
+  { paths, leftOut }: ChosenGuides,
+  { settings }: Pages,
+  guard: RecordGuard,
+): readonly FileProblem[] {
   const isNamed = (file: string): boolean => settings.added.some(({ matches }) => matches(file));
   const records = [...leftOut].filter(([file, omission]) => omission.leftOut === 'possible_record' && isNamed(file));
   const message = 'Its path has a control character or a backslash. Rename it.';
   return [
-    ...records.map(([file]) => ({ file, message: explainReason('possible_record') })),
+    ...records.map(([file]) => ({
+      file,
+      message: guard.isWaitingExplanation(file) ? EXPLANATION_MESSAGE : explainReason('possible_record'),
+    })),
     ...paths.filter((file) => BAD_PATH.test(file)).map((file) => ({ file, message })),
   ];
 }
@@ -130,7 +140,7 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
   const { request, tip } = facts;
   const pages = await listMirroredPages(facts);
   if (pages.errors.length > 0) return publishNone(known, pages.errors);
-  const guard = await createRecordGuard(facts);
+  const guard = await createRecordGuard(facts, pages);
   const chosen = await chooseGuides(facts, pages, guard, known);
   const paths = chosen.paths.filter((file) => !BAD_PATH.test(file));
   const filesUrl = await findGuideFilesUrl(request);
@@ -173,7 +183,7 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
       folders: countByFolder([...published]),
       indexedCount: changed.length,
       held: [...held, ...withheld],
-      skipped: [...skipped, ...listRefusals(chosen, pages)],
+      skipped: [...skipped, ...listRefusals(chosen, pages, guard)],
       notes: chosen.notes,
       images: images?.report,
     },
@@ -190,7 +200,11 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
       isFirst: known.hashes.size === 0,
       images: images?.plan,
     },
-    guideCheck: { guideCommit: await requireHead(request.clone), pinnedPaths: chosen.pinnedPaths },
+    guideCheck: {
+      guideCommit: await requireHead(request.clone),
+      pinnedPaths: chosen.pinnedPaths,
+      shadowedImages: (images ?? request.settings).shadowedImages,
+    },
   };
 }
 

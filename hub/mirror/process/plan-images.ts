@@ -1,16 +1,12 @@
 /** Decides which file each image of a published page stands for. Every pass does that anew, also for unchanged pages. */
 
-import { posix } from 'node:path';
 import { groupBy } from '../../../core/base/group-by';
-import { lazy } from '../../../core/base/lazy';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { readGitBlobs } from '../../../core/git/changes';
-import { ImageHistory } from '../../../core/git/image-history';
 import type { Pages } from '../../../core/guides/find-guides';
 import { createImageGuard } from '../../../core/guides/image-rules';
 import { ImageFinder } from '../../../core/page/image-finder';
 import { type ImageFile, type ListedImage, MAX_IMAGE_BYTES } from '../../../core/protocol/images';
-import { getParent } from '../../../core/records/paths';
 import type { GuideHold } from '../../state/guide-holds';
 import { describeFindings } from '../../withholding/describe-findings';
 import { type Finding, findHolds } from '../../withholding/find-holds';
@@ -24,6 +20,7 @@ import type { ChosenGuides } from './choose-guides';
 import type { PassFacts } from './guide-sources';
 import { readImageFormat } from './image-format';
 import { type IllustratedPage, listPublishedPages, listWithheldPages } from './image-pages';
+import { ShadowedImages } from './shadowed-images';
 
 export interface GuideChoice {
   readonly pages: Pages;
@@ -44,32 +41,22 @@ interface Content extends Pick<ListedImage, 'file' | 'problem'> {
 }
 
 const TOO_MANY = "over the mirror's limit for images";
+const DELETED = 'deleted or moved; to show another file of that name, use a relative path';
 
-/** No other file can come before the one that a relative path names. */
-const isExactPath = (src: string, page: string, path: string): boolean =>
-  !src.startsWith('/') && posix.join(getParent(page), src) === path;
-
-async function listUses(
-  { request, prefix, tip: { files } }: PassFacts,
+function listUses(
+  { tip: { files } }: PassFacts,
   choice: GuideChoice,
   finder: ImageFinder,
+  shadowed: ShadowedImages,
   pages: readonly IllustratedPage[],
-): Promise<Use[]> {
+): Use[] {
   const guard = createImageGuard(choice.pages, choice.chosen.leftOut);
-  const readHistory = lazy(() => ImageHistory.read(request.clone, prefix));
-  // Deleting a blurred screenshot must not publish the original from the next folder in which images are looked for.
-  const replacesDeletedFile = async (src: string, page: string, path: string): Promise<boolean> => {
-    if (isExactPath(src, page, path)) return false;
-    const deleted = (await readHistory()).listDeletedNamesakes(path, files.getBlob(path) ?? '');
-    return deleted.length > 0 && new ImageFinder([...deleted, path], request.settings.folder).find(src, page) !== path;
-  };
-
   const uses: Use[] = [];
   for (const page of pages) {
     for (const src of page.sources) {
       const path = finder.find(src, page.path);
       if (path === undefined) uses.push({ page, src, problem: "not among the project's files" });
-      else if (await replacesDeletedFile(src, page.path, path)) uses.push({ page, src, problem: 'deleted' });
+      else if (shadowed.has(src, page.path, path)) uses.push({ page, src, problem: DELETED });
       else uses.push({ page, src, path, problem: files.isLink(path) ? 'a symbolic link' : guard(path, page.path) });
     }
   }
@@ -132,11 +119,17 @@ export async function planImages(
   facts: PassFacts,
   choice: GuideChoice,
   known: ImageRequest,
-): Promise<{ readonly report: ImageReport; readonly plan: ImagePlan }> {
+): Promise<{
+  readonly report: ImageReport;
+  readonly plan: ImagePlan;
+  readonly shadowedImages: readonly string[] | undefined;
+}> {
   const { files } = facts.tip;
   const getBlob = (path: string): string => files.getBlob(path) ?? '';
   const finder = new ImageFinder(files.paths, facts.request.settings.folder);
-  const uses = await listUses(facts, choice, finder, await listPublishedPages(facts, choice.paths));
+  const shadowed = new ShadowedImages(files, facts.request.settings.shadowedImages);
+  const publishedPages = await listPublishedPages(facts, choice.paths);
+  const uses = listUses(facts, choice, finder, shadowed, publishedPages);
   const paths = [...new Set(uses.flatMap(({ path, problem }) => (problem === undefined ? (path ?? []) : [])))];
   // The folder that `excludeGuides` has lost may have images too.
   const isPinned = choice.chosen.pinnedPaths !== undefined;
@@ -175,5 +168,6 @@ export async function planImages(
     }),
   );
   const count = new Set(decided.flatMap(({ path, listed }) => (listed.file === undefined ? [] : path))).size;
-  return { report: { count, held, skipped }, plan: { pages, withheld } };
+  const shadowedImages = shadowed.listKeys(finder, publishedPages);
+  return { report: { count, held, skipped }, plan: { pages, withheld }, shadowedImages };
 }

@@ -7,7 +7,7 @@ import { isProjectName, type StoredEntry, toProjectName } from '../../../core/en
 import { formatFileVia, parseFileVia } from '../../../core/entry/file-via';
 import { isReread } from '../../../core/entry/mirror-meta';
 import { findRecordPath } from '../../../core/entry/record-source';
-import { createHistoryReader, type HistoryReader } from '../../../core/git/document-history';
+import { createHistoryReader, createVersionLister, type HistoryReader } from '../../../core/git/document-history';
 import { listRepositoryIds } from '../../../core/git/file-history';
 import {
   MAX_PROJECT_FILE_BYTES,
@@ -31,7 +31,7 @@ import { isInFolder } from '../../../core/records/paths';
 import type { RecordLocation } from '../../../core/records/record';
 import type { CallRequest, FileProblem, PassPlan, PlanRequest, ProjectInfo, ProjectLog } from '../messages';
 import { readBaseline } from './baseline';
-import { findDeletedRecords, markFormerChapters } from './deleted-records';
+import { findWithheldRecords, listUnpublishedRecords, markFormerChapters } from './deleted-records';
 import { createDoubtFinder, type FormerPaths, type Tip } from './doubts';
 import { createLegacyLayout } from './legacy-layout';
 import { matchEntries } from './match-entries';
@@ -224,6 +224,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
   const prefix = toPrefix(folder);
   await requireRelatedHistory(request, prefix);
   const readHistory = createHistoryReader(clone, prefix);
+  const listVersions = createVersionLister(clone, prefix);
   const tip = await readTip(request, readHistory);
   const { files, entries, records, rules, isReadable } = tip;
   const chains = parseLog(request.log);
@@ -250,10 +251,13 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
       () => decodeSource(files.loaded.get(file) ?? Buffer.of()),
       () => undefined,
     );
-  const deletedRecords = await findDeletedRecords({ clone, prefix, readHistory }, tip, chains, items);
+  const withheldRecords = await findWithheldRecords({ readHistory, listVersions }, tip, chains, items);
+  const missingRecords = (settings.unpublishedRecords ?? []).filter((file) => !files.exists(file));
   const plan = planPass({
     project,
-    items: await markFormerChapters(request, tip, chains, upgrade.markItems(), deletedRecords),
+    items: await markFormerChapters(request, tip, chains, upgrade.markItems(), [
+      ...new Set([...withheldRecords, ...missingRecords]),
+    ]),
     chains,
     upgrade,
     findDoubt: createDoubtFinder(tip, settings, formerPaths),
@@ -270,11 +274,14 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
   });
   const { versions } = plan;
   const unpublishedFiles = new Set([...plan.held, ...plan.problems].map(({ file }) => file));
+  const unpublishedRecords = await listUnpublishedRecords(tip, readHistory, unpublishedFiles, missingRecords);
+  const deletedRecords = [...withheldRecords, ...unpublishedRecords.filter((file) => !files.exists(file))];
   return {
     ...plan,
     ...describeTip(tip, items, chains, folder),
     baseline: facts.baseline,
     templateLines,
+    unpublishedRecords,
     rereadCount: plan.versions.filter(isReread).length,
     problems: omitRepeats(
       [
@@ -288,7 +295,19 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     ),
     ...(request.guides &&
       (await planGuides(
-        { request, prefix, tip, items, chains, withheld, readHistory, versions, unpublishedFiles, deletedRecords },
+        {
+          request,
+          prefix,
+          tip,
+          items,
+          chains,
+          withheld,
+          readHistory,
+          listVersions,
+          versions,
+          unpublishedFiles,
+          deletedRecords,
+        },
         request.guides,
       ))),
   };

@@ -1,6 +1,7 @@
 /** Reads a commit's decision records, and sorts what the reader reports into problems and notes. */
 
 import path from 'node:path';
+import { lazy } from '../../../core/base/lazy';
 import { isDecisionsName, isIndexFile } from '../../../core/records/formats/source-locations';
 import { isInFolder, listParents } from '../../../core/records/paths';
 import { readRecords } from '../../../core/records/read-records';
@@ -12,6 +13,8 @@ import { LINK_MESSAGE, type TipFiles } from './tip-files';
 export interface TipRecords {
   readonly all: readonly DecisionRecord[];
   readonly files: RecordFiles;
+  /** Lists what discovery finds with `--records`, and without it. */
+  readonly listReadings: () => Promise<readonly RecordFiles[]>;
   readonly folders: readonly string[];
   /** The folders that may hold records, but aren't read. */
   readonly leftOut: readonly FileProblem[];
@@ -72,6 +75,9 @@ export async function readTipRecords(
   return {
     all: records,
     files: found,
+    listReadings: lazy(async () =>
+      namedPaths.length === 0 ? [found] : [found, (await readRecords(files.toTree())).files],
+    ),
     folders,
     leftOut: doubtful.map(toProblem),
     failures: new Map(failures.map((skip) => [skip.path, skip.message])),

@@ -1,7 +1,8 @@
 /** Keeps a record's text from reaching readers as a guide, if they must not get the record. */
 
 import { groupBy } from '../../../core/base/group-by';
-import { isIndexName } from '../../../core/guides/page-names';
+import { isIndexName, removeExtension } from '../../../core/guides/page-names';
+import type { GuideGlob } from '../../../core/guides/settings';
 import { getNameNumber } from '../../../core/records/number';
 import { findHome, getName, getParent, isSerialName, listParents } from '../../../core/records/paths';
 import type { RecordFiles } from '../../../core/records/record';
@@ -29,34 +30,62 @@ function isAmongRecords(page: string): boolean {
   return home.path !== getParent(page) || isSerialName(getName(page));
 }
 
+const listPageKeys = (page: string): readonly string[] => [page, ...listParents(page)].map(toKey);
+
+/** Lists the files that are records, or may be. */
+export const listRecordFiles = (readings: readonly RecordFiles[]): readonly string[] =>
+  readings.flatMap(({ taken, doubtful }) => [...taken, ...doubtful]);
+
+/** Keeps the records that have a chapter or a translation, such as `queue.de.md`, among the documents. */
+export function keepRecordsWithChapters(records: readonly string[], documents: readonly string[]): readonly string[] {
+  const recordsByKey = groupBy(records, toRecordKey);
+  const recordsByStem = groupBy(records, removeExtension);
+  const owners = new Set<string>();
+  for (const page of documents) {
+    const originals = recordsByStem.get(removeExtension(page).replace(/[._][a-z]{2}(?:[-_][a-z]{2,4})?$/i, '')) ?? [];
+    const ownRecords = listPageKeys(page).flatMap((key) => recordsByKey.get(key) ?? []);
+    for (const record of [...originals, ...ownRecords]) if (record !== page) owners.add(record);
+  }
+  return [...owners].sort();
+}
+
 export class RecordGuard {
   /** The pages that 0.11.0 read as records, although they only explain them. */
-  readonly explanations: ReadonlySet<string>;
+  private readonly explanations: ReadonlySet<string>;
   private readonly recordFiles: ReadonlySet<string>;
   private readonly recordsByKey: ReadonlyMap<string, readonly string[]>;
 
   /**
    * @param readings what discovery has found, with and without `--records`
    * @param publishedFiles the records that readers get as they are at the tip
-   * @param deletedRecords the withheld records that the tip no longer has
+   * @param addedGlobs the globs from `guides` and `--add-guides`
+   * @param deletedRecords the unpublished records that the tip no longer has
    */
   constructor(
     readings: readonly RecordFiles[],
     private readonly publishedFiles: ReadonlySet<string>,
+    private readonly addedGlobs: readonly GuideGlob[] = [],
     deletedRecords: readonly string[] = [],
   ) {
     this.explanations = new Set(readings.flatMap(({ explanations }) => explanations));
-    this.recordFiles = new Set(readings.flatMap(({ taken, doubtful }) => [...taken, ...doubtful]));
+    this.recordFiles = new Set(listRecordFiles(readings));
     this.recordsByKey = groupBy([...this.recordFiles, ...deletedRecords], toRecordKey);
   }
 
   /** Lists the records that a page is a chapter of. */
   listOwners(page: string): readonly string[] {
-    return [page, ...listParents(page)].flatMap((place) => this.recordsByKey.get(toKey(place)) ?? []);
+    return listPageKeys(page).flatMap((key) => this.recordsByKey.get(key) ?? []);
+  }
+
+  /** Readers had only parts of a page that explains records, so the rest waits until an operator adds it by its name. */
+  isWaitingExplanation(page: string): boolean {
+    const isAddedByName = ({ text, line, matches }: GuideGlob): boolean =>
+      line === undefined && matches(page) && text.toLowerCase().includes(getName(page).toLowerCase());
+    return this.explanations.has(page) && !this.addedGlobs.some(isAddedByName);
   }
 
   readonly findReason = (page: string): 'possible_record' | 'chapter' | undefined => {
-    if (this.recordFiles.has(page)) return 'possible_record';
+    if (this.recordFiles.has(page) || this.isWaitingExplanation(page)) return 'possible_record';
     const owners = this.listOwners(page);
     // Its record may have been redacted, and then removed from Git's history.
     if (owners.length === 0) return isAmongRecords(page) ? 'possible_record' : undefined;

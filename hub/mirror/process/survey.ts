@@ -45,12 +45,12 @@ export async function surveyTip({ clone, hasBlobs }: CallRequest<'survey'>): Pro
     ...doubtful.map(({ path }) => `${path} may hold decision records. Mirror it with --records.`),
   ];
   const pages = await listPages(tree, recordFiles.taken);
-  const publishing = { findRecordReason: new RecordGuard([recordFiles], new Set()).findReason };
+  const { findReason } = new RecordGuard([recordFiles], new Set());
   const hasEnough = (paths: readonly string[]): boolean =>
-    isMoreThanReadme(paths.filter((file) => !files.isLink(file)));
+    isMoreThanReadme(paths.filter((file) => !files.isLink(file) && findReason(file) === undefined));
   return {
     isProject: false,
-    hasGuides: hasEnough(findCandidates(withPublishing(pages, publishing)).paths),
+    hasGuides: hasEnough(findCandidates(withPublishing(pages, { findRecordReason: findReason })).paths),
     hasFormerGuides: hasEnough(listFormerGuides(pages, recordFiles.doubtful)),
     hint,
   };

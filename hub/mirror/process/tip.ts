@@ -42,7 +42,7 @@ export interface TipItem {
   readonly isOverdue?: boolean;
   /** The IDs of the withheld versions that may have been parts of its file. */
   readonly withheldParts?: readonly string[];
-  /** Set if it is a record only because the withheld record that it belonged to was deleted. */
+  /** Set if it is a record only because the unpublished record that it belonged to was deleted. */
   readonly isFormerChapter?: boolean;
 }
 

@@ -59,6 +59,11 @@ export const mirrorPassMutants = [
     edits: [['PublishedImages.remember', 'texts.length > 0', 'false']],
   },
   {
+    name: "images: a namesake takes a deleted image's place",
+    tests: IMAGES,
+    edits: [['listUses', 'shadowed.has(src, page.path, path)', 'false']],
+  },
+  {
     name: 'images: an SVG skips the check for secrets',
     tests: IMAGES,
     edits: [['readContents', 'toSvgText(svg)', "''"]],
@@ -74,6 +79,17 @@ export const mirrorPassMutants = [
     tests: ['test/unit/hub/mirror/guides.test.ts'],
     grep: 'chapters',
     edits: [['createRecordGuard', '!unpublishedFiles.has(path)', 'true']],
+  },
+  {
+    name: 'mirrored guides: deleting a held record publishes its chapter',
+    tests: ['test/integration/hub/added-guides.test.ts'],
+    edits: [['planClone', 'if (isRunner) await', 'if (false) await']],
+  },
+  {
+    name: "mirrored guides: added pages return after a cluster's rollback",
+    tests: ['test/compat/added-guides-with-0.11.0.test.ts'],
+    grep: 'cluster',
+    edits: [['toSharedMirror', 'lines.push(ADDED_GUIDES_MARK)', 'void 0']],
   },
   {
     name: 'mirrored guides: an excluded folder is published once it is renamed',

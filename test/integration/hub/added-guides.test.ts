@@ -90,6 +90,7 @@ story('pages that a host adds to a mirror', function () {
       [/a command of its own/, '--project', 'shop', '--no-images', '--drop-guides', 'docs/contracts'],
       [/one repository/, '--org', 'https://example.invalid/acme', '--project', 'shop', '--add-guides', 'docs'],
       [/one repository/, '--add-guides', 'docs'],
+      [/--dry-run works only with.*--add-guides/, '--now', '--dry-run'],
     ] as const;
     for (const [message, ...args] of mistakes) await assertRefused(message, ...args);
     assert.equal(await listServed(), 'contracts/basket plans/move start');
@@ -100,8 +101,24 @@ story('pages that a host adds to a mirror', function () {
     assert.equal(await listServed(), 'contracts/basket start shop/plans/hire');
   });
 
+  it('include no chapter of a held ADR that was deleted, also after a restart', async () => {
+    const record = 'shop/platform/0004-rent.md';
+    upstream.merge({
+      [record]: formatAdr('Rent', secretSamples(1)[0]?.text),
+      'shop/platform/0004-rent/terms.md': formatGuide('Terms'),
+    });
+    await hubCommand(hub.dataDir, 'mirror', '--now');
+    await hub.stop();
+    upstream.merge({ [record]: undefined });
+    hub = await startHub({ dataDir: hub.dataDir, args: ['--no-rate-limit'] });
+    await add('--add-guides', 'platform');
+    assert.equal(await listServed(), 'contracts/basket start shop/plans/hire');
+  });
+
   it('don\'t return after --no-guides, or with "guides: false"', async () => {
     await change('--no-guides');
+    const { stdout: audit } = succeeded(await hubCommand(hub.dataDir, 'audit', '--json'));
+    assert.match(audit, /"added": ?""/);
     await change('--guides', '--add-guides', 'docs/plans');
     assert.equal(await listServed(), 'plans/move start');
 

@@ -139,7 +139,7 @@ story('the images of a mirror', function () {
       (await fetchImage(visitor, url, { 'if-none-match': headers.get('etag') })).status;
     assert.equal(headers.get('cache-control'), 'private, no-cache');
     assert.equal(await askAgain(), 304);
-    await merge({ 'docs/img/b.txt': createPng(2) });
+    await merge({ 'docs/img/b.txt': createPng(2), 'docs/static/img/b.txt': createPng(77) });
     assert.equal(await askAgain(), 200);
     await merge({ 'docs/img/b.txt': undefined });
     assert.equal(await askAgain(), 404);

@@ -2,17 +2,26 @@
 
 import assert from 'node:assert/strict';
 import { MAX_GUIDE_BYTES } from '../../../../core/guides/limits';
+import type { PassPlan } from '../../../../hub/mirror/messages';
+import { surveyTip } from '../../../../hub/mirror/process/survey';
 import { formatSvg } from '../../../support/images';
 import { Mirror } from '../../../support/mirror-passes';
 import { removeTempDirs } from '../../../support/processes';
 import { secretSamples } from '../../../support/secret-samples';
 import { formatGuide } from '../../../support/served-guides';
-import { type Files, formatAdr } from '../../../support/upstream';
+import { type Files, formatAdr, newUpstream } from '../../../support/upstream';
 
 const ADR = 'docs/adr/0001-initech.md';
 const TEXT = formatAdr('Chase Initech');
 const PAGE = 'docs/customers.md';
 const SETTINGS = '.context/project.yml';
+const EXPLANATION = '# ADRs\n\n## What is an ADR for?\n\nA short note.\n\n## When to write one\n\nEarly.\n';
+
+const draw = (text: string): string => formatSvg(`<text>${text}</text>`);
+
+/** Whether each image of each page is shown. */
+const listShownImages = ({ guideUpdate }: PassPlan): boolean[] =>
+  (guideUpdate?.images?.pages ?? []).flatMap(({ images }) => images.map(({ file }) => file !== undefined));
 
 const listGuides = ({ guides }: Mirror): string[] => [...guides.keys()].sort();
 
@@ -115,38 +124,107 @@ describe("a mirror's guides", () => {
     assert.deepEqual([listGuides(mirror), mirror.listShown()], [['README.md'], {}]);
   });
 
+  it('include no chapter of a record that was held for a secret and then purged, and none becomes a record', async () => {
+    const chapters = ['docs/adr/0002-buy/price.md', 'docs/adr/sell.de.md', 'platform/0004-rent/terms.md'];
+    const records = ['docs/adr/0002-buy/README.md', 'docs/adr/sell.md', 'platform/0004-rent.md'];
+    const text = formatAdr('Rent', secretSamples(1)[0]?.text);
+    const mirror = new Mirror(Object.fromEntries(chapters.map((file) => [file, formatGuide(file)])), { guides: true });
+    await mirror.pass(Object.fromEntries(records.map((file) => [file, text])));
+    assert.deepEqual([listGuides(mirror), mirror.listShown()], [['README.md'], {}]);
+
+    mirror.upstream.git('reset', '-q', '--hard', 'HEAD~');
+    await mirror.pass();
+    const { held } = await mirror.pass();
+    assert.deepEqual([listGuides(mirror), mirror.listShown()], [['README.md'], {}]);
+    assert.deepEqual(held.map(({ file }) => file).sort(), chapters.slice(0, 2));
+  });
+
+  it('include the chapters of a held record once it is cleaned and renamed', async () => {
+    const chapter = 'platform/0004-rent/terms.md';
+    const text = formatAdr('Rent', 'We rent the hall by the month.\n\n'.repeat(20));
+    const files = { [chapter]: formatGuide('Terms'), 'platform/0004-rent.md': `${text}${secretSamples(1)[0]?.text}\n` };
+    const mirror = new Mirror(files, { guides: true });
+    await mirror.pass();
+    assert.deepEqual(listGuides(mirror), ['README.md']);
+    await mirror.pass({ 'platform/0004-rent.md': undefined, 'platform/0004-lease.md': text });
+    assert.deepEqual(listGuides(mirror), ['README.md', chapter]);
+  });
+
+  it('include no chapter of a deleted record that --records left out, until the chapter moves', async () => {
+    const chapter = 'platform/0004-rent/terms.md';
+    const files = { [ADR]: TEXT, 'platform/0004-rent.md': formatAdr('Rent'), [chapter]: formatGuide('Terms') };
+    const mirror = new Mirror(files, { guides: true, records: ['docs/adr'] });
+    await mirror.pass();
+    await mirror.pass({ 'platform/0004-rent.md': undefined });
+    assert.deepEqual(listGuides(mirror), ['README.md']);
+    await mirror.pass({ [chapter]: undefined, [PAGE]: formatGuide('Terms') });
+    assert.deepEqual(listGuides(mirror), ['README.md', PAGE]);
+  });
+
   it("show an image that has moved, but no namesake in a deleted one's place", async () => {
-    const draw = (text: string): string => formatSvg(`<text>${text}</text>`);
     const page = '# Pay\n\n![](img/a.svg) ![](/b.svg) ![[c.svg]] ![](d.svg) ![](e.svg)\n';
     const shown = ['docs/pay/img/a.svg', 'docs/static/b.svg', 'docs/pay/c.svg', 'docs/pay/d.svg', 'docs/pay/e.svg'];
     const namesakes = ['docs/img/a.svg', 'static/b.svg', 'old/c.svg'];
     const files = Object.fromEntries([...shown, ...namesakes].map((file) => [file, draw(file)]));
     const copy = { 'docs/images/e.svg': draw('docs/pay/e.svg') };
     const mirror = new Mirror({ ...files, ...copy, 'docs/pay/refunds.md': page }, { guides: true, images: true });
+    await mirror.pass();
 
     const deletions = Object.fromEntries(shown.map((file) => [file, undefined]));
-    const { guideUpdate } = await mirror.pass({ ...deletions, 'docs/images/d.svg': draw('Moved and edited') });
-    const images = guideUpdate?.images?.pages[0]?.images ?? [];
-    assert.deepEqual(
-      images.map(({ problem }) => problem),
-      ['deleted', 'deleted', 'deleted', undefined, undefined],
-    );
+    const plan = await mirror.pass({ ...deletions, 'docs/images/d.svg': draw('Moved and edited') });
+    assert.deepEqual(listShownImages(plan), [false, false, false, true, true]);
+    assert.match(plan.guides?.images?.skipped[0]?.message ?? '', /deleted.*relative path/);
 
     const moved = await mirror.pass({ 'old/c.svg': undefined, 'older/c.svg': draw('old/c.svg') });
-    assert.equal(moved.guideUpdate?.images?.pages[0]?.images[2]?.problem, 'deleted');
+    assert.deepEqual(listShownImages(moved), [false, false, false, true, true]);
+
+    const repaired = await mirror.pass({
+      'static/b.svg': draw('Replaced'),
+      'docs/pay/refunds.md': page.replace('img/a.svg', '../img/a.svg'),
+    });
+    assert.deepEqual(listShownImages(repaired), [true, true, false, true, true]);
+  });
+
+  it("show no namesake after a force-push, or once the page's folder is renamed", async () => {
+    const page = '# Pay\n\n![](img/a.svg)\n';
+    const files = { 'docs/pay/refunds.md': page, 'docs/img/a.svg': draw('Original') };
+    const mirror = new Mirror(files, { guides: true, images: true });
+    assert.deepEqual(listShownImages(await mirror.pass({ 'docs/pay/img/a.svg': draw('Blurred') })), [true]);
+
+    mirror.upstream.git('reset', '-q', '--hard', 'HEAD~');
+    assert.deepEqual(listShownImages(await mirror.pass()), [false]);
+    const renamed = await mirror.pass({ 'docs/pay/refunds.md': undefined, 'docs/billing/refunds.md': page });
+    assert.deepEqual(listShownImages(renamed), [false]);
+  });
+
+  it('keep an image that another page has a nearer namesake of', async () => {
+    const page = '# Start\n\n![](/logo.svg)\n';
+    const images = { 'static/logo.svg': draw('Shop'), 'admin/static/logo.svg': draw('Admin') };
+    const mirror = new Mirror(
+      { ...images, 'docs/a.md': page, 'admin/docs/a.md': page },
+      { guides: true, images: true },
+    );
+    await mirror.pass();
+    assert.deepEqual(listShownImages(await mirror.pass()), [true, true]);
+  });
+
+  it("don't count a page that explains records, when an organization is scanned", async () => {
+    const { dir } = newUpstream('shop', { 'docs/decision-records.md': EXPLANATION });
+    const { isProject, hasGuides, hasFormerGuides } = await surveyTip({ clone: dir, hasBlobs: true });
+    assert.deepEqual([isProject, hasGuides, hasFormerGuides], [false, false, false]);
   });
 
   it('include a page that no longer passes for a decision log only if an operator names it, and not while a part is withheld', async () => {
     const page = 'docs/decision-records.md';
-    const text = '# ADRs\n\n## What is an ADR for?\n\nA short note.\n\n## When to write one\n\nEarly.\n';
     const settings = { guides: true, records: [page], addedGuides: ['docs'] };
-    const mirror = new Mirror({ [page]: text, [SETTINGS]: `guides: [${page}]\n` }, settings);
+    const mirror = new Mirror({ [page]: EXPLANATION, [SETTINGS]: `guides: [${page}]\n` }, settings);
     await mirror.pass();
     assert.equal(mirror.log.length, 2);
 
     settings.records = [];
-    const { problems } = await mirror.pass();
+    const { problems, guides } = await mirror.pass();
     assert.deepEqual([problems, mirror.listShown(), listGuides(mirror)], [[], {}, ['README.md']]);
+    assert.match(guides?.skipped[0]?.message ?? '', /explains decision records.*--add-guides/);
     settings.addedGuides = [page.toUpperCase()];
     await mirror.pass();
     assert.deepEqual(listGuides(mirror), ['README.md', page]);
