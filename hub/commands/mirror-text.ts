@@ -103,7 +103,7 @@ function formatGuideOmissions(report: GuideReport, project: string): string[] {
   ];
 }
 
-function formatGuidePreview({ guides, settings }: MirrorPreview): string[] {
+function formatGuidePreview({ guides, guideChanges, settings }: MirrorPreview): string[] {
   if (guides === undefined) return [];
   const links = guides.filesUrl === undefined ? [] : [`Readers of its guides get links to ${guides.filesUrl}`];
   if (settings.guides !== true)
@@ -112,6 +112,8 @@ function formatGuidePreview({ guides, settings }: MirrorPreview): string[] {
       : [`Not published without --guides: ${describeGuides(guides)}`, ...links, ...formatImages(guides, settings)];
   return [
     `Publishes ${describeGuides(guides)}`,
+    ...formatList('Guides that readers gain:', guideChanges?.gained ?? []),
+    ...formatList('Guides that readers lose:', guideChanges?.lost ?? []),
     ...formatAddedGuides(settings),
     ...links,
     ...formatGuideOmissions(guides, settings.project),
@@ -399,6 +401,7 @@ export function toPreviewJson(preview: MirrorPreview): object {
     readers,
     unrelated: preview.isUnrelated,
     guides: toGuidesJson(settings, preview.guides),
+    guide_changes: preview.guideChanges,
     images: toImagesJson(settings.images, preview.guides),
     converted: preview.rereadCount,
     ...toReportJson(preview),

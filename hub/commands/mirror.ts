@@ -86,7 +86,8 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
   if (missing !== undefined)
     return giveUp(new HubError('bad_data', escapeLine(`${missing.file}: ${missing.message} Nothing was changed.`)));
   printPreview(run, formatPreview(preview, isReread));
-  const [question, verb] = isReread ? ['Publish this?', 'reread'] : ['Mirror it?', 'add'];
+  const mirrorVerb = preview.replaces === 'mirror' ? 'change' : 'add';
+  const [question, verb] = isReread ? ['Publish this?', 'reread'] : ['Mirror it?', mirrorVerb];
   if (!(await confirm(run, question, `${verb} the mirror`)))
     return giveUp(new HubError('usage', 'Nothing was changed.'));
   const { settings, guides: found } = preview;

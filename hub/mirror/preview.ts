@@ -10,7 +10,7 @@ import { changeGuidePaths, changesGuidePaths } from './added-guides';
 import { createUnrelatedError, parseBranchName } from './address';
 import { chooseProject, type Newcomer } from './choose-project';
 import type { CloneSource } from './clones';
-import type { BranchTip, PassPlan, PassReport, ProjectInfo, Remote } from './messages';
+import type { BranchTip, GuideRequest, GuideUpdate, PassPlan, PassReport, ProjectInfo, Remote } from './messages';
 import { getRemote, isArchived, type PassContext, retryWithNewClone } from './pass-context';
 import { readProjectLog } from './project-log';
 import { findBaseline, findLastCommit } from './run-pass';
@@ -34,6 +34,12 @@ export const previewRequestSchema = z.object({
 });
 export type PreviewRequest = Readonly<z.infer<typeof previewRequestSchema>>;
 
+/** The paths of the guides that readers would gain and lose. */
+interface GuideChanges {
+  readonly gained: readonly string[];
+  readonly lost: readonly string[];
+}
+
 export interface MirrorPreview extends PassReport {
   readonly settings: MirrorSettings;
   readonly commit: string;
@@ -42,9 +48,16 @@ export interface MirrorPreview extends PassReport {
   /** Whether the project's mirror had another history. */
   readonly isUnrelated?: boolean;
   readonly wasArchived?: boolean;
+  /** Set if the mirror publishes guides both before and after. */
+  readonly guideChanges?: GuideChanges | undefined;
   /** The users, and the clients without a user, who may read the project. */
   readonly readers: readonly string[];
 }
+
+const listGuideChanges = ({ hashes }: GuideRequest, { changed, removed }: GuideUpdate): GuideChanges => ({
+  gained: changed.map(({ path }) => path).filter((path) => !hashes.has(path)),
+  lost: removed,
+});
 
 function listReaders(clients: ClientDirectory, project: string): readonly string[] {
   const mayRead = ({ access }: Pick<ReturnType<ClientDirectory['list']>[number], 'access'>): boolean =>
@@ -176,11 +189,8 @@ export async function previewMirror(
   };
   const plan = (): Promise<PassPlan> => process.call('plan', planRequest, signal);
   const fetchAndPlan = (): Promise<PassPlan> => fetchBranch(context, remote, choice, signal).then(plan);
-  const {
-    versions: _,
-    guideUpdate: _update,
-    ...report
-  } = await retryWithNewClone(planRequest.clone, plan, fetchAndPlan);
+  const { versions: _, guideUpdate, ...report } = await retryWithNewClone(planRequest.clone, plan, fetchAndPlan);
+  const keepsGuides = existing?.guides === true && guideUpdate !== undefined;
   return {
     ...report,
     // The first pass finds the shadowed images again, and they may be too many for the request that adds the mirror.
@@ -189,6 +199,7 @@ export async function previewMirror(
     replaces: hub.mirrorAdmin.findPublisherKind(project),
     isUnrelated,
     wasArchived: isArchived(context, project),
+    guideChanges: keepsGuides ? listGuideChanges(planRequest.guides, guideUpdate) : undefined,
     readers: listReaders(clients, project),
   };
 }

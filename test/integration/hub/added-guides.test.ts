@@ -64,7 +64,8 @@ story('pages that a host adds to a mirror', function () {
   it('are previewed, and published unless the repository or a hold keeps them back', async () => {
     const preview = await change('--add-guides', 'docs/contracts', '--dry-run');
     assert.match(preview, /Publishes 2 guides[^]*Added with --add-guides: docs\/contracts$/m);
-    assert.doesNotMatch(preview, /No repository is mirrored/);
+    assert.match(preview, /Guides that readers gain:\n +docs\/contracts\/basket\.md\n +Added/);
+    assert.doesNotMatch(preview, /No repository is mirrored|readers lose/);
     assert.equal(await listServed(), 'start');
 
     const report = await change('--add-guides', '.\\shop\\docs\\contracts\\', '--add-guides', 'docs/adr');
@@ -82,6 +83,10 @@ story('pages that a host adds to a mirror', function () {
   });
 
   it('are left as they are after a mistake', async () => {
+    const unconfirmed = await hubCommand(hub.dataDir, 'mirror', '--project', 'shop', '--drop-guides', 'docs/contracts');
+    assert.match(unconfirmed.stdout + unconfirmed.stderr, /readers lose:\n +docs\/contracts\/basket\.md\n/);
+    assert.match(unconfirmed.stderr, /To change the mirror without a prompt/);
+
     const mistakes = [
       [/wasn't added.*docs\/contracts/, '--project', 'shop', '--drop-guides', 'docs/start.md'],
       [/inside the repository/, '--project', 'shop', '--add-guides', '../docs'],
