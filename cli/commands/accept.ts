@@ -41,11 +41,11 @@ async function runAccept(reference: string, flags: JsonFlag, context: CommandCon
 const HELP = `
 Makes one of this project's entries current, and says what else that changes:
   - A proposal is accepted, and the entries that it replaces are retired
-  - A draft counts now, without waiting for its branch to be merged
-  - An obsolete entry is restored, and its successor is retired
+  - A draft becomes current, without waiting for its branch to be merged
+  - A retired or replaced entry is restored, and its successor is retired
 
 On a branch, accepting a proposal or restoring an entry is itself a draft. In a
-mirrored project, it always is, and only a merge makes a draft count.
+mirrored project, it always is, and only a merge makes a draft current.
 
 Example:
   $ ctx accept 12`;

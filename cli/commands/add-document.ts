@@ -7,6 +7,7 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { shellCommand } from '../../core/base/shell-quote';
 import type { AddedItem, NewEntry } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
+import { getStateLabel } from '../../core/entry/stage';
 import { getDeclaredStage } from '../../core/entry/status';
 import { findPathWithin } from '../../core/machine/files/relative-path';
 import { createNoticePrinter, sanitizeLine } from '../common/output';
@@ -74,5 +75,5 @@ export function reportDocumentFacts(
 
   const stage = getDeclaredStage({ type, content: addition.entry.content });
   if (stage !== 'current' && addition.record === undefined && flags['status'] === undefined)
-    io.stderr(`By its status, this ${type} is ${stage}. To change that: ${editCommand}\n`);
+    io.stderr(`By its status, this ${type} is ${getStateLabel({ stage }) ?? stage}. To change that: ${editCommand}\n`);
 }

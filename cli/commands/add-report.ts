@@ -4,6 +4,7 @@ import path from 'node:path';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { AddedItem, ChangeResult } from '../../core/client/operations/change';
 import type { EntryType } from '../../core/entry/entry';
+import { formatEntryName } from '../../core/entry/entry-name';
 import { getDeclaredStage } from '../../core/entry/status';
 import { toTitleLine } from '../../core/entry/untrusted-text';
 import type { EntryView } from '../../core/view/entry-view';
@@ -32,8 +33,10 @@ export function reportRecordChanges({ record }: AddedItem, result: ChangeResult,
   for (const note of record?.notes ?? []) io.stderr(`${sanitizeLine(note)}\n`);
 }
 
-function formatSimilarEntry(entry: EntryView): string {
-  const name = entry.label ?? entry.name ?? entry.id;
+function formatSimilarEntry(entry: EntryView, isTerminal: boolean): string {
+  // Scripts may look for the ID.
+  const number = isTerminal ? entry.number : undefined;
+  const name = formatEntryName({ label: entry.label, number }, entry.name ?? entry.id);
   const project = entry.origin ?? 'this project';
   return `  ${name}  ${project}  ${toTitleLine(entry.title)}\n`;
 }
@@ -41,12 +44,12 @@ function formatSimilarEntry(entry: EntryView): string {
 const canBeRetiredHere = (entry: EntryView): boolean =>
   entry.source !== 'hub' && getDeclaredStage(entry) !== 'obsolete';
 
-export function formatSimilarEntries(entries: readonly EntryView[]): string {
+export function formatSimilarEntries(entries: readonly EntryView[], isTerminal: boolean): string {
   if (entries.length === 0) return '';
-  const rows = entries.map(formatSimilarEntry).join('');
+  const rows = entries.map((entry) => formatSimilarEntry(entry, isTerminal)).join('');
   const list = `Similar entries (${entries.length}):\n${rows}`;
   if (!entries.some(canBeRetiredHere)) return list;
-  return `${list}If the new entry replaces one of these: ctx review retire <id> --by <new id>\n`;
+  return `${list}If the new entry replaces one of these: ctx retire <id> --by <new id>\n`;
 }
 
 const similarEntryToJson = ({ id, type, title, origin }: EntryView): object => ({

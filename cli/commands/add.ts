@@ -74,7 +74,7 @@ async function runAdd(
   await warnIfIgnored(paths, [addition.file], io);
 
   const similarEntries = await findSimilarEntries(addition, input.replaces, checkout);
-  if (!isJson) io.stdout(formatSimilarEntries(similarEntries));
+  if (!isJson) io.stdout(formatSimilarEntries(similarEntries, io.stdoutIsTty));
 
   const shouldShare = options.share ?? (await askToShare(addition, paths, io, prompter));
   let share: ShareReport | undefined;
@@ -253,7 +253,7 @@ function addTypeCommand(parent: Command, name: string, type: EntryType, context:
     )
     .option(
       '--replaces <id>',
-      'An entry that this one replaces. If the old entry is local, it is marked Superseded (repeatable)',
+      'An entry that this one replaces. If the old entry is local, it is marked as replaced (repeatable)',
       collectValues,
     )
     .option('--id <id>', 'Entry ID. Repeating the command with the same ID and content has no effect')

@@ -62,7 +62,7 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   if (plan.original !== undefined)
     print(`That was a copy. Readers still get the decision from ${sanitizeLine(plan.original)}.`);
   if (files.length > 0) print(`Updated ${sanitizeLine(files.join(', '))}`);
-  if (isQueued) print('It was waiting in the outbox, and will not be sent.');
+  if (isQueued) print('It was still queued, and will not be sent.');
 
   const needsMerge = isMirrored && !isDraft;
   const asker = needsMerge ? undefined : prompter;

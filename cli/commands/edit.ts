@@ -12,6 +12,7 @@ import { isQueuedFromElsewhere, type ProjectItem } from '../../core/client/share
 import { requireConnection } from '../../core/client/state/connection-file';
 import { getEntryKind } from '../../core/entry/entry-kind';
 import { formatRetractionAdvice } from '../../core/entry/shared-versions';
+import { getStateLabel } from '../../core/entry/stage';
 import { getDeclaredStage } from '../../core/entry/status';
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import type { Prompter } from '../../core/machine/terminal/prompter';
@@ -62,7 +63,7 @@ async function unqueuePreviousText(checkout: Checkout, id: string, io: ProgramIo
   if (!steps.some(({ wasUnqueued }) => wasUnqueued)) return false;
   const { versions = [] } = (await checkout.findItem(id)) ?? {};
   const state = versions.length > 0 ? 'Other projects keep the version before it.' : "The entry isn't shared.";
-  io.stderr(`The previous text was waiting in the outbox, and will not be sent. ${state}\n`);
+  io.stderr(`The previous text was still queued, and will not be sent. ${state}\n`);
   // Only the hub's response may have been lost, and no record of the attempt is kept.
   io.stderr('If sharing it timed out, the hub may have it anyway. "ctx status" then lists the entry.\n');
   return true;
@@ -70,9 +71,10 @@ async function unqueuePreviousText(checkout: Checkout, id: string, io: ProgramIo
 
 /** A section that states a status starts to count with any edit, which its author may not expect. */
 function reportNewStage(oldItem: ProjectItem, newItem: ProjectItem, io: ProgramIo): void {
-  const getStage = ({ type, content = '' }: ProjectItem): string => getDeclaredStage({ type, content });
+  const getStage = ({ type, content = '' }: ProjectItem) => getDeclaredStage({ type, content });
   const stage = getStage(newItem);
-  if (stage !== getStage(oldItem)) io.stderr(`By its status, this ${getEntryKind(newItem)} is now ${stage}.\n`);
+  if (stage !== getStage(oldItem))
+    io.stderr(`By its status, this ${getEntryKind(newItem)} is now ${getStateLabel({ stage }) ?? stage}.\n`);
 }
 
 /** @param originalItem the item before the edit */
@@ -220,7 +222,7 @@ Opens one of this project's entries or rules in your editor ($VISUAL, $EDITOR or
 Git's core.editor), and saves it if it is valid. A decision or learning opens as
 a Markdown document, "# Title" and its text, and keeps its ID and date. An empty
 or unchanged file cancels. If it was shared, asks whether to share the new
-version. Text that is still waiting in the outbox is replaced if you share the
+version. Text that is still queued in the outbox is replaced if you share the
 edit, and otherwise dropped.
 
 Examples:

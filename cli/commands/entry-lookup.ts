@@ -46,7 +46,7 @@ async function rejectRecordNumber(catalog: Catalog, reference: string): Promise<
   const { entries } = await catalog.list({ source: 'record' });
   const label = entries.find((entry) => entry.label?.endsWith(`-${Number(reference)}`))?.label;
   if (label !== undefined)
-    throw new HubError('bad_data', `No entry has the ID "${reference}". For the decision record, use "${label}".`);
+    throw new HubError('bad_data', `No entry has the ID "${reference}". For the ADR, use "${label}".`);
 }
 
 async function rejectUnknownId(catalog: Catalog, reference: string, { io }: IoContext): Promise<never> {

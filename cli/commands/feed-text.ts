@@ -7,11 +7,12 @@ import type { Backlog, FlagAnswer } from '../../core/client/catalog/catalog';
 import { describeFlagAnswer, type UserFeed } from '../../core/client/catalog/user-feed';
 import { CLOCK_SKEW_LABEL } from '../../core/entry/clock-skew';
 import { getKindInfo, getPreviewText } from '../../core/entry/entry-kind';
+import { formatEntryName } from '../../core/entry/entry-name';
 import { listLabels as listStageLabels } from '../../core/entry/entry-warnings';
 import { findMentionLine, mentionsUser } from '../../core/entry/mentions';
 import { formatNoteText } from '../../core/entry/notes';
 import { type FeedReader, isChangedRule } from '../../core/entry/read-mark';
-import { getStage, getStateLabel } from '../../core/entry/stage';
+import { getStage } from '../../core/entry/stage';
 import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
 import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
 import { formatLocalDay } from '../../core/markdown/draft';
@@ -33,7 +34,7 @@ function formatDay({ news }: ReceivedView, now: Date): string {
 function listChangeLabels(item: ReceivedView, reader: FeedReader): string[] {
   const { type, edited, merged } = item;
   if (type === 'task' && getStage(item) === 'obsolete') return ['closed'];
-  const stageLabels = listStageLabels(item, getStageNotes(item), getStateLabel(item));
+  const stageLabels = listStageLabels(item, getStageNotes(item));
   if (item.news === undefined) return stageLabels;
   if (merged === true && getStage(item) !== 'obsolete') return ['merged', ...stageLabels];
   return stageLabels.length > 0 || edited === undefined || isChangedRule(item, reader) ? stageLabels : ['updated'];
@@ -53,8 +54,8 @@ const MAX_REPLACED_NUMBERS = 3;
 function formatNote(item: ReceivedView, reader: FeedReader): string {
   const { predecessors, successor } = item;
   if (isChangedRule(item, reader)) return ' (run "ctx rules update")';
-  if (successor?.number !== undefined) return ` (replaced by ${successor.label ?? `#${successor.number}`})`;
-  const numbers = predecessors.slice(0, MAX_REPLACED_NUMBERS).map(({ number, label }) => label ?? `#${number}`);
+  if (successor?.number !== undefined) return ` (replaced by ${formatEntryName(successor)})`;
+  const numbers = predecessors.slice(0, MAX_REPLACED_NUMBERS).map((predecessor) => formatEntryName(predecessor));
   return numbers.length === 0 ? '' : ` (replaces ${numbers.join(', ')})`;
 }
 

@@ -11,11 +11,13 @@ import {
   REMAINING_COPIES_NOTICE,
 } from '../../core/client/operations/find-quoting-entries';
 import { isFlagKind } from '../../core/entry/entry';
+import { formatEntryName } from '../../core/entry/entry-name';
 import { getRuleEntryId } from '../../core/entry/rule-id';
+import { getFirstNumber } from '../../core/entry/shared-versions';
 import { toSafeName } from '../../core/entry/untrusted-text';
 import { parseIdentifier } from '../../core/machine/lookup/find-entry';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
-import { getShortName } from '../../core/view/entry-view';
+import { getShortName, getNewestSequence } from '../../core/view/entry-view';
 import { IDENTIFIER_HELP } from '../common/entry-options';
 import { addCommand, printResult, type JsonFlag, pluralize, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
@@ -77,10 +79,12 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
   const retractedIds = [id, ...entries.map((entry) => entry.id)];
   const localLocations = listLocations(retractedIds);
   const noteLabel = noteCount === undefined ? '' : ` and ${pluralize(noteCount, 'note')}`;
+  // Scripts may look for the ID that they passed.
+  const name = sanitizeLine(io.stdoutIsTty ? formatEntryName({ number: getFirstNumber(versions) }, id) : id);
   const lines = [
     wasQueued && versionCount === 0
       ? `Entry ${sanitizeLine(id)} was never sent, and is no longer queued.`
-      : `Retracted entry ${sanitizeLine(id)} (${pluralize(versionCount, 'version')}${noteLabel}).`,
+      : `Retracted entry ${name} (${pluralize(versionCount, 'version')}${noteLabel}).`,
     ...otherAuthorsVersions.map(
       ({ sequence, client }) =>
         `Not retracted: #${sequence} by ${toSafeName(client)}. Ask its author or an operator to remove it.`,
@@ -155,7 +159,14 @@ async function runFlag(
   const flagChange = kind === 'none' ? 'unflagged' : kind;
   if (flagChange !== 'unflagged' && !isFlagKind(flagChange)) throw createFlagKindError(idArgument, kindArgument);
   const checkout = await openCurrentCheckout({ io }, true).catch(onHubError(explainNeedForProject, 'config'));
-  const { entry } = await resolveEntry(idArgument, { io });
+  // If the hub is unreachable, the lookup warns with the same message as the error that follows. So its warnings wait.
+  const warnings: string[] = [];
+  const printWarnings = (): void => warnings.forEach((text) => io.stderr(text));
+  const lookupIo = { ...io, stderr: (text: string) => void warnings.push(text) };
+  const { entry } = await resolveEntry(idArgument, { io: lookupIo }).catch((error: unknown) => {
+    printWarnings();
+    throw error;
+  });
   const { id, type, origin = checkout.project } = entry;
   // The hub may have a followed rule that this project doesn't subscribe to, so only the hub can tell.
   const explainMissingRule = (cause: HubError): never => {
@@ -169,15 +180,20 @@ async function runFlag(
     .catch(onHubError(explainMissingRule, 'invalid'))
     .catch(onHubError(explainNeedForProject, 'config'))
     .catch(onHubError((cause) => explainUnsentFlag(cause, ['ctx', 'flag', idArgument, kind, reason])));
+  printWarnings();
+
+  // Only an up-to-date copy of the hub's entry shows that there was no flag.
+  const hadNoFlag = entry.flag === undefined && getNewestSequence(entry) !== undefined && warnings.length === 0;
+  const clearedLabel = hadNoFlag ? 'There was no flag to clear:' : 'Cleared the flag:';
   const name = entry.label === undefined ? '' : ` (${getShortName(entry, checkout.project)})`;
-  const text = `${kind === 'none' ? 'Cleared the flag:' : `Marked as ${kind}:`} ${sanitizeLine(entry.title)}${name}\n`;
+  const text = `${kind === 'none' ? clearedLabel : `Marked as ${kind}:`} ${sanitizeLine(entry.title)}${name}\n`;
   printResult(flags, io, 'flagged', { id, type, origin, flag: kind }, text);
 }
 
 const RETRACT_HELP = `
 Erases every version of the entry from the hub, with the notes of its flags.
 Other projects delete their copies immediately, or when they next connect. The
-entry stays in your .context file. Any entry that it superseded becomes current
+entry stays in your .context file. Any entry that it replaced becomes current
 again.
 
 If the entry contained a secret, rotate the secret first. It may already have

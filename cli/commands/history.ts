@@ -2,21 +2,23 @@
 
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
 import { shellQuote } from '../../core/base/shell-quote';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import type { EntryType } from '../../core/entry/entry';
-import { getKindInfo } from '../../core/entry/entry-kind';
+import { formatEntryName, formatKindAndName } from '../../core/entry/entry-name';
 import { HELD_LABELS } from '../../core/entry/held-files';
-import type { RelatedEntry } from '../../core/entry/stage';
+import { type RelatedEntry, getStateLabel } from '../../core/entry/stage';
 import { isDocument, listCredits } from '../../core/entry/stage-notes';
 import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
+import { chooseWording } from '../../core/entry/wording';
 import { describeVersionChange, type VersionChange } from '../../core/lifecycle/version-history';
 import { formatLocalDay } from '../../core/markdown/draft';
 import { pickLifecycleFields } from '../../core/view/entry-json';
 import type { EntryView } from '../../core/view/entry-view';
 import { IDENTIFIER_HELP } from '../common/entry-options';
 import { addCommand, type JsonFlag, printResult, sanitizeLine } from '../common/output';
-import { formatRow, getTerminalStyle, type TerminalStyle } from '../common/terminal-style';
+import { formatRow, getTerminalStyle } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
 import { resolveEntryOrLink } from './entry-lookup';
 
@@ -30,10 +32,13 @@ function formatLines(lines: readonly string[], sign: string): string {
   return shownLines.join('') + (omittedCount === 0 ? '' : `    … and ${omittedCount} more. Add --json to see all.\n`);
 }
 
-function formatChange(version: VersionChange, type: EntryType, style: TerminalStyle): string {
+function formatChange(version: VersionChange, type: EntryType, io: ProgramIo): string {
   const { received_at: receivedAt, removed, added } = version;
   const day = formatLocalDay(new Date(receivedAt));
-  const row = formatRow([[`${day}  `, 'dim'], [describeVersionChange(version, type)]], style);
+  const row = formatRow(
+    [[`${day}  `, 'dim'], [describeVersionChange(version, type, chooseWording(io))]],
+    getTerminalStyle(io),
+  );
   return row + formatLines(removed, '-') + formatLines(added, '+');
 }
 
@@ -54,10 +59,7 @@ async function nameReferences(version: VersionChange, entry: EntryView, catalog:
 
 const formatRelated = (label: string, entries: readonly RelatedEntry[]): string =>
   entries
-    .map(
-      ({ number, project, title, label: name = `#${number ?? ''}` }) =>
-        `${label} ${name} from ${project}: ${toPlainTitle(title)}\n`,
-    )
+    .map((entry) => `${label} ${formatEntryName(entry)} from ${entry.project}: ${toPlainTitle(entry.title)}\n`)
     .join('');
 
 async function runHistory(reference: string, options: JsonFlag, { io }: CommandContext): Promise<void> {
@@ -72,9 +74,11 @@ async function runHistory(reference: string, options: JsonFlag, { io }: CommandC
   const { entry: fields, changes: history, shown } = result;
   const title = fields.title;
   const style = getTerminalStyle(io);
+  // The heading has a word of its own for an archived project.
+  const state = io.stdoutIsTty ? getStateLabel({ ...fields, type: shown.type, archived: undefined }) : undefined;
   const heading = [
-    `${fields.label ?? `${getKindInfo(kind).name} #${fields.number}`} from ${origin}`,
-    fields.stage,
+    `${formatKindAndName(kind, fields)} from ${origin}`,
+    state ?? fields.stage,
     ...(fields.archived === true ? ['archived'] : []),
     ...(fields.held === undefined ? [] : [HELD_LABELS[fields.held]]),
     ...listCredits(fields),
@@ -82,7 +86,7 @@ async function runHistory(reference: string, options: JsonFlag, { io }: CommandC
   const versions = await Promise.all(history.versions.map((version) => nameReferences(version, entry, catalog)));
   const sections = [
     formatRow([[heading.join(' · '), 'dim']], style) + formatRow([[`  ${toPlainTitle(title)}`, 'bold']], style),
-    versions.map((version) => formatChange(version, shown.type, style)).join(''),
+    versions.map((version) => formatChange(version, shown.type, io)).join(''),
     formatRelated('Replaces', history.replaces) + formatRelated('Replaced by', history.replaced_by),
   ];
   const json = { origin, type: shown.type, title, ...pickLifecycleFields(fields), ...history };

@@ -16,6 +16,7 @@ import { describeOmittedNotes, type EntryNotes, formatNote } from '../../core/en
 import { getShareNote, renderNewerVersion } from '../../core/entry/share-notes';
 import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
 import { formatFlag, toPlainTitle, wrapInFence } from '../../core/entry/untrusted-text';
+import { RELEASED_WORDING } from '../../core/entry/wording';
 import { parseIdentifier, getRequestedVersion } from '../../core/machine/lookup/find-entry';
 import { buildEntryLink, formatEntryLink } from '../../core/protocol/entry-link';
 import { toReadableText } from '../../core/text/record-content';
@@ -146,7 +147,7 @@ function formatEntry(entry: EntryView, requestedEntry: EntryView, cwd: string): 
       section,
       state,
       flag: flag && formatFlag(flag),
-      note: [...getStageNotes(entry).map(formatWarning), ...(note === '' ? [] : [note])].join('; '),
+      note: [...getStageNotes(entry, RELEASED_WORDING).map(formatWarning), ...(note === '' ? [] : [note])].join('; '),
       tags: tagList,
       file: location,
     };
@@ -174,7 +175,7 @@ function formatEntry(entry: EntryView, requestedEntry: EntryView, cwd: string): 
  * @param reference what the user asked for. If that is the newer version, it comes before the file.
  */
 function addShareDetails(text: string, entry: EntryView, reference: string): string {
-  const note = getShareNote(entry)?.text;
+  const note = getShareNote(entry, RELEASED_WORDING)?.text;
   if (note === undefined) return text;
   // A rule is shown from the hub, so it is the newer version itself.
   const newerText = entry.source !== 'hub' ? renderNewerVersion(entry).trimEnd() : '';

@@ -28,14 +28,14 @@ type OwnCommand =
   | 'retract'
   | 'share --id'
   | 'review confirm'
-  | 'review retire'
+  | 'retire'
   | `task ${string}`;
 
 async function createOwnerError(checkout: Checkout, entry: EntryView, command: OwnCommand): Promise<HubError> {
   const { id, kind, origin = '', number } = entry;
   // These commands were released with this exit code.
   const code = /^(?:retract|share|task)/.test(command) ? 'bad_data' : 'usage';
-  const verb = /^(?:review|task)/.test(command) ? 'edit' : command.replace(/ .*/, '');
+  const verb = /^(?:review|retire|task)/.test(command) ? 'edit' : command.replace(/ .*/, '');
   const problem = `This ${kind === 'rule' || /^(?:edit|delete)$/.test(command) ? kind : 'entry'} belongs to ${sanitizeLine(origin)}, so you can't ${verb} it`;
   const ruleId = getRuleEntryId(id);
   const name = sanitizeLine(String(number ?? shellQuote(`${origin}/${ruleId ?? id}`)));

@@ -7,6 +7,7 @@ import type { ProgramIo } from '../../core/base/program-io';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { CodeLinks } from '../../core/client/catalog/code-links';
 import type { EntryUpdate } from '../../core/client/operations/change';
+import type { OwnDraft } from '../../core/client/operations/checkout';
 import { findReadableProject } from '../../core/client/records/find-project';
 import { findChangeDecisions, findObsoleteCitations } from '../../core/client/review/change-decisions';
 import { checkLog, checkLogChange } from '../../core/client/review/check-log';
@@ -25,13 +26,16 @@ import {
 import { isEntryId } from '../../core/entry/entry';
 import { getWarnings, formatWarning } from '../../core/entry/entry-warnings';
 import { getRuleEntryId } from '../../core/entry/rule-id';
+import { getStateLabel } from '../../core/entry/stage';
 import { toTitleLine } from '../../core/entry/untrusted-text';
+import { chooseWording, RELEASED_WORDING, type Wording, WORDING } from '../../core/entry/wording';
 import { buildDiffArgs } from '../../core/git/diff';
 import { rethrowFileError } from '../../core/machine/files/file-errors';
 import { formatDiffReview } from '../../core/review/diff-relevance';
 import type { ReviewFinding } from '../../core/review/findings';
 import { describeLogFinding, type LogFinding } from '../../core/review/log-findings';
 import { extractSentences } from '../../core/search/excerpts';
+import { capitalize } from '../../core/text/labels';
 import { getField } from '../../core/text/parse';
 import { toEntryJson } from '../../core/view/entry-json';
 import { type EntryView, getShortName } from '../../core/view/entry-view';
@@ -50,7 +54,7 @@ import {
 } from '../common/output';
 import { type StepProgress, withStepProgress } from '../common/step-progress';
 import { syncBeforeRead } from '../common/sync-before-read';
-import { formatUnmergedAnswers } from '../common/unmerged-answers';
+import { formatUnmergedAnswers, formatWithdrawAnswer, looksAbandoned } from '../common/unmerged-answers';
 import { readFileOrStdin } from './add-input';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { openCurrentCheckout, requireOwnId } from './own-item';
@@ -88,7 +92,9 @@ export async function runReview(options: ReviewOptions, context: CommandContext)
   if (options.answers !== undefined) return addQuestionsFromFile(options.answers, options, context);
   if (options.questions === true) return listEntriesWithoutQuestions(limit, options, context);
   const base = options.diff === true ? 'HEAD' : options.diff;
-  if (options.markdown !== true) await printFindings(await collectFindings(base, context), limit, options, context);
+  const wording = options.json === true ? RELEASED_WORDING : chooseWording(io);
+  if (options.markdown !== true)
+    await printFindings(await collectFindings(base, context, wording), limit, options, context);
   else if (base === undefined) throw new HubError('usage', '--markdown requires --diff.');
   else io.stdout(await formatDiffAsMarkdown(base, context));
 }
@@ -103,7 +109,7 @@ interface Review {
 }
 
 /** @param base reviews only the entries that relate to the changes since this commit */
-function collectFindings(base: string | undefined, context: CommandContext): Promise<Review> {
+function collectFindings(base: string | undefined, context: CommandContext, wording: Wording): Promise<Review> {
   return withStepProgress(context.io, async ({ stderr, begin }) => {
     const { cwd, env } = context.io;
     const io = { cwd, env, stderr };
@@ -112,7 +118,7 @@ function collectFindings(base: string | undefined, context: CommandContext): Pro
     const readerPaths = await syncBeforeRead(paths, io, base === undefined ? undefined : DIFF_SYNC_TIMEOUT_MS);
     const catalog = await openCatalog(paths, io, { reader: readerPaths, needsLineNumbers: true });
     const found =
-      base === undefined ? await reviewEverything(catalog, begin) : await reviewChange(catalog, base, begin);
+      base === undefined ? await reviewEverything(catalog, begin, wording) : await reviewChange(catalog, base, begin);
     return { ...found, isDiff: base !== undefined, catalog };
   });
 }
@@ -130,14 +136,14 @@ async function reviewChange(catalog: Catalog, base: string, begin: StepProgress[
   return { findings, decisions, log: await checkLogChange(catalog, base, diffArgs) };
 }
 
-async function reviewEverything(catalog: Catalog, begin: StepProgress['begin']): Promise<Findings> {
+async function reviewEverything(catalog: Catalog, begin: StepProgress['begin'], wording: Wording): Promise<Findings> {
   begin('Reading the entries');
   const links = await CodeLinks.load(catalog);
   begin("Comparing the entries with Git's history");
   const localFindings = await reviewProject(catalog, new Date(), true, links.entries);
   begin('Finding flags and unmerged entries');
   const ownFindings = [...(await findUnmergedFindings(catalog)), ...localFindings];
-  const findings = await addFlagFindings(catalog, await addUnmergedWork(catalog, ownFindings, links.entries));
+  const findings = await addFlagFindings(catalog, await addUnmergedWork(catalog, ownFindings, links.entries, wording));
   begin('Searching the code for citations');
   const decisions = await findObsoleteCitations(catalog, links);
   begin('Checking the decision log');
@@ -146,7 +152,7 @@ async function reviewEverything(catalog: Catalog, begin: StepProgress['begin']):
 
 /** Describes the entries that relate to the changes since a commit, for a pull request. */
 export async function formatDiffAsMarkdown(base: string, context: CommandContext): Promise<string> {
-  const { findings, decisions, log, catalog } = await collectFindings(base, context);
+  const { findings, decisions, log, catalog } = await collectFindings(base, context, WORDING);
   const sections = [
     formatLogFindings(log),
     formatChangeDecisions(decisions, (entry) => entry.record ?? formatLocation(entry, context)),
@@ -163,15 +169,46 @@ export async function formatDiffAsMarkdown(base: string, context: CommandContext
   return sections.filter((section) => section !== '').join('\n');
 }
 
-function printDecisions({ decisions, isDiff }: Review, limit: number, context: CommandContext): void {
+/** A pipe gets the full IDs, which scripts may look for. */
+async function listTerminalIds(
+  rows: readonly { readonly entry: EntryView }[],
+  catalog: Catalog,
+  io: ProgramIo,
+): Promise<readonly string[]> {
+  return io.stdoutIsTty ? catalog.listShortIds(rows.map(({ entry }) => entry)) : [];
+}
+
+/** Gives the user the advice of `ctx status` for their own work. A draft that still has its branch needs none. */
+function listUnmergedAnswers(
+  { entry, about, hasBranch }: ReviewFinding<EntryView>,
+  ownDrafts: readonly OwnDraft[],
+): string[] {
+  if (entry.share_state !== 'unmerged' || about !== undefined) return [];
+  const { id, number, newer_version: newerVersion } = entry;
+  const abandonedDrafts = ownDrafts.filter((draft) => draft.number === number && looksAbandoned(draft));
+  if (abandonedDrafts.length > 0) return abandonedDrafts.map(formatWithdrawAnswer);
+  if (hasBranch === true) return [];
+  return formatUnmergedAnswers({ id: getRuleEntryId(id) ?? id, number, isInFile: newerVersion !== undefined });
+}
+
+async function printDecisions(
+  { decisions, isDiff, catalog }: Review,
+  limit: number,
+  context: CommandContext,
+): Promise<void> {
   const { io } = context;
   if (decisions.length === 0) return;
-  io.stdout(isDiff ? 'Decisions about this change:\n' : 'Obsolete decisions that code still cites:\n');
-  for (const { entry, links } of decisions.slice(0, limit)) {
-    const label = entry.stage === 'obsolete' && isDiff ? '[obsolete] ' : '';
+  const wording = chooseWording(io);
+  const shownDecisions = decisions.slice(0, limit);
+  const shortIds = await listTerminalIds(shownDecisions, catalog, io);
+  const citedHeading = `${capitalize(wording.retiredOrReplaced)} decisions that code still cites:`;
+  io.stdout(`${isDiff ? 'Decisions about this change:' : citedHeading}\n`);
+  for (const [index, { entry, links }] of shownDecisions.entries()) {
+    const state = io.stdoutIsTty ? getStateLabel(entry) : entry.stage;
+    const label = entry.stage === 'obsolete' && isDiff ? `[${state ?? ''}] ` : '';
     const lines = [
-      `${entry.label ?? entry.id}  ${label}${toTitleLine(entry.title)}`,
-      ...getWarnings(entry).map(formatWarning),
+      `${shortIds[index] ?? entry.label ?? entry.id}  ${label}${toTitleLine(entry.title)}`,
+      ...getWarnings(entry, wording).map(formatWarning),
       entry.stage === 'obsolete' ? '' : extractSentences(entry.content),
       describeChangeLinks(links),
     ];
@@ -185,7 +222,7 @@ function printLog(log: readonly LogFinding[], limit: number, io: ProgramIo): voi
   for (const finding of log.slice(0, limit)) {
     const level = finding.kind === 'forgotten_proposal' ? 'question' : 'warning';
     io.stdout(
-      `${sanitizeLine(finding.file)}:${finding.line}  ${level}\n    ${describeLogFinding(finding, sanitizeLine)}\n`,
+      `${sanitizeLine(finding.file)}:${finding.line}  ${level}\n    ${describeLogFinding(finding, sanitizeLine, chooseWording(io))}\n`,
     );
   }
   if (log.length > limit) io.stderr(`${log.length - limit} more. Raise --limit to see them.\n`);
@@ -211,17 +248,18 @@ async function printFindings(review: Review, limit: number, flags: JsonFlag, con
     );
     return;
   }
-  for (const { entry, why: reasons, about, hasBranch } of shownFindings) {
+  const hasUnmerged = shownFindings.some(({ entry }) => entry.share_state === 'unmerged');
+  const ownDrafts = hasUnmerged ? await (await openCurrentCheckout(context)).listOwnDrafts() : [];
+  const shortIds = await listTerminalIds(shownFindings, catalog, io);
+  for (const [index, finding] of shownFindings.entries()) {
+    const { entry, why: reasons, about } = finding;
+    const pipedId = entry.label === undefined ? entry.id : getShortName(entry, catalog.project);
     const originLabel = entry.origin === undefined ? '' : `${entry.origin}  `;
     io.stdout(
-      `${entry.label === undefined ? entry.id : getShortName(entry, catalog.project)}  ${entry.kind}  ${originLabel}${sanitizeLine(entry.title)}\n    ${formatLocation(entry, context)}\n`,
+      `${shortIds[index] ?? pipedId}  ${entry.kind}  ${originLabel}${sanitizeLine(entry.title)}\n    ${formatLocation(entry, context)}\n`,
     );
     for (const reason of reasons) if (reason !== '') io.stdout(`    ${sanitizeLine(reason)}\n`);
-    if (entry.share_state === 'unmerged' && about === undefined && hasBranch !== true) {
-      const id = getRuleEntryId(entry.id) ?? entry.id;
-      for (const line of formatUnmergedAnswers(id, entry.sequence && entry.number, entry.newer_version !== undefined))
-        io.stdout(`    ${line}\n`);
-    }
+    for (const line of listUnmergedAnswers(finding, ownDrafts)) io.stdout(`    ${line}\n`);
     if (entry.flag !== undefined && about === undefined) {
       const name = await findCommandName(catalog, entry);
       for (const line of formatFlagAnswers(entry.kind, name, entry.record)) io.stdout(`    ${line}\n`);
@@ -232,7 +270,7 @@ async function printFindings(review: Review, limit: number, flags: JsonFlag, con
   else if (findings.length > shownFindings.length)
     io.stderr(`${findings.length - shownFindings.length} more. Raise --limit to see them.\n`);
   if (findings.length > 0 && decisions.length > 0) io.stdout('\n');
-  printDecisions(review, limit, context);
+  await printDecisions(review, limit, context);
   if (findings.length + decisions.length > 0 && log.length > 0) io.stdout('\n');
   printLog(log, limit, io);
 }

@@ -1,4 +1,4 @@
-/** Implements `ctx review confirm` and `ctx review retire`. */
+/** Implements `ctx review confirm` and `ctx retire`. */
 
 import path from 'node:path';
 import type { ProgramIo } from '../../core/base/program-io';
@@ -48,7 +48,10 @@ export async function recordVerdicts(
     : { kind: 'confirm' };
   const updates: EntryUpdate[] = [];
   for (const reference of references)
-    updates.push({ id: await requireOwnId(checkout, reference, `review ${verdict.kind}`, io), verdict });
+    updates.push({
+      id: await requireOwnId(checkout, reference, retirement ? 'retire' : 'review confirm', io),
+      verdict,
+    });
   const prompter = createPrompter(flags, io);
   const ask = (question: Question, { title }: Step) =>
     question === 'unshared edits'

@@ -1,6 +1,7 @@
-/** Defines `ctx review` and its subcommands. The implementation is loaded on demand. */
+/** Defines `ctx review`, its subcommands and `ctx retire`. The implementation is loaded on demand. */
 
 import type { Command } from 'commander';
+import { groupCommands } from '../../core/command-line/program';
 import { addCommand, type JsonFlag } from '../common/output';
 import type { CommandContext } from './command-context';
 import type { ReviewOptions } from './review-entries';
@@ -10,8 +11,8 @@ const HELP = `
 Lists this project's flagged rules and the entries that need review. An entry is
 listed if it was flagged or replaced, was shared but never merged, mentions
 deleted code, or is a task that has been open for six months. Checks that need
-Git history are skipped if the history isn't available. Obsolete decisions are
-listed if code still cites them.
+Git history are skipped if the history isn't available. Retired and replaced
+decisions are listed if code still cites them.
 
 Confirm or retire each entry, or edit its Markdown file. Confirming or retiring
 a shared entry also shares the new version, and clears its flag.
@@ -28,10 +29,32 @@ With a header row, the "id" and "question" columns can be in any order.
 
 Examples:
   $ ctx review
-  $ ctx review retire 0198a2 "The API has a new version" --by 0199c1
+  $ ctx retire 0198a2 "The API has a new version" --by 0199c1
   $ ctx review --diff origin/main --markdown
   $ ctx review --questions --json
   $ ctx review --questions --answers questions.tsv`;
+
+const RETIRE_HELP = `
+The entry stays readable. If it is shared, its retirement is shared too.
+
+Examples:
+  $ ctx retire 12 "Suppliers no longer accept faxes"
+  $ ctx retire 12 "The API has a new version" --by 31`;
+
+/** `ctx review` also has a `--json` option, so Commander stores a subcommand's value there. */
+const getJsonFlag = (command: Command): JsonFlag => command.optsWithGlobals<JsonFlag>();
+
+function addRetireCommand(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'retire', SUMMARIES.retire, RETIRE_HELP)
+    .argument('<id>', 'Entry number, ID or ID prefix')
+    .argument('[reason]', 'One-line reason')
+    .option('--by <id>', 'The entry that replaces the retired one')
+    .option('--json', 'Print the result as JSON')
+    .action(async (id: string, reason: string | undefined, options: { readonly by?: string }, command: Command) => {
+      const { recordVerdicts } = await import('./review-verdicts');
+      await recordVerdicts([id], { reason, ...options }, getJsonFlag(command), context);
+    });
+}
 
 export function addReviewCommand(program: Command, context: CommandContext): void {
   const reviewCommand = addCommand(program, 'review', SUMMARIES.review, HELP)
@@ -42,8 +65,6 @@ export function addReviewCommand(program: Command, context: CommandContext): voi
     .option('--limit <n>', 'Maximum number of entries', '20')
     .option('--json', 'Print the result as JSON')
     .action(async (options: ReviewOptions) => (await import('./review-entries')).runReview(options, context));
-  // The parent command also has a `--json` option, so Commander stores the value on the parent.
-  const getJsonFlag = (command: Command): JsonFlag => command.optsWithGlobals<JsonFlag>();
   const confirmHelp = '\nExample:\n  $ ctx review confirm 0198a2';
   addCommand(reviewCommand, 'confirm', 'Confirm that entries or rules still apply', confirmHelp)
     .argument('<id...>', 'Entry numbers, IDs, ID prefixes or rule names')
@@ -52,14 +73,8 @@ export function addReviewCommand(program: Command, context: CommandContext): voi
       const { recordVerdicts } = await import('./review-verdicts');
       await recordVerdicts(ids, undefined, getJsonFlag(command), context);
     });
-  const retireHelp = '\nExample:\n  $ ctx review retire 0198a2 "The API has a new version" --by 0199c1';
-  addCommand(reviewCommand, 'retire', 'Mark an entry as obsolete', retireHelp)
-    .argument('<id>', 'Entry number, ID or ID prefix')
-    .argument('[reason]', 'One-line reason')
-    .option('--by <id>', 'The entry that replaces the retired one')
-    .option('--json', 'Print the result as JSON')
-    .action(async (id: string, reason: string | undefined, options: { readonly by?: string }, command: Command) => {
-      const { recordVerdicts } = await import('./review-verdicts');
-      await recordVerdicts([id], { reason, ...options }, getJsonFlag(command), context);
-    });
+  addRetireCommand(reviewCommand, context);
+  // `ctx review retire` is the original spelling of `ctx retire`. It still works, but the help lists only one.
+  groupCommands(reviewCommand, { Commands: ['confirm'] });
+  addRetireCommand(program, context);
 }

@@ -119,7 +119,7 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
 }
 
 const HELP = `
-Searches entries, decision records and guides, such as READMEs and docs/.
+Searches entries, ADRs and guides, such as READMEs and docs/.
 
 A result matches if it contains any of the words, so adding synonyms and
 technology names helps. Very common words are ignored. A word that matches

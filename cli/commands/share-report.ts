@@ -15,6 +15,7 @@ import {
 } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { formatDraftNote } from '../../core/entry/stage-notes';
+import { chooseWording, type Wording } from '../../core/entry/wording';
 import { createNoticePrinter, sanitizeLine, sanitizeTitle } from '../common/output';
 
 export function shareOutcomeToJson(outcome: ShareOutcome): object {
@@ -53,7 +54,7 @@ export function reportSuperseded({ steps }: Pick<ChangeResult, 'steps'>, io: Pro
   for (const { isChanged, title, location } of steps) {
     if (!isChanged || location === undefined) continue;
     const file = sanitizeLine(path.relative(io.cwd, location.file));
-    io.stderr(`Marked as superseded in ${file}: ${sanitizeTitle(title)}\n`);
+    io.stderr(`Marked as replaced in ${file}: ${sanitizeTitle(title)}\n`);
   }
 }
 
@@ -86,10 +87,10 @@ function reportPending(outcomes: readonly ShareOutcome[], io: ProgramIo): void {
   const pending = outcomes.filter((outcome) => outcome.kind === 'pending');
   const [first] = pending;
   if (first === undefined) return;
-  const subject = pending.length === 1 ? `Entry ${first.id} is` : `${pending.length} entries are`;
+  const subject = pending.length === 1 ? `Entry ${first.name ?? first.id} is` : `${pending.length} entries are`;
   io.stderr(
     `ctx: warning: saved locally, not shared (${first.reason.code}): ${first.reason.message}\n` +
-      `${subject} in the outbox and will be sent on the next sync. To retry now, run "ctx share".\n`,
+      `${subject} queued in the outbox, and will be sent on the next sync. To retry now, run "ctx share".\n`,
   );
 }
 
@@ -110,7 +111,7 @@ export function reportShares(
   for (const outcome of outcomes) {
     if (outcome.kind === 'refused') {
       const { code, message } = outcome.error;
-      io.stderr(`ctx: entry ${outcome.id} was rejected (${code}): ${message}\n`);
+      io.stderr(`ctx: entry ${outcome.name ?? outcome.id} was rejected (${code}): ${message}\n`);
     }
     if (outcome.kind === 'shared' && !isJson) {
       const name = formatName(outcome);
@@ -143,9 +144,10 @@ export function describeOutcome(outcome: ShareOutcome | undefined): string {
   return ` The change was shared, ${formatDraftNote(outcome.draft)}.`;
 }
 
-function formatMergedDraft({ title, isRetired }: MergedDraft): string {
-  const status = isRetired ? 'now obsolete' : 'no longer a draft';
+function formatMergedDraft({ title, isRetired }: MergedDraft, wording: Wording): string {
+  const status = isRetired ? `now ${wording.retired}` : 'no longer a draft';
   return `Merged, and ${status}: ${sanitizeTitle(title)}\n`;
 }
 
-export const formatMergedDrafts = (drafts: readonly MergedDraft[]): string => drafts.map(formatMergedDraft).join('');
+export const formatMergedDrafts = (drafts: readonly MergedDraft[], io: ProgramIo): string =>
+  drafts.map((draft) => formatMergedDraft(draft, chooseWording(io))).join('');

@@ -16,7 +16,7 @@ import {
 } from '../../core/client/catalog/local-paths';
 import { readQueryAccess } from '../../core/client/catalog/query-access';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
-import { getKindInfo } from '../../core/entry/entry-kind';
+import { formatKindAndName } from '../../core/entry/entry-name';
 import { getDisplayedBody } from '../../core/entry/entry-tokens';
 import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
 import {
@@ -26,12 +26,13 @@ import {
   formatNoteText,
   getNoteDay,
 } from '../../core/entry/notes';
-import { getStageLabel } from '../../core/entry/stage';
+import { getStateLabel } from '../../core/entry/stage';
 import { isDocument, listCredits } from '../../core/entry/stage-notes';
 import { formatAuthor, toPlainTitle } from '../../core/entry/untrusted-text';
 import { type GuideView, listGuideDetails, type ProjectPages } from '../../core/guides/guide';
 import { toPlaceId } from '../../core/guides/guide-link';
 import { printPaged } from '../../core/machine/terminal/pager';
+import { isRevisionId } from '../../core/markdown/model';
 import { parseRecordContent } from '../../core/text/record-content';
 import { type EntryView, getEntryNumber, getShortName } from '../../core/view/entry-view';
 import { findCommandName, loadCommandNames } from '../common/command-names';
@@ -91,12 +92,12 @@ function formatHeader(entry: EntryView, project: string): string {
   const [author, ...edits] =
     entry.superseded_by === undefined ? listCredits(entry, new Date()) : [formatAuthor(client ?? '')];
   return joinDetails([
-    `${entry.label ?? getKindInfo(kind).name + (number === undefined ? '' : ` #${number}`)} from ${origin}`,
+    `${formatKindAndName(kind, { label: entry.label, number })} from ${origin}`,
     author,
     date?.slice(0, 'YYYY-MM-DD'.length),
     ...edits,
     section,
-    state ?? getStageLabel(entry),
+    state ?? getStateLabel(entry),
     tags.map((tag) => `#${tag}`).join(' '),
   ]);
 }
@@ -207,7 +208,7 @@ export async function showInTerminal(
   const footer = joinDetails([
     source !== 'hub' ? `${path.relative(io.cwd, file)}:${line}` : undefined,
     // A record's ID is only a hash of its path.
-    isDocument(entry) ? getShortName(entry, catalog.project) : `ID ${id}`,
+    isDocument(entry) ? getShortName(entry, catalog.project) : `ID ${isRevisionId(id) ? (entry.first_id ?? id) : id}`,
     number !== undefined && `Link: ctx show ${commandName} --link`,
   ]);
   const lines = [
@@ -225,7 +226,7 @@ export async function showInTerminal(
         )
       : []),
     ...(entry.draft && entry.proposed
-      ? renderVersion(entry.proposed.content, "Proposed text, which doesn't count yet", [], style)
+      ? renderVersion(entry.proposed.content, "Proposed text, which isn't current yet", [], style)
       : []),
     ...renderNotes(entryNotes, style),
     ...linkLines,

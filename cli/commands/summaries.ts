@@ -7,9 +7,10 @@ export const SUMMARIES = {
   search: 'Search entries and guides from all projects',
   why: 'Show the entries about a file',
   show: 'Show an entry',
-  status: 'Show pending entries and unshared changes',
-  share: 'Send pending entries (use --changed to send edits)',
+  status: 'Show queued entries and unshared changes',
+  share: 'Send queued entries (use --changed to send edits)',
   review: 'Find entries that may be out of date',
+  retire: 'Mark an entry as no longer current',
   rules: 'Show the rules for this project or a file',
   check: "Check your changes against the project's rules",
 } as const;

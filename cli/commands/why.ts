@@ -65,7 +65,7 @@ async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext
   }
   const entries = linked.map(({ entry }) => entry);
   const style = getTerminalStyle(io);
-  const rows = formatEntryLines(entries, true, style, await listNames(catalog, entries));
+  const rows = formatEntryLines(entries, true, io, await listNames(catalog, entries));
   for (const [index, { entry, links }] of linked.entries()) {
     // An obsolete entry's row names its successor, and its summary is outdated.
     const details = [
@@ -84,14 +84,14 @@ async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext
   if (unknownCitations === '') return;
   await catalog.warnAboutDoubts();
   const advice = (await isMirrored(paths, io.env))
-    ? 'A record appears once it is merged, unless the mirror holds it back.'
-    : 'If ctx misses a folder of records, list it under "records" in .context/project.yml.';
+    ? 'An ADR appears once it is merged, unless the mirror holds it back.'
+    : 'If ctx misses a folder of ADRs, list it under "records" in .context/project.yml.';
   io.stderr(`No entry matches ${unknownCitations}. ${advice}\n`);
 }
 
 const HELP = `
 Lists the entries whose About field names the file, its lines, its folder or a
-glob. Then lists the records that the file cites, as in ADR-12, and the entries
+glob. Then lists the ADRs that the file cites, as in ADR-12, and the entries
 whose text has its path. It works without a hub.
 
 Examples:

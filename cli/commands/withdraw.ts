@@ -3,7 +3,9 @@
 import { type Command, Option } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
-import { formatDraftName, WITHDRAWAL_NOTE } from '../../core/entry/stage-notes';
+import { formatEntryName } from '../../core/entry/entry-name';
+import { formatDraftName } from '../../core/entry/stage-notes';
+import { chooseWording } from '../../core/entry/wording';
 import { describeRecord } from '../../core/view/entry-view';
 import { IDENTIFIER_HELP } from '../common/entry-options';
 import { addCommand, type JsonFlag, pluralize, printResult, sanitizeLine, sanitizeTitle } from '../common/output';
@@ -25,11 +27,11 @@ async function withdrawDraft(reference: string, flags: WithdrawFlags, { io }: Co
   const retirements = plan.steps.slice(1).map((step) => ({ id: step.id, title: step.title }));
   const version = plan.steps[0]?.version;
   const label = version && describeRecord(version)?.label;
-  const name = label ?? `#${draft.number}`;
+  const name = formatEntryName({ label, number: draft.number });
   const lines = [
     `Withdrew ${sanitizeLine(formatDraftName(draft))}: ${name} ${sanitizeTitle(draft.title)}`,
     ...retirements.map(({ title }) => `Also withdrew the draft retirement of: ${sanitizeTitle(title)}`),
-    WITHDRAWAL_NOTE,
+    chooseWording(io).withdrawal,
   ];
   printResult(flags, io, 'draft_withdrawn', { id, ...draft, retirements }, `${lines.join('\n')}\n`);
 }
@@ -57,8 +59,8 @@ const HELP = `
 Hides a draft from readers: a new entry, an edit or a retirement. Any writer in
 the project can withdraw a draft, and "ctx status" tells its author who did.
 
-This changes no file and no text that counts, and the draft still counts if it
-is merged. To erase a secret from the hub, use "ctx retract".
+This changes no file and no current text, and the draft still becomes current if
+it is merged. To erase a secret from the hub, use "ctx retract".
 
 Examples:
   $ ctx withdraw 12

@@ -8,22 +8,23 @@ import { isProjectName } from '../../core/entry/entry';
 import { formatWarning, getWarnings, listLabels } from '../../core/entry/entry-warnings';
 import { isDocument } from '../../core/entry/stage-notes';
 import { toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
+import { chooseWording, WORDING } from '../../core/entry/wording';
 import { formatLocalDay } from '../../core/markdown/draft';
 import { getStaleNote } from '../../core/text/parse';
 import type { EntryQuery } from '../../core/view/entry-query';
 import { type EntryView, getOriginBeside } from '../../core/view/entry-view';
 import { pluralize, sanitizeLine } from './output';
-import { formatRow, getTerminalStyle, PIPED_STYLE, type RowPart } from './terminal-style';
+import { formatRow, getTerminalStyle, type RowPart } from './terminal-style';
 
 const TASK_CHECKBOXES = { open: '[ ] ', done: '[x] ', skipped: '[-] ' } as const;
 
 export const getCheckbox = ({ state }: EntryView): string => (state === undefined ? '' : TASK_CHECKBOXES[state]);
 
 /** Formats an entry's stage and warnings to stand before its title, as in `[proposed] `. */
-export function formatLabels(entry: EntryView): string {
+export function formatLabels(entry: EntryView, wording = WORDING): string {
   const staleLabels = getStaleNote(entry.content) === undefined ? [] : ['not confirmed'];
   // A task's checkbox already shows that it is finished.
-  const labels = listLabels(entry.state === undefined ? entry : { content: '' }, getWarnings(entry));
+  const labels = listLabels(entry.state === undefined ? entry : { content: '' }, getWarnings(entry), wording);
   return [...labels, ...staleLabels].map((label) => `[${label}] `).join('');
 }
 
@@ -38,9 +39,11 @@ const MAX_ID_WIDTH = 36;
 export function formatEntryLines(
   entries: readonly EntryView[],
   showsType: boolean,
-  style = PIPED_STYLE,
-  ids = entries.map(({ id, name = id }) => name),
+  io: ProgramIo,
+  ids: readonly string[],
 ): string[] {
+  const style = getTerminalStyle(io);
+  const wording = chooseWording(io);
   const idWidth = Math.min(
     ids.reduce((width, { length }) => Math.max(width, length), 0),
     MAX_ID_WIDTH,
@@ -54,10 +57,12 @@ export function formatEntryLines(
       [showsType ? `${kind.padEnd(10)}  ` : '', 'dim'],
       [`${date.slice(0, 10).padEnd(10)}  `, 'dim'],
       [originWidth === 0 ? '' : `${(origins[index] ?? '').padEnd(originWidth)}  `, 'cyan'],
-      [formatLabels(entry), 'yellow'],
+      [formatLabels(entry, wording), 'yellow'],
       [getCheckbox(entry) + toTitleLine(title)],
     ];
-    const warningRows = getWarnings(entry).map((warning): RowPart[] => [[`    ${formatWarning(warning)}`, 'dim']]);
+    const warningRows = getWarnings(entry, wording).map((warning): RowPart[] => [
+      [`    ${formatWarning(warning)}`, 'dim'],
+    ]);
     return [columns, ...warningRows].map((parts) => formatRow(parts, style)).join('');
   });
 }
@@ -71,7 +76,7 @@ export async function formatEntryRows(
 ): Promise<string[]> {
   const ids = io.stdoutIsTty ? await catalog.listShortIds(entries) : catalog.listPipedIds(entries);
   const showsType = types === undefined && !entries.every(isDocument);
-  return formatEntryLines(entries, showsType, getTerminalStyle(io), ids);
+  return formatEntryLines(entries, showsType, io, ids);
 }
 
 async function describeProject({ reader, options }: Catalog, project: string): Promise<string> {
@@ -91,6 +96,7 @@ export async function describeEmptyFilter(
   const projectText = project === undefined ? '' : ` from the project "${project}"`;
   const authorText = author === undefined ? '' : ` by "${toSingleLine(author)}"`;
   const sinceText = since === undefined ? '' : ` since ${formatLocalDay(since)}`;
+  const stageText = stage === undefined ? '' : `${stage === 'obsolete' ? 'retired or replaced' : stage} `;
   const advice = project === undefined ? '' : ` ${await describeProject(catalog, project)}`;
-  return `There are no ${stage === undefined ? '' : `${stage} `}${kind === undefined ? 'entries' : `${kind}s`}${authorText}${projectText}${sinceText}.${advice}`;
+  return `There are no ${stageText}${kind === undefined ? 'entries' : `${kind}s`}${authorText}${projectText}${sinceText}.${advice}`;
 }

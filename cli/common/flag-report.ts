@@ -2,6 +2,7 @@
 
 import type { Catalog, OpenFlag } from '../../core/client/catalog/catalog';
 import type { EntryKind } from '../../core/entry/entry-kind';
+import { formatEntryName } from '../../core/entry/entry-name';
 import { describeOmittedNotes, formatUndatedNote } from '../../core/entry/notes';
 import { toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
 import { findCommandName } from './command-names';
@@ -10,7 +11,7 @@ import { type TerminalStyle, wrapBelowRow } from './terminal-style';
 function formatReviewAdvice(kind: EntryKind, id: string, record?: string): string {
   if (record !== undefined)
     return `If it still applies: ctx review confirm ${id}. If not, change the status in ${toSingleLine(record, 300)}, and merge that.`;
-  const [problem, command] = kind === 'rule' ? ['To change it:', 'edit'] : ['If not:', 'review retire'];
+  const [problem, command] = kind === 'rule' ? ['To change it:', 'edit'] : ['If not:', 'retire'];
   return `If it still applies: ctx review confirm ${id}. ${problem} ctx ${command} ${id}`;
 }
 
@@ -37,7 +38,7 @@ export async function formatOpenFlags(
     const isOwn = origin === catalog.project;
     const answers = formatFlagAnswers(kind, await findCommandName(catalog, entry), record);
     lines.push(
-      `  ${label ?? `#${number}`}  ${kind}  ${isOwn ? '' : `${origin}  `}${toTitleLine(title)}`,
+      `  ${formatEntryName({ label, number })}  ${kind}  ${isOwn ? '' : `${origin}  `}${toTitleLine(title)}`,
       ...(omitted === 0 ? [] : [`    ${describeOmittedNotes(omitted)}`]),
       ...notes.flatMap((note) => wrapBelowRow(formatUndatedNote(note), style)),
       ...answers.map((answer) => `    ${answer}${isOwn ? '' : ` (in ${origin})`}`),

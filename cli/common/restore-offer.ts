@@ -26,7 +26,7 @@ export async function offerToRestore(
   if ((await prompter?.confirm(question)) !== true) {
     for (const [index, { id }] of replacedEntries.entries())
       io.stderr(
-        `${titles[index]} is still marked as superseded. To restore it: ${shellCommand`ctx review confirm ${id}`}\n`,
+        `${titles[index]} is still marked as replaced. To restore it: ${shellCommand`ctx review confirm ${id}`}\n`,
       );
     return replacedEntries.map(({ id }) => id);
   }

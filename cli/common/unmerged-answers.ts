@@ -1,17 +1,34 @@
-/** The commands that resolve an entry or rule that was shared, but never merged. */
+/** The commands that resolve an entry or rule that was shared, but never merged. `ctx status` and `ctx review` suggest them. */
 
 import { shellCommand } from '../../core/base/shell-quote';
+import type { OwnDraft } from '../../core/client/operations/checkout';
+import { sanitizeLine } from './output';
 
-/** @param isInFile whether this checkout has the entry, so that only a change to it was never merged */
-export function formatUnmergedAnswers(id: string, sequence: number | undefined, isInFile: boolean): string[] {
-  const reference = sequence ?? id;
-  return isInFile
-    ? [
-        shellCommand`To undo the change for all readers: ctx share --id ${id} --replace`,
-        'To keep it: merge its branch, or make the same change here',
-      ]
-    : [
-        shellCommand`To retire it: ctx delete ${reference} --share`,
-        shellCommand`To keep it without a file: ctx review confirm ${reference}`,
-      ];
+export const looksAbandoned = ({ isReworded, withdrawn, abandoned, expired }: OwnDraft): boolean =>
+  !isReworded && withdrawn === undefined && (abandoned ?? expired) !== undefined;
+
+export function formatWithdrawAnswer({ number, branch }: OwnDraft): string {
+  const command = branch === '' ? `ctx withdraw ${number}` : shellCommand`ctx withdraw ${number} --branch ${branch}`;
+  return `To withdraw it: ${sanitizeLine(command)}`;
+}
+
+interface UnmergedEntry {
+  readonly id: string;
+  readonly number: number | undefined;
+  /** Whether this checkout has the entry, so that only a change to it was never merged. */
+  readonly isInFile: boolean;
+}
+
+export function formatUnmergedAnswers({ id, number, isInFile }: UnmergedEntry): string[] {
+  if (isInFile) {
+    return [
+      shellCommand`To undo the change for all readers: ctx share --id ${id} --replace`,
+      'To keep it: merge its branch, or make the same change here',
+    ];
+  }
+  const reference = number ?? id;
+  return [
+    shellCommand`To retire it: ctx delete ${reference} --share`,
+    shellCommand`To keep it without a file: ctx review confirm ${reference}`,
+  ];
 }

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { getLineNumberAt } from '../../core/base/blocks';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellQuote } from '../../core/base/shell-quote';
-import { viewOutbox } from '../../core/client/outbox/outbox-view';
+import { readVersionNames, viewOutbox } from '../../core/client/outbox/outbox-view';
 import { listContextFiles, readContextFiles } from '../../core/client/project/context-file';
 import { describeDuplicateId, findDuplicateIds } from '../../core/client/project/duplicate-ids';
 import { describeUnreadEntryFiles, suggestOneFilePerEntry } from '../../core/client/project/entry-files';
@@ -206,8 +206,9 @@ export async function checkOutbox(paths: ProjectPaths, { env }: ProgramIo): Prom
   const [firstRejection] = rejections;
   if (firstRejection !== undefined) {
     const { entry, error } = firstRejection;
-    const message = `${pluralize(rejections.length, 'entry was', 'entries were')} rejected by the hub; ${entry.id}: ${sanitizeLine(error.message)}`;
-    return warningResult(message, `Fix the entry, then run: ctx share --id ${entry.id}`);
+    const names = await readVersionNames(folder);
+    const message = `${pluralize(rejections.length, 'entry was', 'entries were')} rejected by the hub; ${names.getName(entry)}: ${sanitizeLine(error.message)}`;
+    return warningResult(message, `Fix the entry, then run: ctx share --id ${names.getEntryId(entry)}`);
   }
   const unverifiedCount = (await outbox.listUnverifiedLines()).length;
   if (unverifiedCount > 0) {

@@ -45,12 +45,12 @@ export async function checkRecords(paths: ProjectPaths, env: Env): Promise<Check
   ];
   if (records.length + details.length === 0) return {};
   const message = [
-    `${pluralize(records.length, 'decision record')}${folders.length > 0 ? ` in ${folders.join(', ')}` : ''}`,
+    `${pluralize(records.length, 'ADR')}${folders.length > 0 ? ` in ${folders.join(', ')}` : ''}`,
     ...details,
   ]
     .map(sanitizeLine)
     .join('\n');
-  if (duplicates.length > 0) return { records: warningResult(message, 'Give the newer record the next free number.') };
+  if (duplicates.length > 0) return { records: warningResult(message, 'Give the newer ADR the next free number.') };
   return {
     records:
       errors.length > 0 ? warningResult(message, 'Fix those files, so that ctx can read them.') : okResult(message),

@@ -10,9 +10,10 @@ import { reviewProject } from '../../core/client/review/review';
 import { utf8Length } from '../../core/entry/entry';
 import { compareNewestFirst } from '../../core/entry/entry-time';
 import { getShareNote } from '../../core/entry/share-notes';
-import { formatBranch, formatDraftName, NO_DRAFTS_NOTICE, WITHDRAWAL_NOTE } from '../../core/entry/stage-notes';
+import { formatBranch, formatDraftName, NO_DRAFTS_NOTICE } from '../../core/entry/stage-notes';
 import { isRetiredButNotSuperseded, getDeclaredStage } from '../../core/entry/status';
 import { escapeLine, wrapInFence, renderFencedEntry, toSingleLine } from '../../core/entry/untrusted-text';
+import { RELEASED_WORDING } from '../../core/entry/wording';
 import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/markdown/draft';
 import { findSecret } from '../../core/protocol/secret-scanner';
 import { removeQuestions } from '../../core/text/edit';
@@ -59,7 +60,7 @@ export async function runReviewTool(
   for (const entry of reviewEntries.slice(skipCount)) {
     const { id, name = id, type, date = '', content, state = 'open' } = entry;
     const heading = [name, type, date.slice(0, 10) || 'no date', ...(state === 'open' ? [] : [state])].join(' · ');
-    const reasons = reasonsById.get(id) ?? [getShareNote(entry)?.text ?? []].flat();
+    const reasons = reasonsById.get(id) ?? [getShareNote(entry, RELEASED_WORDING)?.text ?? []].flat();
     const reasonLines = reasons.map((reason) => `${reason}\n`).join('');
     const text = renderFencedEntry(
       heading,
@@ -150,7 +151,7 @@ async function withdrawDraft(checkout: Checkout, id: string, args: UpdateArgs): 
   await checkout.receive();
   const plan = await checkout.plan({ kind: 'withdraw draft', id });
   await checkout.withdrawDraft(plan);
-  return `Withdrew ${formatDraftName(plan.draft)}. ${WITHDRAWAL_NOTE}`;
+  return `Withdrew ${formatDraftName(plan.draft)}. ${RELEASED_WORDING.withdrawal}`;
 }
 
 /** Only a proposal, because making a draft count would skip its review. */

@@ -13,6 +13,7 @@ import { addShareNote, formatShareNote, getShareNote, renderNewerVersion } from 
 import { getStage } from '../entry/stage';
 import { getStageNotes } from '../entry/stage-notes';
 import { wrapInFence, toTitleLine, escapeInvisible } from '../entry/untrusted-text';
+import { RELEASED_WORDING } from '../entry/wording';
 import { toCodeSpan } from '../rules/base/inline-markdown';
 import type { SearchableEntry } from '../search/search';
 import { toReadableText } from '../text/record-content';
@@ -140,7 +141,7 @@ function formatTitleLine({ entry }: ScoredEntry): string {
     type,
     source,
     date.slice(0, 10),
-    ...listLabels(entry, getStageNotes(entry)),
+    ...listLabels(entry, getStageNotes(entry, RELEASED_WORDING), RELEASED_WORDING),
     ...[getShareNote(entry)?.label, flag?.kind].filter((label) => label !== undefined),
     toTitleLine(title),
   ];

@@ -21,6 +21,7 @@ import {
   toTitleLine,
   formatReplacedBy,
 } from '../entry/untrusted-text';
+import { RELEASED_WORDING } from '../entry/wording';
 import { toCodeSpan } from '../rules/base/inline-markdown';
 import type { SearchAnswer } from '../search/answer';
 import { findExcerpts, listEntryLines } from '../search/entry-passage';
@@ -127,8 +128,8 @@ function formatSummary(
   ];
   const label = entry.label === undefined || name.endsWith(entry.label) ? '' : `${entry.label}: `;
   const lines = [label + toTitleLine(title), ...excerpts].filter(Boolean);
-  const shareNote = getShareNote(entry);
-  const notes = [...getStageNotes(entry), ...(shareNote === undefined ? [] : [shareNote])];
+  const shareNote = getShareNote(entry, RELEASED_WORDING);
+  const notes = [...getStageNotes(entry, RELEASED_WORDING), ...(shareNote === undefined ? [] : [shareNote])];
   const noteLine = notes.map((note) => `\n  Note: ${formatWarning(note)}`).join('');
   return `${fields.join(' · ')}${noteLine}\n  ${lines.join('\n  ')}\n`;
 }

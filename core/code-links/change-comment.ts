@@ -1,6 +1,8 @@
 /** Formats the parts of a pull request's comment that are about the project's decisions. */
 
+import { getStateLabel } from '../entry/stage';
 import { toPlainTitle, toSingleLine } from '../entry/untrusted-text';
+import { WORDING } from '../entry/wording';
 import { formatCodeSpan } from '../review/diff-relevance';
 import { describeLogFinding, type LogFinding } from '../review/log-findings';
 import type { EntryView } from '../view/entry-view';
@@ -10,6 +12,15 @@ import { describeChangeLinks, formatLabeledTitle } from './link-text';
 function formatSection(heading: string, items: readonly string[], count: number): string {
   const overflow = count === items.length ? '' : `\n${count - items.length} more: \`ctx review --diff\`\n`;
   return `**${heading}**\n\n${items.join('\n')}\n${overflow}`;
+}
+
+function describeState(entry: EntryView): string {
+  const { stage, successor, isSuccessorRetired, flag } = entry;
+  if (stage !== 'obsolete') return flag === undefined ? '' : ` is flagged as ${flag.kind}`;
+  const state = ` is **${getStateLabel(entry) ?? stage}**`;
+  if (successor === undefined) return state;
+  const title = formatCodeSpan(toPlainTitle(successor.title));
+  return `${state} by ${title}${isSuccessorRetired ? WORDING.retiredSince : ''}`;
 }
 
 /**
@@ -22,12 +33,7 @@ export function formatChangeDecisions(
 ): string {
   if (decisions.length === 0) return '';
   const items = decisions.slice(0, MAX_CHANGE_DECISIONS).map(({ entry, links }) => {
-    const { stage, successor, flag } = entry;
-    const successorNote =
-      successor === undefined ? '' : `, and replaced by ${formatCodeSpan(toPlainTitle(successor.title))}`;
-    const flagNote = flag === undefined ? '' : ` is flagged as ${flag.kind}`;
-    const note = stage === 'obsolete' ? ` is **obsolete**${successorNote}` : flagNote;
-    return `- ${formatCodeSpan(toPlainTitle(formatLabeledTitle(entry)))}${note}. ${describeChangeLinks(links, formatCodeSpan)} (${formatCodeSpan(getLocation(entry))})`;
+    return `- ${formatCodeSpan(toPlainTitle(formatLabeledTitle(entry)))}${describeState(entry)}. ${describeChangeLinks(links, formatCodeSpan)} (${formatCodeSpan(getLocation(entry))})`;
   });
   return formatSection('Decisions about this change', items, decisions.length);
 }

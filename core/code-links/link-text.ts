@@ -2,7 +2,7 @@
 
 import { groupBy } from '../base/group-by';
 import { pluralize } from '../base/units';
-import { getEditorLabel } from '../entry/stage';
+import { getStateLabel } from '../entry/stage';
 import { toPlainTitle, toSingleLine } from '../entry/untrusted-text';
 import type { EntryView } from '../view/entry-view';
 import type { FileLink, ChangeLink } from './file-links';
@@ -46,11 +46,12 @@ export const describeLinks = (links: readonly FileLink[]): string =>
 export const formatLabeledTitle = ({ label, title }: Pick<EntryView, 'label' | 'title'>): string =>
   label === undefined || title.startsWith(label) ? title : `${label}: ${title}`;
 
-/** Labels a citation with its entry's title. An obsolete entry gives way to its successor. */
+/** Labels a citation with its entry's title. An obsolete entry gives way to its successor, unless that was retired. */
 export function formatCitedTitle(entry: EntryView, maxLength?: number): string {
   const { stage, title, successor } = entry;
-  if (stage === 'obsolete' && successor !== undefined) return `replaced → ${toPlainTitle(successor.title, maxLength)}`;
-  const label = getEditorLabel(entry);
+  if (stage === 'obsolete' && successor !== undefined && entry.isSuccessorRetired !== true)
+    return `replaced → ${toPlainTitle(successor.title, maxLength)}`;
+  const label = getStateLabel(entry);
   return (label === undefined ? '' : `${label}: `) + toPlainTitle(title, maxLength);
 }
 

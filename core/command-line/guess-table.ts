@@ -59,8 +59,10 @@ const NO_RENAME =
   "ctx can't rename a project on the hub, and a project keeps its name when its repository is renamed. " +
   'To start a second project, without the followers of this one: ctx connection register --project <name>';
 const NO_ARCHIVE =
-  'ctx can\'t archive or delete a project. To mark an entry as obsolete: ctx review retire <number> "<reason>". ' +
+  'ctx can\'t archive or delete a project. To retire an entry: ctx retire <number> "<reason>". ' +
   "An operator can hide all of a project's entries from readers: ctx hub hide --project <name>";
+const ONE_AT_A_TIME = `Entries are retired one at a time. ${NO_ARCHIVE}`;
+const TO_GIVE_REASON = 'Put the reason after the ID: ctx retire <id> "<reason>"';
 const NO_LEAVING =
   "To remove ctx from this project: ctx uninstall. You can't remove yourself from a hub, but an operator can: ctx hub remove <name>";
 
@@ -115,8 +117,10 @@ export const GUESSES: readonly Guess[] = [
     'To answer a flag: ctx review confirm <id>. To clear your own: ctx flag <id> none',
   ],
   ['review confirm -m|--message|--reason', 'Confirming takes no text. To explain, add it to the entry: ctx edit <id>'],
-  ['review retire --all|--project', `Entries are retired one at a time. ${NO_ARCHIVE}`],
-  ['review retire --reason|-m|--message', 'Put the reason after the ID: ctx review retire <id> "<reason>"'],
+  ['retire --all|--project', ONE_AT_A_TIME],
+  ['review retire --all|--project', ONE_AT_A_TIME],
+  ['retire --reason|-m|--message', TO_GIVE_REASON],
+  ['review retire --reason|-m|--message', TO_GIVE_REASON],
   ['retract --reason|-m|--yes|-y|--force|-f', 'It needs only the ID, and asks nothing: ctx retract <id>'],
   ['rules off --reason|-m|--message|--because', 'Put the reason after the rule: ctx rules off <rule> "<reason>"'],
   ['rules update|follow --to|--version|--pin|--revert', NO_RULE_REVERT],
@@ -325,18 +329,18 @@ export const GUESSES: readonly Guess[] = [
   ['unshare|unpublish|erase', 'To erase a shared entry from the hub: ctx retract <id>'],
   ['supersede|replace', TO_REPLACE],
   ['link', `ctx can't link entries, except when one replaces another. ${TO_REPLACE}`],
-  ['close', 'To complete a task: ctx task done <id>. To mark an entry as obsolete: ctx review retire <id> "<reason>"'],
+  ['close', 'To complete a task: ctx task done <id>. To retire an entry: ctx retire <id> "<reason>"'],
   ['propose|suggest|rfc', 'To propose a decision: ctx add decision "Title" -m "Why" --status Proposed --share'],
   ['drafts|proposals', 'To list them: ctx list --status draft, or ctx list --status proposed'],
   ['approve', TO_ACCEPT],
   ['review accept|approve', TO_ACCEPT],
-  ['retire|deprecate|obsolete|reject', 'To mark an entry as obsolete: ctx review retire <id> "<reason>"'],
+  ['deprecate|obsolete|reject', 'To retire an entry: ctx retire <id> "<reason>"'],
   ['confirm|resolve|dismiss|unflag', 'To confirm that an entry still applies: ctx review confirm <id>'],
   ['review resolve|dismiss|keep|ok', 'To confirm that an entry still applies: ctx review confirm <id>'],
-  ['review reject|close|deprecate|archive', 'To mark an entry as obsolete: ctx review retire <id> "<reason>"'],
+  ['review reject|close|deprecate|archive', 'To retire an entry: ctx retire <id> "<reason>"'],
   [
     'review *',
-    'To list what needs review: ctx review. Then: ctx review confirm, ctx review retire or ctx edit',
+    'To list what needs review: ctx review. Then: ctx review confirm, ctx retire or ctx edit',
     /for 'review'/,
   ],
   ['flags|flagged|stale', 'To see what was flagged or may be out of date: ctx review'],

@@ -3,7 +3,7 @@
 import { CLOCK_SKEW_LABEL, describeFutureSkew } from './clock-skew';
 import type { EntryType, Flag } from './entry';
 import { getShareNote, type ShareFields } from './share-notes';
-import { getStageLabel, type LifecycleFields, type RelatedEntry, type StagedEntry } from './stage';
+import type { LifecycleFields, RelatedEntry, StagedEntry, StateFields } from './stage';
 import { getStageNotes, listCredits, renderProposedText, isDocument } from './stage-notes';
 import {
   formatFlag,
@@ -12,6 +12,7 @@ import {
   toPlainTitle,
   type UntrustedEntry,
 } from './untrusted-text';
+import { RELEASED_WORDING, WORDING } from './wording';
 
 /** An entry that another project uses instead. The replaced entry still applies in the project that owns it. */
 export interface ProjectReplacement {
@@ -45,13 +46,14 @@ export const formatWarning = ({ text, replacement }: EntryWarning): string =>
 /** Lists the notes on an entry's stage and share state, then its flag, each project's latest replacement, and a wrong clock. */
 export function getWarnings(
   entry: EntryReports & ShareFields & { readonly clock_skew_ms?: number | undefined },
+  wording = WORDING,
 ): readonly EntryWarning[] {
   const { flag, replaced_for: replacements = [], clock_skew_ms: skewMs } = entry;
-  const shareNote = getShareNote(entry);
+  const shareNote = getShareNote(entry, wording);
   const sortedReplacements = replacements.toSorted((a, b) => a.date.localeCompare(b.date));
   const latestByProject = new Map(sortedReplacements.map((replacement) => [replacement.project, replacement]));
   return [
-    ...getStageNotes(entry),
+    ...getStageNotes(entry, wording),
     ...(shareNote === undefined ? [] : [shareNote]),
     ...(flag === undefined ? [] : [{ label: flag.kind, text: formatFlag(flag) }]),
     ...Array.from(latestByProject.values(), (replacement) => ({
@@ -64,11 +66,8 @@ export function getWarnings(
 }
 
 /** Lists the labels for a row: the entry's stage, unless it is current, and then its warnings. */
-export function listLabels(
-  entry: StagedEntry,
-  warnings: readonly EntryWarning[],
-  stageLabel = getStageLabel(entry),
-): string[] {
+export function listLabels(entry: StateFields, warnings: readonly EntryWarning[], wording = WORDING): string[] {
+  const stageLabel = wording.getLabel(entry);
   // The stage's label may have another word for that.
   const labels = [stageLabel, ...warnings.map(({ label }) => (label === 'obsolete' ? (stageLabel ?? label) : label))];
   return [...new Set(labels)].filter((label) => label !== undefined);
@@ -77,12 +76,12 @@ export function listLabels(
 /** Renders a received entry under its first number and its author: the text that counts, and then any proposed text. */
 export function renderSharedEntry(entry: UntrustedEntry & StagedEntry & LifecycleFields, maxBytes?: number): string {
   const { number, author = '', imported, edited, proposed, draft } = entry;
-  const notes = getStageNotes(entry);
+  const notes = getStageNotes(entry, RELEASED_WORDING);
   const isEarlier = entry.superseded_by !== undefined;
   const labels = [
     ...(imported === true && !isDocument(entry) ? ['imported'] : []),
     ...listCredits({ edited }),
-    ...listLabels(entry, notes),
+    ...listLabels(entry, notes, RELEASED_WORDING),
   ];
   const showsProposal = proposed !== undefined && draft !== undefined;
   const bytesPerText = maxBytes !== undefined && showsProposal ? Math.floor(maxBytes / 2) - 200 : maxBytes;

@@ -8,6 +8,7 @@ import type { NewerVersion, RevertedText, ShareState } from './share-state';
 import { getEndingVerb } from './stage';
 import { formatBranch } from './stage-notes';
 import { renderFencedEntry, toSafeName, toSingleLine } from './untrusted-text';
+import { RELEASED_WORDING, WORDING } from './wording';
 
 /** Set for a project's own entries and rules. */
 export interface ShareFields {
@@ -34,7 +35,7 @@ export function formatVersionName({
   declaredStage,
 }: Pick<NewerVersion, 'client' | 'sequence' | 'declaredStage'>): string {
   const change = declaredStage === 'obsolete' ? 'retirement' : 'edit';
-  if (sequence === undefined) return `a pending ${change}`;
+  if (sequence === undefined) return `a queued ${change}`;
   return `${client === undefined ? 'someone' : toSafeName(getPersonName(client))}'s ${change}`;
 }
 
@@ -78,7 +79,10 @@ const describeChangedSource = (file: string): ShareNote => ({
 });
 
 /** @returns what a reader needs to know before relying on the entry, if anything */
-export function getShareNote(entry: ShareFields & { readonly type?: EntryType }): ShareNote | undefined {
+export function getShareNote(
+  entry: ShareFields & { readonly type?: EntryType },
+  wording = WORDING,
+): ShareNote | undefined {
   const { share_state: state, newer_version: version, type } = entry;
   // A newer version from the hub usually is that file's text, and says more.
   if (entry.changed_source !== undefined && version === undefined) return describeChangedSource(entry.changed_source);
@@ -100,10 +104,9 @@ export function getShareNote(entry: ShareFields & { readonly type?: EntryType })
     return note(REVERT_LABELS.earlier, ', which was reverted in Git. Other projects still see it.');
   if (state === 'unmerged') return note('change never merged', ', but that was never merged.');
   if (state === 'diverged') return note('edited on both sides', '. This checkout has another edit.');
-  return note(
-    label,
-    version.draft === undefined ? '. This checkout has the earlier text.' : '. It counts once it is merged.',
-  );
+  if (version.draft === undefined) return note(label, '. This checkout has the earlier text.');
+  const isRetirement = version.declaredStage === 'obsolete';
+  return note(label, `. ${isRetirement ? wording.retirementUntilMerged : wording.untilMerged}`);
 }
 
 /** Formats a prefix for a title, in a list that has no room for the note. */
@@ -112,9 +115,9 @@ export function formatNewerVersionTag({ newer_version: version, changed_source: 
   return `[has a ${version.draft === undefined ? 'newer version' : 'draft change'}] `;
 }
 
-/** Formats the note as a Markdown paragraph, or returns an empty string. */
+/** Formats the note as a Markdown paragraph for an agent, or returns an empty string. */
 export function formatShareNote(entry: Parameters<typeof getShareNote>[0]): string {
-  const note = getShareNote(entry);
+  const note = getShareNote(entry, RELEASED_WORDING);
   return note === undefined ? '' : `> ${renderLabel('Note')} ${note.text}`;
 }
 

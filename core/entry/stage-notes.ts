@@ -2,9 +2,11 @@
 
 import { DAY_MS, HOUR_MS, pluralize } from '../base/units';
 import { getPersonName } from './entry';
+import { formatEntryName } from './entry-name';
 import { HELD_LABELS, HELD_TEXTS } from './held-files';
 import type { Abandonment, DraftEnd, Forgotten, LifecycleFields, RelatedEntry, Stage } from './stage';
 import { renderFencedEntry, toSafeName, toSingleLine, isRepositoryClient } from './untrusted-text';
+import { type Wording, WORDING } from './wording';
 
 export interface StageNote {
   /** A few words for a list. */
@@ -33,8 +35,8 @@ export const formatDraftNote = (branch: string): string =>
 
 /** @param isElsewhere whether the reader's own files lack the entry, so that a label needs its project */
 function formatName({ project, number, label }: RelatedEntry, isElsewhere: boolean): string {
-  if (label !== undefined) return isElsewhere ? `${project}/${label}` : label;
-  return number === undefined ? 'another entry' : `#${number}`;
+  if (label !== undefined && isElsewhere) return `${project}/${label}`;
+  return formatEntryName({ label, number }, 'another entry');
 }
 
 function formatDraftEnd({ expired, withdrawn }: DraftEnd): string | undefined {
@@ -57,10 +59,7 @@ export const formatDraftState = (draft: DraftEnd & { readonly abandoned: Abandon
 export const formatDraftName = ({ client, branch }: { readonly client: string; readonly branch: string }): string =>
   `${toName(client)}'s draft${formatBranchSuffix(branch)}`;
 
-export const WITHDRAWAL_NOTE =
-  'A withdrawn draft is hidden from readers, but not erased, and it still counts if it is merged.';
-
-function describeDraft({ stage, draft, proposed }: LifecycleFields): StageNote | undefined {
+function describeDraft({ stage, draft, proposed }: LifecycleFields, wording: Wording): StageNote | undefined {
   if (draft === undefined) return undefined;
   const { client, branch } = draft;
   if (branch === undefined) {
@@ -70,41 +69,43 @@ function describeDraft({ stage, draft, proposed }: LifecycleFields): StageNote |
   const source = `by ${toName(client)}${formatBranchSuffix(branch)}`;
   const end = formatDraftEnd(draft);
   if (end !== undefined && stage !== 'obsolete')
-    return { label: end, text: `Draft ${source}, ${end}. It counts only if it is merged.` };
+    return { label: end, text: `Draft ${source}, ${end}. ${wording.onlyIfMerged}` };
   if (proposed === undefined) {
     const label = stage === 'draft' ? 'draft' : 'shared as a draft';
-    return stage === 'obsolete' ? undefined : { label, text: `Draft ${source}. It counts once it is merged.` };
+    return stage === 'obsolete' ? undefined : { label, text: `Draft ${source}. ${wording.untilMerged}` };
   }
-  const change = proposed.declaredStage === 'obsolete' ? 'retirement' : 'edit';
-  return { label: `draft ${change}`, text: `Draft ${change} ${source}. It counts once it is merged.` };
+  if (proposed.declaredStage === 'obsolete')
+    return { label: 'draft retirement', text: `Draft retirement ${source}. ${wording.retirementUntilMerged}` };
+  return { label: 'draft edit', text: `Draft edit ${source}. ${wording.untilMerged}` };
 }
 
-export const describeForgotten = ({ days, later }: Forgotten): string =>
-  `Proposed for ${days} days, and ${later} later records are accepted. Is it in force?`;
+export const describeForgotten = ({ days, later }: Forgotten, wording = WORDING): string =>
+  `Proposed for ${days} days, and ${later} later ${wording.adr}s are accepted. Is it in force?`;
 
 const ARCHIVED_NOTE: StageNote = { label: 'archived', text: 'Its project is archived, so this may no longer apply.' };
 
 /** Lists what a reader needs to know about an archived project, a held file, a draft or a successor before relying on an entry. */
 export function getStageNotes(
   entry: LifecycleFields & { readonly source?: string; readonly isRecord?: boolean | undefined },
+  wording = WORDING,
 ): readonly StageNote[] {
   const { held, successor, doubt, retired_by: claimant, conflicts_with: rival } = entry;
   const isElsewhere = entry.source === 'hub' && entry.isRecord !== true;
   const notes = [
     entry.archived && ARCHIVED_NOTE,
     held && { label: HELD_LABELS[held], text: HELD_TEXTS[held] },
-    held === 'unpublished' ? undefined : describeDraft(entry),
+    held === 'unpublished' ? undefined : describeDraft(entry, wording),
     successor && {
       label: 'obsolete',
-      text: `Replaced by ${formatName(successor, isElsewhere)}`,
+      text: `Replaced by ${formatName(successor, isElsewhere)}${entry.isSuccessorRetired ? wording.retiredSince : ''}`,
       replacement: successor,
     },
     claimant && {
       label: 'obsolete',
-      text: `${formatName(claimant, isElsewhere)} says that it replaces this record, whose own file isn't marked as superseded.`,
+      text: `${formatName(claimant, isElsewhere)} says that it replaces this ${wording.adr}, whose own file isn't marked as ${wording.replaced}.`,
     },
-    doubt === undefined ? undefined : { label: 'check status', text: `The record says: "${doubt}"` },
-    entry.forgotten && { label: 'proposed', text: describeForgotten(entry.forgotten) },
+    doubt === undefined ? undefined : { label: 'check status', text: `The ${wording.adr} says: "${doubt}"` },
+    entry.forgotten && { label: 'proposed', text: describeForgotten(entry.forgotten, wording) },
     rival && {
       label: 'conflict',
       text: `Restored, but its replacement ${formatName(rival, isElsewhere)} is still current too`,
@@ -163,4 +164,4 @@ export const ACCEPTANCE_LABELS: Readonly<Record<Stage, string>> = {
 };
 
 export const NO_DRAFTS_NOTICE =
-  'This hub has no drafts yet, so what you share from a branch counts at once. Ask its operator to upgrade it.';
+  'This hub has no drafts yet, so what you share from a branch is current at once. Ask its operator to upgrade it.';

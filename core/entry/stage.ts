@@ -72,6 +72,8 @@ export interface LifecycleFields {
   readonly proposed?: VersionText | undefined;
   /** For an obsolete entry, the end of its chain of successors. */
   readonly successor?: RelatedEntry | undefined;
+  /** Set if that successor was itself retired, so that neither applies. It isn't in the JSON. */
+  readonly isSuccessorRetired?: true | undefined;
   /** For a restored entry, the entry that had replaced it, if that is still current too. */
   readonly conflicts_with?: RelatedEntry | undefined;
   /** The sentence in which a record that isn't obsolete says that it is, or else its opening warning. Untrusted text. */
@@ -101,37 +103,37 @@ export type StagedEntry = Parameters<typeof getDeclaredStage>[0] &
 export const getStage = (entry: StagedEntry): Stage =>
   (entry.superseded_by === undefined ? entry.stage : undefined) ?? getDeclaredStage(entry);
 
-/** Returns the words that people and agents read for a stage, or nothing for an entry that applies. */
-export function getStageLabel(entry: StagedEntry): string | undefined {
+/** Returns the released word for a stage, which agents and pipes get, or nothing for an entry that applies. */
+export function getStageLabel(entry: Partial<StagedEntry>): string | undefined {
   if (entry.superseded_by !== undefined) return 'earlier version';
-  const stage = getStage(entry);
+  const stage = entry.stage ?? getDeclaredStage({ ...entry, content: entry.content ?? '' });
   if (stage !== 'current') return entry.rejection ?? stage;
   return entry.archived === true ? 'archived' : undefined;
 }
 
-/** Says how an obsolete entry has ended. The editor, the web UI and the feed use this word instead of the stage's name. */
-export const describeEnding = ({
-  rejection,
-  successor,
-}: {
-  readonly rejection?: string | undefined;
-  readonly successor?: unknown;
-}): string => rejection ?? (successor === undefined ? 'retired' : 'replaced');
-
 /** Says what someone did to an entry that is now obsolete. */
 export const getEndingVerb = (type: EntryType | undefined): string => (type === 'task' ? 'closed' : 'retired');
 
-/** Like {@link getStageLabel}, but says how an obsolete entry has ended. */
-export function getStateLabel(entry: StagedEntry & Pick<LifecycleFields, 'successor'>): string | undefined {
-  const label = getStageLabel(entry);
-  if (label !== 'obsolete') return label;
-  const finishedState = entry.type === 'task' ? findFinishedState(entry.content) : undefined;
-  return finishedState?.toLowerCase() ?? describeEnding(entry);
+/** What decides an entry's label. A row that already has its stage needs no text. */
+export interface StateFields extends Partial<StagedEntry> {
+  /** Anything but `undefined` means that the entry was replaced. */
+  readonly successor?: unknown;
+  readonly source?: string | undefined;
+  /** How a task has ended, for a row that lacks its text. */
+  readonly finished?: string | undefined;
 }
 
-/** Like {@link getStateLabel}, for the editor, where a record is called a draft only once it is shared. */
-export const getEditorLabel = (entry: StagedEntry & { readonly source: string }): string | undefined =>
-  entry.source === 'record' && entry.stage === 'draft' ? 'not shared' : getStateLabel(entry);
+/** Returns the word that people read for an entry's state on every surface, or nothing for an entry that applies. */
+export function getStateLabel(entry: StateFields): string | undefined {
+  const { type, content = '', successor, source, finished } = entry;
+  const label = getStageLabel(entry);
+  // An ADR becomes a draft only when it is shared.
+  if (label === 'draft' && source === 'record') return 'not shared';
+  if (label !== 'obsolete') return label;
+  const taskState = type === 'task' ? (finished ?? findFinishedState(content)) : undefined;
+  if (taskState !== undefined) return taskState.toLowerCase();
+  return successor === undefined ? 'retired' : 'replaced';
+}
 
 /** Whether a draft edit or retirement is waiting to be merged. */
 export const hasDraftChange = ({ draft, proposed }: LifecycleFields): boolean =>

@@ -227,12 +227,15 @@ export class Lifecycles {
     const successor = this.findNamedSuccessor(newest);
     const isAbandoned = successor !== undefined && isRetired(getNewest(successor)) && !hasEverCounted(successor);
     const pending = describePending(newest, shown, stage === 'obsolete' || isAbandoned, draftEnds.get(newest));
+    const isReplaced = stage === 'obsolete' && end !== versions;
+    const isSuccessorRetired = isReplaced && isRetiredWithoutReference(this.findCounted(end));
     const fields = {
       ...describeAuthorship(versions, shown),
       ...this.describeMirroring(shown),
       ...(draftEnds.has(shown) && { dormant: true as const }),
       ...(hasWon && pending.draft?.branch === undefined ? { proposed: pending.proposed } : pending),
-      ...(stage === 'obsolete' && end !== versions && { successor: this.toRelated(end) }),
+      ...(isReplaced && { successor: this.toRelated(end) }),
+      ...(isSuccessorRetired && { isSuccessorRetired }),
       ...(rival && { conflicts_with: this.toRelated(rival) }),
       stage,
     };

@@ -5,6 +5,7 @@ import { ACCEPT_TOOL, getEndingVerb, type RelatedEntry } from '../entry/stage';
 import { formatBranchSuffix } from '../entry/stage-notes';
 import { getDeclaredStage } from '../entry/status';
 import { isRepositoryClient, toSafeName } from '../entry/untrusted-text';
+import { type Wording, WORDING } from '../entry/wording';
 import { parseRecordContent, renderRecordFields, toReadableText } from '../text/record-content';
 import { isWithdrawal } from './draft-ends';
 import { findWritingVersion, isDraft, isMerge, type Lifecycle, type Lifecycles, type Version } from './lifecycle';
@@ -126,8 +127,8 @@ export function buildVersionHistory(lifecycles: Lifecycles, lifecycle: Lifecycle
   };
 }
 
-function describeAction(change: Change, type: EntryType): string {
-  if (change === 'repeated') return 'went back to the text that counts';
+function describeAction(change: Change, type: EntryType, wording: Wording): string {
+  if (change === 'repeated') return `went back to ${wording.currentText}`;
   return change === 'retired' ? getEndingVerb(type) : change;
 }
 
@@ -135,6 +136,7 @@ function describeAction(change: Change, type: EntryType): string {
 export function describeVersionChange(
   { client, change, branch }: Pick<VersionChange, 'client' | 'change' | 'branch'>,
   type: EntryType,
+  wording = WORDING,
 ): string {
   // Whichever clone first sees a merge reports it, so its user is of no interest.
   if (change === 'merged') return change;
@@ -142,5 +144,5 @@ export function describeVersionChange(
   const name = toSafeName(getPersonName(client));
   if (change === 'withdrawn') return `${name} withdrew the draft${formatBranchSuffix(branch ?? '')}`;
   const draftNote = branch === undefined ? '' : `, as a draft${formatBranchSuffix(branch)}`;
-  return `${name} ${describeAction(change, type)}${draftNote}`;
+  return `${name} ${describeAction(change, type, wording)}${draftNote}`;
 }

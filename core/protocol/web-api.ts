@@ -80,6 +80,8 @@ export interface EntryLink {
   readonly rejection?: string | undefined;
   /** Set if another entry has taken its place. Absent in a reference from another entry. */
   readonly replaced?: true | undefined;
+  /** `Done` or `Skipped`, for a finished task. */
+  readonly finished?: string | undefined;
   /** Set if the entry's project is archived. Absent in a reference from another entry. */
   readonly archived?: true | undefined;
   /** Whether the entry was edited. */

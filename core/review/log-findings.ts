@@ -4,6 +4,7 @@ import { groupBy } from '../base/group-by';
 import { DAY_MS } from '../base/units';
 import type { Forgotten, Stage } from '../entry/stage';
 import { describeForgotten } from '../entry/stage-notes';
+import { WORDING } from '../entry/wording';
 import { getSerial, listSeries, type NamedRecord, type Series } from '../records/series';
 import { isPostponed } from '../text/status-doubt';
 
@@ -15,8 +16,8 @@ export type LogFinding = { readonly file: string; readonly line: number } & (
 );
 
 /** @param quote makes untrusted text safe where the message is shown */
-export function describeLogFinding(finding: LogFinding, quote: (text: string) => string): string {
-  if (finding.kind === 'forgotten_proposal') return `${quote(finding.title)}: ${describeForgotten(finding)}`;
+export function describeLogFinding(finding: LogFinding, quote: (text: string) => string, wording = WORDING): string {
+  if (finding.kind === 'forgotten_proposal') return `${quote(finding.title)}: ${describeForgotten(finding, wording)}`;
   if (finding.kind === 'duplicate_number')
     return `${finding.label} is also the number of ${quote(finding.other)}. The next free number is ${finding.next}.`;
   const hint = finding.suggestion === undefined ? '' : ` Did you mean ${quote(finding.suggestion)}?`;

@@ -3,6 +3,7 @@
 import { findFutureSkew } from '../entry/clock-skew';
 import { type Flag, type StoredEntry, getTitle } from '../entry/entry';
 import type { EntryKind } from '../entry/entry-kind';
+import { formatEntryName } from '../entry/entry-name';
 import { getCreationTime, getIdTime, getEntryTime } from '../entry/entry-time';
 import type { EntryType } from '../entry/entry-types';
 import type { ProjectReplacement } from '../entry/entry-warnings';
@@ -173,6 +174,9 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
   const createdAt = findCreationTime(file, shared);
   // A mirror's versions outlive it, so only the share state knows whether a merge will publish an edit.
   const mirrored = hasNewestText ? (share.isMirrored ?? shared?.fields.mirrored) : share?.isMirrored;
+  const isReplacedInFile = declaredStage === 'obsolete' && lifecycle.fields.successor !== undefined;
+  const sharedReplacement = isReplaced ? shared?.fields : undefined;
+  const replacement = isReplacedInFile ? lifecycle.fields : sharedReplacement;
   return {
     source,
     ...(file.isRecord === true && { isRecord: true }),
@@ -205,9 +209,8 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
     draft: hasNewestText && draft?.branch !== undefined ? draft : undefined,
     // In a mirrored project, a file with the merged text is up to date, whatever drafts follow it.
     proposed: hasNewestText && share.isMirrored && proposed?.content !== content ? proposed : undefined,
-    successor:
-      (declaredStage === 'obsolete' ? lifecycle.fields.successor : undefined) ??
-      (isReplaced ? sharedSuccessor : undefined),
+    successor: replacement?.successor,
+    ...(replacement?.isSuccessorRetired && { isSuccessorRetired: true as const }),
   };
 }
 
@@ -304,8 +307,7 @@ export function getShortName(entry: EntryView, project: string): string {
   if (label !== undefined && entry.superseded_by === undefined)
     return origin === project ? label : `${origin}/${label}`;
   const number = getEntryNumber(entry);
-  if (number !== undefined) return `#${number}`;
-  return source === 'record' && path !== undefined ? escapeLine(path) : name;
+  return formatEntryName({ number }, source === 'record' && path !== undefined ? escapeLine(path) : name);
 }
 
 /** Returns the project to show beside an entry's name. It is empty for a name such as `shop/ADR-41`, which says it. */

@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
 import { MAX_CODE_BYTES } from '../../core/client/project/code-file';
 import { formatWarning } from '../../core/entry/entry-warnings';
-import { getEditorLabel } from '../../core/entry/stage';
+import { getStateLabel } from '../../core/entry/stage';
 import { findCommentsAndStrings } from '../../core/syntax/lexer';
 import { withoutIcons } from '../common/safe-text';
 import { describeCitedEntry } from '../language/citation-hints';
@@ -33,7 +33,7 @@ function listItems(records: readonly ProjectRecord[], project: string, range: vs
     const { title, warnings, summary } = describeCitedEntry(entry, project);
     const isAmbiguous = recordsByLabel.get(label)?.length !== 1;
     return {
-      label: { label: withoutIcons(`${label}: ${title}`), description: getEditorLabel(entry) ?? '' },
+      label: { label: withoutIcons(`${label}: ${title}`), description: getStateLabel(entry) ?? '' },
       kind: vscode.CompletionItemKind.Reference,
       tags: stage === 'obsolete' ? [vscode.CompletionItemTag.Deprecated] : [],
       documentation: [...warnings.map(formatWarning), summary].join('\n\n'),

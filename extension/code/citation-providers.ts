@@ -65,7 +65,7 @@ export function registerCitationProviders(links: DocumentLinks, getOpenCommand: 
           const { project, entries, range } = cited;
           const isAmbiguous = entries.length > 1;
           const contents = entries.map((entry) => formatHover(project, entry, getOpenCommand, isAmbiguous));
-          const notice = `${document.getText(range)} is ambiguous. Add the record's path beside it.`;
+          const notice = `${document.getText(range)} is ambiguous. Add the ADR's path beside it.`;
           if (isAmbiguous) contents.unshift(new vscode.MarkdownString(escapeMarkdown(notice)));
           return new vscode.Hover(contents, range);
         },

@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import { groupByEntry } from '../../core/code-links/file-links';
 import { describeLinks, formatLabeledTitle } from '../../core/code-links/link-text';
 import { getTypeInfo } from '../../core/entry/entry-types';
-import { getEditorLabel } from '../../core/entry/stage';
+import { getStateLabel } from '../../core/entry/stage';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { extractSentences } from '../../core/search/excerpts';
 import type { EntryView } from '../../core/view/entry-view';
@@ -59,7 +59,7 @@ export class FileEntries implements vscode.Disposable {
     if (linked === undefined || linked.links.length === 0) return showInfo('No entries are about this file.');
     const items = groupByEntry(linked.links).map(({ entry, links }) => ({
       label: toQuickPickText(formatLabeledTitle(entry)),
-      description: withoutIcons([getEditorLabel(entry) ?? [], describeLinks(links)].flat().join(', ')),
+      description: withoutIcons([getStateLabel(entry) ?? [], describeLinks(links)].flat().join(', ')),
       detail: withoutIcons(extractSentences(entry.content)),
       iconPath: new vscode.ThemeIcon(getTypeInfo(entry.type).icon),
       entry,
@@ -77,7 +77,7 @@ export class FileEntries implements vscode.Disposable {
     const linked = isShownInCode() ? await this.links.get(document) : undefined;
     if (linked === undefined) return [];
     const toCommand = (entry: EntryView): vscode.Command => {
-      const note = getEditorLabel(entry) ?? entry.flag?.kind;
+      const note = getStateLabel(entry) ?? entry.flag?.kind;
       const label = note === undefined ? '' : `${note}: `;
       return {
         // A lens swallows a plain space after an icon.

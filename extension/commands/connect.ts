@@ -126,7 +126,7 @@ async function joinHub(text: string): Promise<JoinedHub | undefined> {
   const addressList = toMessageText(addresses.join(', '));
   const detail =
     joined === undefined
-      ? 'Continue only if you trust the person who invited you. Everyone on that hub can read the entries you share.'
+      ? 'Continue only if you trust the user who invited you. Everyone on that hub can read the entries you share.'
       : `This machine has already joined this hub as ${joined.client}.`;
   if (!(await showConfirmation(`Join the hub at ${addressList}?`, detail, 'Join'))) return undefined;
   const progress = { location: vscode.ProgressLocation.Window, title: `Joining ${addressList}` };
@@ -272,7 +272,7 @@ export async function ensureConnected(
   }
   const [question, detail] = isPrivate
     ? ['your other projects', 'This starts a local hub. Nothing leaves your machine.']
-    : ['your team', isShared ? `Other people can use your local hub. ${TEAM_AUDIENCE}` : TEAM_AUDIENCE];
+    : ['your team', isShared ? `Other users can reach your local hub. ${TEAM_AUDIENCE}` : TEAM_AUDIENCE];
   const choice = await vscode.window.showInformationMessage(
     toMessageText(`Connect ${project.name} to ${question}?`),
     { modal: true, detail: `${detail} Entries are saved as Markdown in the project's .context folder.` },

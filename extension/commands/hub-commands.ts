@@ -81,7 +81,7 @@ export async function chooseSubscriptions(_: App, project: Project): Promise<voi
 export async function publishPending({ log, sharing }: App, project: Project): Promise<void> {
   const pendingBefore = project.shares.pending;
   if (pendingBefore === 0) {
-    showSuccess('No pending entries');
+    showSuccess('No queued entries');
     return;
   }
   const result = await (await openEditorCheckout(project.paths)).apply({ steps: [] }, { sendsQueued: true });
@@ -95,7 +95,7 @@ export async function publishPending({ log, sharing }: App, project: Project): P
   const sharedCount = pendingBefore - (result.totals?.rejections.length ?? 0);
   if (remainingCount === 0 && sharedCount > 0) showSuccess(`Shared ${pluralize(sharedCount, 'entry', 'entries')}`);
   if (remainingCount > 0)
-    void showWarning(`${pluralize(remainingCount, 'entry is', 'entries are')} still pending. ${reason ?? ''}`, {
+    void showWarning(`${pluralize(remainingCount, 'entry is', 'entries are')} still queued. ${reason ?? ''}`, {
       title: 'Show Log',
       run: () => log.show(),
     });

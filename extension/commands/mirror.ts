@@ -65,7 +65,7 @@ function describePreview(
   isShared: boolean,
 ): string {
   const counts = [
-    pluralize(found.records, 'decision record'),
+    pluralize(found.records, 'ADR'),
     pluralize(found.entries, 'entry', 'entries'),
     pluralize(found.rules, 'rule'),
     pluralize(guides?.enabled === true ? (guides.count ?? 0) : 0, 'guide'),

@@ -4,8 +4,9 @@ import fs from 'node:fs';
 import * as vscode from 'vscode';
 import { toEntryDocument } from '../../core/authoring/entry-document';
 import type { Change, ChangeResult } from '../../core/client/operations/change';
-import { ACCEPTANCE_LABELS, formatDraftName, WITHDRAWAL_NOTE } from '../../core/entry/stage-notes';
+import { ACCEPTANCE_LABELS, formatDraftName } from '../../core/entry/stage-notes';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { WORDING } from '../../core/entry/wording';
 import { hasHeadingEntries } from '../../core/markdown/parse';
 import { toMessageText } from '../common/safe-text';
 import { askText, SavedText } from '../common/text-prompt';
@@ -69,7 +70,7 @@ export async function acceptEntry({ projects, hub, sharing }: App, { source, ent
   }
   const retiredTitles = steps.flatMap((step) => (step.id === id ? [] : `"${toPlainTitle(step.title)}"`));
   const detail = [
-    was === 'draft' ? 'It will count for all readers, although it was not merged.' : 'It becomes current.',
+    was === 'draft' ? 'It will be current for all readers, although it was not merged.' : 'It becomes current.',
     ...(note === undefined ? [] : [note]),
     ...(retiredTitles.length === 0 ? [] : [`This retires ${retiredTitles.join(' and ')}.`]),
     await describePlanAudience(hub, project, plan),
@@ -85,7 +86,7 @@ export async function withdrawDraft({ projects }: App, { source, entry }: Select
   if (project === undefined || !(await requireTrust())) return;
   const checkout = await openEditorCheckout(project.paths);
   const plan = await checkout.plan({ kind: 'withdraw draft', id: entry.id, branch: entry.draft?.branch });
-  const detail = `This is ${formatDraftName(plan.draft)}. ${WITHDRAWAL_NOTE}`;
+  const detail = `This is ${formatDraftName(plan.draft)}. ${WORDING.withdrawal}`;
   if (!(await showConfirmation(`Withdraw "${toPlainTitle(plan.draft.title)}"?`, detail, 'Withdraw'))) return;
   await checkout.withdrawDraft(plan);
   await project.refreshShares();
@@ -183,7 +184,7 @@ export async function deleteEntry({ projects, sharing }: App, { source, entry }:
   const detail = [
     `This removes the entry from ${vscode.workspace.asRelativePath(location.file)}.`,
     isInGit ? 'You can restore it from Git.' : "Git doesn't have this text, so it can't be restored.",
-    ...(isQueued ? ["It is still pending, and won't be sent."] : []),
+    ...(isQueued ? ["It is still queued, and won't be sent."] : []),
     ...(canRetire
       ? [
           `Readers will see it as retired${!plan.isDraft && (await checkout.isMirrored()) ? ' once this is merged' : ''}.`,

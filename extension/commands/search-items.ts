@@ -4,7 +4,6 @@ import * as vscode from 'vscode';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { formatWarning, getWarnings, listLabels } from '../../core/entry/entry-warnings';
 import { describeCorrections } from '../../core/entry/search-corrections';
-import { getEditorLabel } from '../../core/entry/stage';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import type { GuideView } from '../../core/guides/guide';
 import { DEPRECATED_LABEL, describeFacts } from '../../core/guides/guide-facts';
@@ -78,7 +77,7 @@ function describeEntry(project: Project, hit: Hit<EntryView>, position: number):
     title: toQuickPickText(entry.title),
     labels: [
       entry.label === undefined ? name : getShortName(entry, origin),
-      ...listLabels(entry, getWarnings(entry), getEditorLabel(entry)),
+      ...listLabels(entry, getWarnings(entry)),
       ...(via === 'meaning' ? ['related'] : []),
     ],
     projectName: origin,

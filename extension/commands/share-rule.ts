@@ -5,7 +5,7 @@ import { type Question, toError } from '../../core/client/operations/change';
 import { getTitle } from '../../core/entry/entry';
 import { saveDocument } from '../common/save-document';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
-import { formatEntryName, getCurrentState } from '../language/share-states';
+import { formatShareName, getCurrentState } from '../language/share-states';
 import type { Project } from '../project/project';
 import { confirmChanges, confirmRule } from '../rules/confirm-rule-page';
 import { confirmStep } from '../share/share-questions';
@@ -87,7 +87,7 @@ export async function shareRule(app: App, argument: unknown): Promise<void> {
   }
   const share = workspace.byRoot(rule.root)?.shares[rule.entry.id];
   if (getCurrentState(share, rule.entry.sha256) === 'shared') {
-    showSuccess(`Already shared as ${formatEntryName(share)}`);
+    showSuccess(`Already shared as ${formatShareName(share)}`);
     return;
   }
   await reviewAndShare(app, project, rule.name);

@@ -129,7 +129,7 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isIn
   const labels = [
     ...listConcernNotes(row),
     ...(needsUpdate ? ['update available'] : []),
-    ...listLabels(entry, getStageNotes(entry), getStateLabel(entry)),
+    ...listLabels(entry, getStageNotes(entry)),
     ...warnings.map(({ label, text }) => (needsAnswer ? text : label)),
     // The other share states have a row under "For you".
     ...(share?.state === 'behind' && !hasDraftChange(entry)

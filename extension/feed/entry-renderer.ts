@@ -118,7 +118,7 @@ async function findPendingSuccessor({ reader, shared, record }: ReadEntry): Prom
 function explainText(entry: ReadEntry): string | undefined {
   const { shared, local, owner, share } = entry;
   if (shared === undefined && entry.record?.entry.stage === 'draft')
-    return 'Not shared yet. Other projects get this record when you share or merge it.';
+    return 'Not shared yet. Other projects get this ADR when you share or merge it.';
   if (shared === undefined)
     return share?.state === 'pending' || share?.state === 'rejected'
       ? toMessageText(describeShare(share), 400)

@@ -91,7 +91,7 @@ interface RowDisplay {
 
 const LOCAL_DISPLAY: RowDisplay = { icon: 'cloud-upload', label: 'not shared', explanation: 'Never shared' };
 const STATE_DISPLAY: Readonly<Partial<Record<ShareState, RowDisplay>>> = {
-  pending: { icon: 'clock', label: 'pending', explanation: 'It will be sent when the hub is reachable' },
+  pending: { icon: 'clock', label: 'queued', explanation: 'It will be sent when the hub is reachable' },
   edited: { icon: 'cloud-upload', label: 'edited', explanation: 'Edited since it was shared' },
   rejected: { icon: 'error', label: 'rejected', explanation: 'Rejected by the hub', isProblem: true },
   diverged: {

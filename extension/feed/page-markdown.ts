@@ -3,7 +3,8 @@
 import { pluralize } from '../../core/base/units';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
-import { getEntryKind, getKindInfo } from '../../core/entry/entry-kind';
+import { getEntryKind } from '../../core/entry/entry-kind';
+import { formatKindAndName } from '../../core/entry/entry-name';
 import { getDisplayedBody } from '../../core/entry/entry-tokens';
 import { type EntryReports, type EntryWarning, getWarnings } from '../../core/entry/entry-warnings';
 import { describeNote, describeOmittedNotes, type EntryNotes, formatNoteText, type Note } from '../../core/entry/notes';
@@ -144,6 +145,8 @@ function describeStage(entry: ShownEntry, links: EntryLinks): string | undefined
   const finishedState = entry.type === 'task' ? findFinishedState(entry.content) : undefined;
   if (finishedState !== undefined) return `**${finishedState}.**`;
   if (successor === undefined) return '**Retired.** It no longer applies.';
+  if (entry.isSuccessorRetired)
+    return `**Replaced** by ${renderTitleLink(successor, links)}, which was retired. Neither applies.`;
   return `**Replaced.** Use ${renderTitleLink(successor, links)} instead.`;
 }
 
@@ -210,7 +213,7 @@ function renderByline(entry: ShownEntry, namesEditor: boolean, { omitsProject = 
   const record = parseRecordContent(entry.content);
   const { label, authors, date = timestamp } = record ?? {};
   const details = [
-    label ?? getKindInfo(getEntryKind(entry)).name + (number === undefined ? '' : ` #${number}`),
+    formatKindAndName(getEntryKind(entry), { label, number }),
     ...(omitsProject ? [] : [escapeLine(origin)]),
     // A mirror knows the authors only of records.
     ...listCredits({ authors, imported, author: author === repositoryClientName(origin) ? undefined : author }),

@@ -3,7 +3,7 @@
 import { pluralize } from '../../core/base/units';
 import type { RelatedEntries } from '../../core/client/catalog/catalog';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
-import { describeEnding, getStateLabel, type Stage } from '../../core/entry/stage';
+import { getStateLabel } from '../../core/entry/stage';
 import { escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import type { ChainLink } from '../../core/lifecycle/replacement-chain';
 import type { CitingFile, CitingFiles } from './citing-files';
@@ -41,9 +41,6 @@ function toList<T>(items: readonly T[], renderItem: (item: T, index: number) => 
     .join('\n');
 }
 
-const nameStage = (stage: Stage, successor: unknown): string =>
-  stage === 'obsolete' ? describeEnding({ successor }) : stage;
-
 function renderChain(chain: readonly ChainLink[], links: EntryLinks): string {
   const renderStep = (step: ChainLink, index: number): string[] => {
     const { project: origin, stage, date, successors, isSelf } = step;
@@ -53,7 +50,9 @@ function renderChain(chain: readonly ChainLink[], links: EntryLinks): string {
     const names = successors.map(({ label, title: name }) => label ?? toPlainTitle(name, 40)).join(', ');
     return [
       isSelf ? `**${escapeMarkdown(toPlainTitle(title))}**` : renderTitleLink({ ...step, origin, title }, links),
-      isInLine || names === '' ? nameStage(stage, successors[0]) : escapeMarkdown(`replaced by ${names}`),
+      isInLine || names === ''
+        ? (getStateLabel({ stage, successor: successors[0] }) ?? stage)
+        : escapeMarkdown(`replaced by ${names}`),
       ...(date === '' ? [] : [formatDay(date)]),
     ];
   };

@@ -111,10 +111,10 @@ const createReviewItem = ({ source, entry, why }: ReviewNode): vscode.TreeItem =
   });
 
 const createRecordsItem = ({ count }: RecordsLink): vscode.TreeItem => ({
-  label: 'Show Decision Records',
+  label: 'Show ADRs',
   description: String(count),
   iconPath: new vscode.ThemeIcon('arrow-up'),
-  command: { command: 'ctxHub.records.focus', title: 'Show Decision Records' },
+  command: { command: 'ctxHub.records.focus', title: 'Show ADRs' },
 });
 
 function omitRecords(categories: readonly CategoryNode[], { all }: ProjectRecords): (CategoryNode | RecordsLink)[] {

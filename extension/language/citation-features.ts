@@ -44,7 +44,7 @@ export async function getCitationHover(document: TextDocument | undefined, posit
     const place = isAmbiguous ? toSingleLine(entry.path ?? '') : '';
     return [title, ...warnings.map(formatWarning), summary, credits, place].filter((line) => line !== '').join('\n');
   });
-  if (isAmbiguous) sections.unshift(`${text} is ambiguous. Add the record's path beside it.`);
+  if (isAmbiguous) sections.unshift(`${text} is ambiguous. Add the ADR's path beside it.`);
   // Editors differ in how they escape Markdown, and the text is other people's.
   const contents = { kind: MarkupKind.PlainText, value: sections.join('\n\n') };
   return { contents, range: Range.create(position.line, column, position.line, column + text.length) };

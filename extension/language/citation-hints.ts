@@ -6,7 +6,7 @@ import type { Catalog } from '../../core/client/catalog/catalog';
 import type { Citation } from '../../core/code-links/citations';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { type EntryWarning, getWarnings } from '../../core/entry/entry-warnings';
-import { getEditorLabel } from '../../core/entry/stage';
+import { getStateLabel } from '../../core/entry/stage';
 import { listCredits } from '../../core/entry/stage-notes';
 import { toSafeName, toSingleLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import { extractSentences } from '../../core/search/excerpts';
@@ -26,7 +26,7 @@ export function describeCitedEntry(entry: EntryView, project: string): CitationH
   const { kind, label, authors = [], stage, content, date, origin = project } = entry;
   const credits = [
     label ?? getKindInfo(kind).name,
-    ...(stage === 'current' ? [] : [getEditorLabel(entry) ?? stage]),
+    ...(stage === 'current' ? [] : [getStateLabel(entry) ?? stage]),
     ...(origin === project ? [] : [toSafeName(origin)]),
     // The user who imported a record isn't its author.
     ...(entry.imported === true || entry.path !== undefined

@@ -1,6 +1,7 @@
 /** The share state of local entries, which the extension sends to the language server after each change. */
 
 import type { EntryType } from '../../core/entry/entry';
+import { formatEntryName } from '../../core/entry/entry-name';
 import { formatVersionName, getBehindLabel, getShareNote } from '../../core/entry/share-notes';
 import { getUnsavedState, type NewerVersion, type ShareState } from '../../core/entry/share-state';
 import { formatDraftNote } from '../../core/entry/stage-notes';
@@ -46,21 +47,20 @@ export function getCurrentState(share: SavedShare | undefined, sha256: string): 
   return share.sha256 === sha256 ? share.state : getUnsavedState(share.state, share.newest !== undefined);
 }
 
-export function formatEntryName(share: SavedShare | undefined): string {
+export function formatShareName(share: SavedShare | undefined): string {
   const number = share?.number ?? share?.newest?.sequence;
-  if (number === undefined) return 'a pending version';
-  return share?.label ?? `#${number}`;
+  return number === undefined ? 'a queued version' : formatEntryName({ label: share?.label, number });
 }
 
 /** Describes the state in a sentence, for a tooltip. */
 export function describeShare(share: SavedShare, state = share.state): string {
   const { type, newest, newerVersion, rejection = '' } = share;
   if (state === 'local') return 'Never shared';
-  if (state === 'pending') return 'Pending: will be sent when the hub is reachable';
+  if (state === 'pending') return 'Queued: will be sent when the hub is reachable';
   if (state === 'rejected') return `Not shared: ${rejection}`;
   const note = getShareNote({ type, share_state: state, newer_version: state === 'edited' ? undefined : newerVersion });
   const draftNote = newest?.draft === undefined ? '' : `, ${formatDraftNote(newest.draft)}`;
-  return note?.text ?? `Shared as ${formatEntryName(share)}${draftNote}`;
+  return note?.text ?? `Shared as ${formatShareName(share)}${draftNote}`;
 }
 
 /** @param sha256 see {@link getCurrentState} */
@@ -70,14 +70,14 @@ export function lensTitle(share: SavedShare | undefined, sha256: string): string
   const newerTitle = `${newerVersion?.draft === undefined ? 'Newer version' : 'Draft'}: ${name}`;
   const titles: Readonly<Record<ShareState, string>> = {
     local: 'Share',
-    pending: 'Pending',
+    pending: 'Queued',
     rejected: 'Share again · rejected',
-    shared: `Shared as ${formatEntryName(share)}${share?.newest?.draft === undefined ? '' : ' · draft'}`,
-    edited: `Share again · changed since ${share?.label === undefined ? formatEntryName(share) : 'it was shared'}`,
+    shared: `Shared as ${formatShareName(share)}${share?.newest?.draft === undefined ? '' : ' · draft'}`,
+    edited: `Share again · changed since ${share?.label === undefined ? formatShareName(share) : 'it was shared'}`,
     behind: `${newerTitle} · ${getBehindLabel(newerVersion)}`,
     diverged: `Conflicts with ${name}`,
     deleted: 'Deleted',
-    unmerged: `Never merged: ${newerVersion === undefined ? formatEntryName(share) : name}`,
+    unmerged: `Never merged: ${newerVersion === undefined ? formatShareName(share) : name}`,
     retracted: 'Retracted',
   };
   return titles[getCurrentState(share, sha256)];

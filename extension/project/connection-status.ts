@@ -174,7 +174,7 @@ export function formatStatusText(
   const counts = [
     ...(forYouCount > 0 ? [`${formatCount(forYouCount)} for you`] : []),
     ...(unreadCount > 0 ? [formatUnreadCount(unreadCount)] : []),
-    ...(pendingCount > 0 ? [`${pendingCount} pending`] : []),
+    ...(pendingCount > 0 ? [`${pendingCount} queued`] : []),
   ];
   return { text: [`$(${icon}) ctx Hub`, ...stateLabels, ...counts].join(' · '), problem };
 }

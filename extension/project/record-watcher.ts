@@ -50,7 +50,7 @@ export class RecordWatcher implements vscode.Disposable {
     if (this.queue.size <= 1)
       this.lastReload = this.queue
         .run(() => this.read())
-        .catch((error: unknown) => this.services.log(`can't read the decision records: ${getErrorMessage(error)}`));
+        .catch((error: unknown) => this.services.log(`can't read the ADRs: ${getErrorMessage(error)}`));
     return this.lastReload;
   }
 

@@ -23,7 +23,7 @@ export function describeConnection({
   shares,
 }: Project): readonly (readonly [label: string, value: string])[] {
   const details = [['Project', origin || 'none'] as const, ['Status', describePhase(status)] as const];
-  const pendingDetails = shares.pending === 0 ? [] : [['Pending entries', String(shares.pending)] as const];
+  const pendingDetails = shares.pending === 0 ? [] : [['Queued entries', String(shares.pending)] as const];
   if (status.kind !== 'connected') return [...details, ...pendingDetails];
   const { connection, sync } = status;
   const lag = getLag(sync);
@@ -102,7 +102,7 @@ export class StatusBar implements vscode.Disposable {
       describePhase(project.status),
       `${forYouCount} for you`,
       formatUnreadCount(unreadCount),
-      `${pendingCount} pending`,
+      `${pendingCount} queued`,
     ];
     this.statusItem.accessibilityInformation = { label: `ctx Hub: ${labelParts.join(', ')}` };
     this.statusItem.backgroundColor = display.problem

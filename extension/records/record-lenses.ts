@@ -21,7 +21,7 @@ function createStateCommand({ text, action }: RecordState, selected: SelectedEnt
   const state = withoutIcons(text);
   if (action === 'share') return toStableCommand(`${state} · Share`, ACTION_COMMANDS.share, selected);
   if (action === 'copyLink') return toStableCommand(`${state} · Copy Link`, 'ctxHub.feed.copyLink', selected);
-  return { ...toStableCommand(state, ACTION_COMMANDS.open, selected), tooltip: "Open this record's page" };
+  return { ...toStableCommand(state, ACTION_COMMANDS.open, selected), tooltip: "Open this ADR's page" };
 }
 
 async function listCommands(projects: WorkspaceProjects, uri: vscode.Uri): Promise<vscode.Command[]> {

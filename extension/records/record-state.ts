@@ -2,7 +2,7 @@
 
 import { HELD_LABELS } from '../../core/entry/held-files';
 import type { ShareState } from '../../core/entry/share-state';
-import { describeEnding, type LifecycleFields } from '../../core/entry/stage';
+import { getStateLabel, type LifecycleFields } from '../../core/entry/stage';
 import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
 import { capitalize } from '../../core/text/labels';
 import type { ProjectRecord } from '../project/read-records';
@@ -16,7 +16,7 @@ export interface RecordState {
 const MAX_NAME_LENGTH = 40;
 
 const UNSENT_TEXTS: Readonly<Partial<Record<ShareState, string>>> = {
-  pending: 'Pending',
+  pending: 'Queued',
   edited: 'Edit not shared',
   rejected: 'Rejected by the hub',
   diverged: 'Conflicts with a newer version',
@@ -42,7 +42,7 @@ export function describeRecordState(record: ProjectRecord, shared: LifecycleFiel
     };
   }
   if (unsent !== undefined) return { text: unsent, action };
-  if (shared.stage === 'obsolete' && draft === undefined) return { text: capitalize(describeEnding(shared)) };
+  if (shared.stage === 'obsolete' && draft === undefined) return { text: capitalize(getStateLabel(shared) ?? '') };
   if (draft?.branch === undefined) return { text: published };
   if (draft.withdrawn ?? draft.expired) return { text: `Draft ${draft.withdrawn ? 'withdrawn' : 'expired'}`, action };
   const place = draft.branch === '' ? '' : ` on ${toSingleLine(draft.branch, MAX_NAME_LENGTH)}`;

@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { HELD_LABELS } from '../../core/entry/held-files';
-import { getEditorLabel } from '../../core/entry/stage';
+import { getStateLabel } from '../../core/entry/stage';
 import { escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import { getBadgeUri } from '../common/row-badges';
 import { canWithdraw, type SelectedEntry } from '../feed/entry-actions';
@@ -43,7 +43,7 @@ function createRecordItem(row: RecordRow): vscode.TreeItem {
   const { stage, flag, held, doubt } = entry;
   const title = formatLabeledTitle(entry);
   const notes = [
-    getEditorLabel(entry) ?? [],
+    getStateLabel(entry) ?? [],
     held === undefined ? [] : HELD_LABELS[held],
     doubt === undefined ? [] : 'check status',
     flag?.kind ?? [],

@@ -69,7 +69,7 @@ export function createRuleRow(rule: RuleDetails, isWithheld: boolean, note?: str
   const { id, root, source, path, line, off, severity = 'no check' } = rule;
   const label = toPlainTitle(rule.title);
   const violationText = violationCount > 0 ? pluralize(violationCount, 'violation') : undefined;
-  const details = [isWithheld ? 'withheld' : undefined, note, off ?? severity].filter(Boolean);
+  const details = [isWithheld ? 'held back' : undefined, note, off ?? severity].filter(Boolean);
   const description = toSingleLine(details.join(' · '), MAX_DETAIL_LENGTH);
   // The count is a badge, which a screen reader doesn't announce.
   const spokenDetails = violationText === undefined ? description : `${violationText}, ${description}`;

@@ -20,7 +20,7 @@ const MAX_PROBLEM_LENGTH = 1_000;
 
 const STATE_LABELS: Readonly<Record<ShareState, string | undefined>> = {
   local: 'not shared',
-  pending: 'pending',
+  pending: 'queued',
   rejected: 'rejected',
   shared: undefined,
   edited: 'edited since shared',

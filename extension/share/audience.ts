@@ -31,7 +31,7 @@ export async function nameNewReaders(
 export async function describeNewAudience(hub: HubService, project: Project, type: EntryType): Promise<string> {
   const readers = await nameNewReaders(hub, project, type);
   return readers === undefined
-    ? "This project isn't connected yet. You will be asked before other people can read the entry."
+    ? "This project isn't connected yet. You will be asked before other users can read the entry."
     : `It will be shared with ${readers}.`;
 }
 

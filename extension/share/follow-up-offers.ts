@@ -36,7 +36,7 @@ export async function showRestoreOffer(
     await project.refreshShares();
     showSuccess(restoredEntries.some(({ unshared }) => unshared) ? 'Restored, but not shared yet' : 'Restored');
   };
-  void showInfo(`Still superseded by an entry that no longer applies: ${titles}`, {
+  void showInfo(`Still replaced by an entry that no longer applies: ${titles}`, {
     title: shouldShare ? 'Restore and Share' : 'Restore',
     run: restore,
   });

@@ -1,5 +1,6 @@
 /** The dialogs for the questions that a plan raises before an entry is sent. */
 
+import path from 'node:path';
 import * as vscode from 'vscode';
 import { onHubError } from '../../core/base/errors';
 import type { Plan, Question, Step } from '../../core/client/operations/change';
@@ -22,7 +23,7 @@ export function confirmStep(project: Project, question: Question, step: Step, is
       return confirmSecret(step, isOneOfMany);
     case 'reshare':
       return showConfirmation(
-        `${name} was retracted. Share it again?`,
+        `${nameWithoutTitle(step, isOneOfMany)} was retracted. Share it again?`,
         'It may have contained a secret. Make sure that your text is safe for everyone on the hub to read.',
         'Share Again',
       );
@@ -37,13 +38,18 @@ export function confirmStep(project: Project, question: Question, step: Step, is
   }
 }
 
+/** The title may be the secret, so the entry goes by its place. */
+function nameWithoutTitle({ id, location }: Step, isOneOfMany: boolean): string {
+  if (!isOneOfMany) return 'This entry';
+  return location === undefined ? `Entry ${id}` : `The entry at ${path.basename(location.file)}:${location.line}`;
+}
+
 /** @param isOneOfMany whether the prompt has to name the entry */
-function confirmSecret({ title, version }: Step, isOneOfMany: boolean): Promise<boolean> {
-  const secrets = findSecrets(version?.content ?? '');
+function confirmSecret(step: Step, isOneOfMany: boolean): Promise<boolean> {
+  const secrets = findSecrets(step.version?.content ?? '');
   const finding = secrets.length === 0 ? 'a secret' : describeSecrets(secrets);
-  const subject = isOneOfMany ? `"${toPlainTitle(title, 60)}"` : 'This entry';
   return showConfirmation(
-    `${subject} appears to contain a secret. Share it anyway?`,
+    `${nameWithoutTitle(step, isOneOfMany)} appears to contain a secret. Share it anyway?`,
     `It has what looks like ${finding}. The entry is saved in its file. If you share it, everyone on the hub can read it, and the hub will record that you allowed it.`,
     'Share Anyway',
   );

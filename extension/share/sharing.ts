@@ -16,6 +16,7 @@ import {
   type Step,
 } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
+import { mustOmitTitle } from '../../core/entry/entry-name';
 import { formatDraftNote } from '../../core/entry/stage-notes';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { identifyHub } from '../../core/protocol/token';
@@ -166,10 +167,12 @@ export class Sharing {
     const rejections = outcomes.filter((outcome) => outcome.kind === 'refused');
     const firstRejection = rejections[0];
     if (firstRejection === undefined) return;
-    for (const { id, error } of rejections) this.log.warn(`not shared: ${titles.get(id) ?? id}: ${error.message}`);
+    const getName = ({ id, error, name = id }: typeof firstRejection): string =>
+      mustOmitTitle(error) ? name : (titles.get(id) ?? name);
+    for (const rejection of rejections) this.log.warn(`not shared: ${getName(rejection)}: ${rejection.error.message}`);
     const countText = pluralize(rejections.length, 'entry was', 'entries were');
-    const firstTitle = titles.get(firstRejection.id) ?? '';
-    const summary = outcomes.length === 1 ? 'Saved, but not shared' : `${countText} not shared. "${firstTitle}"`;
+    const summary =
+      outcomes.length === 1 ? 'Saved, but not shared' : `${countText} not shared. "${getName(firstRejection)}"`;
     void showError(`${summary}: ${firstRejection.error.message}`, this.showLogAction);
   }
 

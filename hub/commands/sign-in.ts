@@ -24,7 +24,7 @@ async function linkAccount(run: CommandRun<HubFlags>, name: string, subject: str
 }
 
 const ADDRESS_HELP = `
-The address includes the hub key's fingerprint. It isn't a secret. People pass
+The address includes the hub key's fingerprint. It isn't a secret. Users pass
 it to "ctx join" to sign in, and "ctx ci setup --hub" writes it into workflows.
 
 Example:

@@ -169,7 +169,7 @@ function markAsDraft(entry: PublishedEntry, project: string, storedIds: Readonly
   if (!lacksMark(entry)) return entry;
   // As a draft, a promotion would make released clients send another one after every sync.
   if (isPromotion(entry) && !storedIds.has(entry.id)) {
-    const message = `${project} is mirrored, so a draft counts once it is merged, and the hub publishes it then.`;
+    const message = `${project} is mirrored, so a draft becomes current only when it is merged, and the hub publishes it then.`;
     // Released clients forget a rejection with this code once they have received the repository's version.
     throw new HubError('id_conflict', message);
   }

@@ -123,7 +123,7 @@ export function withJoined(
   const person = table.people.find(({ invitations }) => invitations.some(({ id }) => id === invitationId));
   const invitation = person?.invitations.find(({ id }) => id === invitationId);
   if (person === undefined || invitation === undefined || person.removed_at !== undefined) {
-    return createForbiddenError('This invitation is no longer valid. Ask the person who invited you for a new one.');
+    return createForbiddenError('This invitation is no longer valid. Ask the user who invited you for a new one.');
   }
   const { used: previousRedemption, expires_at } = invitation;
   const noun = invitation.is_browser === true ? 'link' : 'invitation';
@@ -138,7 +138,7 @@ export function withJoined(
   }
   if (Date.parse(expires_at) <= Date.parse(machine.joined_at)) {
     return createForbiddenError(
-      `This ${noun} expired on ${formatUtcTime(expires_at)}. Ask the person who invited you for a new one.`,
+      `This ${noun} expired on ${formatUtcTime(expires_at)}. Ask the user who invited you for a new one.`,
     );
   }
   // Each machine chooses its own ID, so make sure that the ID doesn't already belong to another machine.

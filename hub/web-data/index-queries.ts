@@ -9,6 +9,7 @@ import { ENTRY_KINDS, type EntryKind, getEntryKind, toEntryType } from '../../co
 import { getUtcTimestamp } from '../../core/entry/entry-time';
 import { isRuleEntryId } from '../../core/entry/rule-id';
 import type { LifecycleFields } from '../../core/entry/stage';
+import { findFinishedState } from '../../core/entry/status';
 import { toTitleLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import { insertReferenceTitles } from '../../core/lifecycle/references';
 import { NOT_A_RECORD_STATUS } from '../../core/lifecycle/verdicts';
@@ -105,6 +106,7 @@ export function toEntryLink(entry: (StoredEntry & LifecycleFields) | ReceivedVie
     stage,
     rejection,
     replaced: entry.successor && true,
+    finished: type === 'task' ? findFinishedState(content) : undefined,
     archived,
     type,
     kind: getEntryKind(entry),

@@ -5,8 +5,8 @@ import { isIndexPage } from '../../core/base/index-page';
 import { lazy } from '../../core/base/lazy';
 import { Mentions } from '../../core/code-links/mentions';
 import type { StoredEntry } from '../../core/entry/entry';
+import { formatEntryName } from '../../core/entry/entry-name';
 import { parseFileVia } from '../../core/entry/file-via';
-import type { RelatedEntry } from '../../core/entry/stage';
 import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
 import { listReplacementChain } from '../../core/lifecycle/replacement-chain';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
@@ -51,8 +51,6 @@ const sortForIndex = (entries: readonly ReceivedView[]): ReceivedView[] => [
     .sort((a, b) => compareNaturally(b.date ?? '', a.date ?? '') || b.number - a.number),
 ];
 
-const getShortName = ({ label, number }: Pick<RelatedEntry, 'label' | 'number'>): string => label ?? `#${number ?? ''}`;
-
 /** Some teams give each record a folder of its own, which doesn't count. */
 const getFolder = (path = ''): string =>
   path
@@ -74,7 +72,7 @@ function toIndexRow(entry: ReceivedView): IndexRow {
     rejection,
     title: toPlainTitle(title),
     folder: label === undefined ? undefined : toSingleLine(getFolder(path)),
-    successor: successor?.project === entry.origin ? getShortName(successor) : undefined,
+    successor: successor?.project === entry.origin ? formatEntryName(successor) : undefined,
   };
 }
 
@@ -173,6 +171,7 @@ export function listChainRows({ shared: { lifecycles } }: EntryReader, version: 
     date,
     title: toPlainTitle(title),
     sequence: lifecycles.find({ origin, id })?.versions.at(-1)?.sequence ?? number,
-    successor: isLine || successors.length === 0 ? undefined : successors.map(getShortName).join(', '),
+    successor:
+      isLine || successors.length === 0 ? undefined : successors.map((next) => formatEntryName(next)).join(', '),
   }));
 }

@@ -3,7 +3,6 @@
 import type { ComponentChildren, JSX, RenderableProps } from 'preact';
 import { DAY_MS } from '../../core/base/units';
 import { type EntryKind, getKindInfo } from '../../core/entry/entry-kind';
-import { describeEnding } from '../../core/entry/stage';
 import type { EntryLink, HighlightedText } from '../../core/protocol/web-api';
 import { entryHref, navigate } from './state';
 
@@ -137,14 +136,6 @@ export const formatLongDate = (text: string): string =>
 
 /** Drops the time if it only stands for a date: an entry without one is shared as written at noon UTC. */
 export const omitInventedTime = (timestamp: string): string => timestamp.replace(/T12:00:00(?:\.000)?Z$/, '');
-
-/** Names the stage of an entry that isn't current. */
-export const describeStage = ({
-  stage = 'current',
-  rejection,
-  replaced,
-}: Pick<EntryLink, 'stage' | 'rejection' | 'replaced'>): string =>
-  stage === 'obsolete' ? describeEnding({ rejection, successor: replaced }) : stage;
 
 /** Returns when an entry was written, which for a record is the day that it states. */
 export const getWrittenTime = ({ date, written_at }: Pick<EntryLink, 'date' | 'written_at'>): string =>

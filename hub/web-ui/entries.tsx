@@ -3,7 +3,7 @@
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { isFlagKind } from '../../core/entry/entry';
-import { getKindInfo } from '../../core/entry/entry-kind';
+import { formatKindAndName } from '../../core/entry/entry-name';
 import { describeCorrections } from '../../core/entry/search-corrections';
 import { listCredits } from '../../core/entry/stage-notes';
 import { formatAuthor } from '../../core/entry/untrusted-text';
@@ -14,7 +14,6 @@ import { capitalize } from '../../core/text/labels';
 import { renderField } from '../../core/text/labels';
 import { SOURCE_MARKER } from '../../core/text/markers';
 import {
-  describeStage,
   EntryBrief,
   getWrittenTime,
   omitInventedTime,
@@ -40,6 +39,7 @@ import { ClosedNotes, OpenFlags } from './notes';
 import { PagePane, PageTitle } from './page-pane';
 import { IndexBesidePage, ProjectHomePane } from './project-home';
 import { MentionedBy, ReplacementChain } from './related-entries';
+import { describeStage } from './stage-label';
 import { StartSections } from './start';
 import * as state from './state';
 
@@ -418,7 +418,7 @@ function Actions({ entry }: { readonly entry: EntryDetail }): JSX.Element {
     <>
       <span class="kind">
         <Icon name={entry.kind} />
-        {entry.label ?? `${getKindInfo(entry.kind).name} #${entry.number ?? entry.sequence}`}
+        {formatKindAndName(entry.kind, { label: entry.label, number: entry.number ?? entry.sequence })}
         {caveat === undefined ? null : <em>{caveat}</em>}
       </span>
       <CopyLinkButton />

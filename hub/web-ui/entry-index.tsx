@@ -1,22 +1,16 @@
 /** A compact list of entries, each with its number, title, stage and date. */
 
 import type { JSX } from 'preact';
+import { formatEntryName } from '../../core/entry/entry-name';
 import { HELD_LABELS } from '../../core/entry/held-files';
-import type { Stage } from '../../core/entry/stage';
+import { type Stage, getStateLabel } from '../../core/entry/stage';
 import type { ChainRow } from '../../core/protocol/web-api';
 import { capitalize } from '../../core/text/labels';
 import { formatFullDay, Link } from './components';
 import { entryHref } from './state';
 
-export const STAGE_NAMES: Readonly<Record<Stage, string>> = {
-  current: 'Current',
-  proposed: 'Proposed',
-  draft: 'Draft',
-  obsolete: 'Retired',
-};
-
-export const getStageName = (stage: Stage, isArchived = false): string =>
-  stage === 'current' && isArchived ? 'Archived' : STAGE_NAMES[stage];
+export const getStageName = (stage: Stage, isArchived = false, rejection?: string): string =>
+  capitalize(getStateLabel({ stage, rejection, archived: isArchived ? true : undefined }) ?? stage);
 
 interface EntryIndexProps {
   readonly title: string;
@@ -34,40 +28,26 @@ export function EntryIndex({ title, rows, openNumber, isArchived, ...props }: En
       <h2>{title}</h2>
       <ul>
         {rows.map(
-          ({
-            sequence,
-            number,
-            label = `#${number}`,
-            title: name,
-            stage,
-            date,
-            successor,
-            held,
-            doubt,
-            rejection,
-            summary,
-          }) => (
+          ({ sequence, number, label, title: name, stage, date, successor, held, doubt, rejection, summary }) => (
             <li key={sequence}>
               <Link
                 href={entryHref(sequence)}
                 class={stage === 'current' && isArchived === true ? '' : stage}
                 current={number === openNumber}
               >
-                <span>{label}</span>
+                <span>{formatEntryName({ label, number })}</span>
                 <bdi>
                   {name}
                   {held && <em class="stale"> ({HELD_LABELS[held]})</em>}
                   {doubt && (
-                    <em class="stale" title={`The record says: "${doubt}"`}>
+                    <em class="stale" title={`The ADR says: "${doubt}"`}>
                       {' '}
                       (check status)
                     </em>
                   )}
                 </bdi>
                 <small>
-                  {successor === undefined
-                    ? capitalize(rejection ?? getStageName(stage, isArchived))
-                    : `Replaced by ${successor}`}
+                  {successor === undefined ? getStageName(stage, isArchived, rejection) : `Replaced by ${successor}`}
                 </small>
                 <time dateTime={date}>{formatFullDay(date)}</time>
                 {summary && <p dir="auto">{summary}</p>}

@@ -2,16 +2,8 @@
 
 import type { JSX } from 'preact';
 import type { EntryRow } from '../../core/protocol/web-api';
-import {
-  describeStage,
-  formatShortDate,
-  getWrittenTime,
-  Highlighted,
-  Icon,
-  KindIcon,
-  Link,
-  Passage,
-} from './components';
+import { formatShortDate, getWrittenTime, Highlighted, Icon, KindIcon, Link, Passage } from './components';
+import { describeStage } from './stage-label';
 import * as state from './state';
 
 export function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boolean }): JSX.Element {

@@ -158,7 +158,7 @@ function Row({ person: { name, projects, role, last_seen, invited } }: { readonl
   );
 }
 
-const COLUMNS = { Person: '', Projects: 'people', Role: '', 'Last seen': 'last' };
+const COLUMNS = { User: '', Projects: 'people', Role: '', 'Last seen': 'last' };
 
 export function PeopleSection({
   people,
@@ -170,9 +170,9 @@ export function PeopleSection({
   return (
     <section aria-labelledby="people">
       <div class="people-head">
-        <h2 id="people">People</h2>
+        <h2 id="people">Users</h2>
         <p>
-          {formatCount(people.length, 'person', 'people')}, {formatCount(projects.size, 'project')}
+          {formatCount(people.length, 'user')}, {formatCount(projects.size, 'project')}
           {pendingCount === 0 ? '' : `, ${formatCount(pendingCount, 'pending invitation')}`}
         </p>
         {inactivePeople.length === 0 && !showsOnlyInactive.value ? null : (

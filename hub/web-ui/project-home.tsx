@@ -8,7 +8,7 @@ import { describeMirrorState } from '../../core/entry/mirror-notes';
 import type { Stage } from '../../core/entry/stage';
 import type { IndexRow, ProjectHome } from '../../core/protocol/web-api';
 import { formatContents, formatEntryCount, formatNumber, Icon, Link } from './components';
-import { EntryIndex, getStageName, STAGE_NAMES } from './entry-index';
+import { EntryIndex, getStageName } from './entry-index';
 import { GuideMenu, GuideTree } from './guide-tree';
 import { FrontPage } from './guides';
 import { isReturning } from './place';
@@ -21,7 +21,7 @@ interface HomeProps {
 
 type Section = readonly [title: string, rows: readonly IndexRow[]];
 
-const STAGES = Object.keys(STAGE_NAMES) as Stage[];
+const STAGES: readonly Stage[] = ['current', 'proposed', 'draft', 'obsolete'];
 const getStageFilter = (): Stage | undefined => STAGES.find((stage) => stage === state.stageFilter.value);
 
 /** A draft of a decision is a proposal that is still on its branch. */
@@ -38,8 +38,7 @@ function hasNumbersPerFolder(records: readonly IndexRow[]): boolean {
 
 function listSections(rows: readonly IndexRow[], isByFolder: boolean): Section[] {
   const records = rows.filter(({ label }) => label !== undefined);
-  const getTitle = ({ folder = '' }: IndexRow): string =>
-    isByFolder && folder !== '' ? `Decision records in ${folder}` : 'Decision records';
+  const getTitle = ({ folder = '' }: IndexRow): string => (isByFolder && folder !== '' ? `ADRs in ${folder}` : 'ADRs');
   return [
     ...[...groupBy(records, getTitle)].sort(([a], [b]) => a.localeCompare(b)),
     ...ENTRY_KINDS.map((kind): Section => {

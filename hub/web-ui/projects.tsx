@@ -37,7 +37,7 @@ const COLUMNS: readonly (readonly [name: string, kind: string, order?: (a: Proje
   ['Entries per week', 'bars'],
   ['Entries', 'count', (a, b) => b.total - a.total],
   ['By type', 'kinds'],
-  ['People', 'people', (a, b) => b.people.length - a.people.length],
+  ['Users', 'people', (a, b) => b.people.length - a.people.length],
   ['Last shared', 'last', (a, b) => (a.last_received_at < b.last_received_at ? 1 : -1)],
 ];
 const sortedBy = signal('Last shared');

@@ -166,7 +166,7 @@ export function InvitationScreen({ line }: { readonly line: string }): JSX.Eleme
         npm install -g ./ctx-hub-{CTX_VERSION}.tgz{'\n'}ctx join {shellQuote(line)}
       </pre>
       <p>
-        Get these files from the person who invited you, or build them from the ctx Hub source with{' '}
+        Get these files from the user who invited you, or build them from the ctx Hub source with{' '}
         <code>npm run package</code> and <code>npm run package:cli</code>.
       </p>
     </main>

@@ -573,9 +573,7 @@ export async function signInWithLink(secret: string): Promise<void> {
   const response = await post(SIGN_IN_PATH, { link: secret }).catch(() => undefined);
   if (response?.ok === true) return startSession(response, localStorage.getItem(REQUESTED_PAGE_KEY) ?? '/');
   if (response?.status === UNAUTHENTICATED)
-    throw new Error(
-      'This link is incomplete, or your access was revoked. Ask the person who invited you for a new one.',
-    );
+    throw new Error('This link is incomplete, or your access was revoked. Ask the user who invited you for a new one.');
   const body = (await response?.json().catch(() => undefined)) as { error?: { message: string } } | undefined;
   throw new Error(body?.error?.message ?? 'The hub isn’t responding. Open the link again in a moment.');
 }

@@ -51,6 +51,7 @@ const ALTERNATIVE_SPELLINGS = `## Alternative spellings
 These spellings work too, but aren't listed in the help:
 
 - \`publish\` and \`connection publish\` for \`share\`
+- \`review retire\` for \`retire\`
 - \`connection sync\` for \`sync\`
 - \`register\` and \`listen\` for \`connection register\` and \`connection listen\`
 - \`agent --install\`, \`--uninstall\` and \`--print\` for \`agent install\`, \`uninstall\` and \`config\`

@@ -39,7 +39,7 @@ Example:
 
 const UPDATE_HELP = `
 Updates the followed rules on one branch, and opens, updates or closes that
-branch's pull request. Never overwrites commits that other people add.
+branch's pull request. Never overwrites commits that other users add.
 
 Example:
   $ ctx ci update --auto-merge`;

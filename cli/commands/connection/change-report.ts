@@ -9,18 +9,20 @@ import { isCorrectedAfterRetraction, type ProjectStates } from '../../../core/cl
 import { removeStaleWarning } from '../../../core/client/share-states/version-base';
 import type { PublishedEntry } from '../../../core/entry/entry';
 import { getEntryKind } from '../../../core/entry/entry-kind';
+import { formatEntryName } from '../../../core/entry/entry-name';
 import { getShareNote } from '../../../core/entry/share-notes';
 import type { RevertedText } from '../../../core/entry/share-state';
 import { getFirstNumber, isOwnRetraction } from '../../../core/entry/shared-versions';
 import { formatBranchSuffix, formatDraftState } from '../../../core/entry/stage-notes';
 import { findFinishedState, getDeclaredStage } from '../../../core/entry/status';
+import type { Wording } from '../../../core/entry/wording';
 import { formatStaleSource, type StaleSource } from '../../../core/import/stale-source';
 import { describeLeftOutSections, formatSectionAdvice } from '../../../core/markdown/section-notes';
 import { getStaleNote } from '../../../core/text/parse';
 import { parseRecordContent } from '../../../core/text/record-content';
 import { toNewerVersionJson } from '../../../core/view/entry-json';
 import { pluralize, sanitizeLine } from '../../common/output';
-import { formatUnmergedAnswers } from '../../common/unmerged-answers';
+import { formatUnmergedAnswers, formatWithdrawAnswer, looksAbandoned } from '../../common/unmerged-answers';
 
 /** The length of a shortened ID. Every command accepts an ID prefix of this length. */
 const SHORT_ID_LENGTH = 13;
@@ -28,7 +30,7 @@ const MAX_LISTED_ENTRIES = 10;
 
 type ListedEntry = Pick<ProjectItem, 'id' | 'type' | 'title'> & {
   /** Shown in place of the ID. By default, it is that of the first of the versions. */
-  readonly number?: number;
+  readonly number?: number | undefined;
   readonly versions?: ProjectItem['versions'];
   /** If it is a record's, the label is shown in place of the number. */
   readonly content?: string | undefined;
@@ -64,8 +66,8 @@ export const toEditRow = ({ id, type, title, content, versions, declaredStage }:
 
 /** Names an entry by its record's label, its number or the start of its ID, whichever it has first. */
 function formatRowName({ id, content = '', versions = [], number = getFirstNumber(versions) }: ListedEntry): string {
-  const name = parseRecordContent(content)?.label ?? (number === undefined ? undefined : `#${number}`);
-  return name?.padEnd(SHORT_ID_LENGTH) ?? id.slice(0, SHORT_ID_LENGTH);
+  const name = formatEntryName({ label: parseRecordContent(content)?.label, number });
+  return name === '' ? id.slice(0, SHORT_ID_LENGTH) : name.padEnd(SHORT_ID_LENGTH);
 }
 
 function formatEntryRow(entry: ListedEntry): string[] {
@@ -119,8 +121,8 @@ function withLeftOutSections(item: ProjectItem): ListedEntry | [] {
 
 function withAnswers(item: ProjectItem): ListedEntry {
   const { details = [] } = withNewerVersion(item);
-  const sequence = item.versions.at(-1)?.sequence;
-  const answers = formatUnmergedAnswers(item.id, sequence, item.content !== undefined);
+  const entry = { id: item.id, number: getFirstNumber(item.versions), isInFile: item.content !== undefined };
+  const answers = formatUnmergedAnswers(entry);
   const warnings = item.hasUnsharedEdit ? ['"ctx share --changed" also undoes it.'] : [];
   return { ...item, details: [...details, ...answers, ...warnings] };
 }
@@ -215,10 +217,10 @@ export function formatChangeLines(
   ];
 }
 
-function getDraftGroup({ isReworded, withdrawn, abandoned, expired }: OwnDraft) {
-  if (isReworded) return 'reworded';
-  if (withdrawn !== undefined) return 'withdrawn';
-  return (abandoned ?? expired) === undefined ? 'open' : 'stale';
+function getDraftGroup(draft: OwnDraft) {
+  if (looksAbandoned(draft)) return 'stale';
+  if (draft.isReworded) return 'reworded';
+  return draft.withdrawn === undefined ? 'open' : 'withdrawn';
 }
 
 function toDraftRow(draft: OwnDraft): ListedEntry {
@@ -228,20 +230,15 @@ function toDraftRow(draft: OwnDraft): ListedEntry {
 }
 
 function withWithdrawCommand(draft: OwnDraft): ListedEntry {
-  const { number, branch } = draft;
-  const command = branch === '' ? `ctx withdraw ${number}` : shellCommand`ctx withdraw ${number} --branch ${branch}`;
-  return { ...toDraftRow(draft), details: [`To withdraw it: ${sanitizeLine(command)}`] };
+  return { ...toDraftRow(draft), details: [formatWithdrawAnswer(draft)] };
 }
 
-export function formatDrafts(drafts: readonly OwnDraft[]): string[] {
+export function formatDrafts(drafts: readonly OwnDraft[], wording: Wording): string[] {
   const groups = groupBy(drafts, getDraftGroup);
   return [
-    ...formatSection('Your drafts, which count once they are merged:', groups.get('open')?.map(toDraftRow)),
+    ...formatSection(wording.openDraftsHeading, groups.get('open')?.map(toDraftRow)),
     ...formatSection('Your drafts that look abandoned in this clone:', groups.get('stale')?.map(withWithdrawCommand)),
-    ...formatSection(
-      'Your drafts that were withdrawn. They still count if they are merged:',
-      groups.get('withdrawn')?.map(toDraftRow),
-    ),
+    ...formatSection(wording.withdrawnDraftsHeading, groups.get('withdrawn')?.map(toDraftRow)),
     ...formatSection(
       'Merged with other wording. To share that, pull the default branch, and there run: ctx share --changed',
       groups.get('reworded')?.map(toDraftRow),

@@ -7,6 +7,7 @@ import type { ProjectPaths } from '../../../core/client/project/project-director
 import { listConnectedProjects } from '../../../core/client/state/connected-projects';
 import { type Connection, readConnection } from '../../../core/client/state/connection-file';
 import { findHubFolder } from '../../../core/client/state/hub-folder';
+import type { Wording } from '../../../core/entry/wording';
 import type { Env } from '../../../core/machine/files/platform';
 import { formatCommandInFolder } from '../../common/folder-command';
 import { pluralize, sanitizeLine } from '../../common/output';
@@ -48,12 +49,12 @@ export async function findWaitingFolders(paths: ProjectPaths, env: Env): Promise
   return [...waitingByRoot.values()].sort((a, b) => a.folder.localeCompare(b.folder));
 }
 
-export function formatWaitingFolders(folders: readonly WaitingFolder[]): string[] {
+export function formatWaitingFolders(folders: readonly WaitingFolder[], { queued }: Wording): string[] {
   const lines = folders.flatMap(({ project, folder, waiting, flags }) => {
     const formatLine = (count: string, command: string): string =>
       sanitizeLine(`${project}: ${count}: ${formatCommandInFolder(folder, `ctx ${command}`)}`);
     return [
-      ...(waiting === 0 ? [] : [formatLine(pluralize(waiting, 'pending entry', 'pending entries'), 'sync')]),
+      ...(waiting === 0 ? [] : [formatLine(pluralize(waiting, `${queued} entry`, `${queued} entries`), 'sync')]),
       ...(flags === 0 ? [] : [formatLine(pluralize(flags, 'open flag'), 'status')]),
     ];
   });

@@ -20,6 +20,7 @@ import { groupCommands } from '../../../core/command-line/program';
 import { getClockSkewMs } from '../../../core/entry/clock-skew';
 import { type StoredEntry, getTitle } from '../../../core/entry/entry';
 import { formatAuthor, toTitleLine } from '../../../core/entry/untrusted-text';
+import { chooseWording } from '../../../core/entry/wording';
 import { parseToken } from '../../../core/protocol/token';
 import { LEADERLESS_WARNING, type SyncSnapshot } from '../../../core/sync/sync-state';
 import { toCheckoutOptions } from '../../common/checkout-options';
@@ -70,7 +71,7 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
     .join('');
   const mayBeBehind = isLeaderless || outboxError?.code === 'no_leader';
   if (mayBeBehind) io.stderr(`ctx: warning: ${LEADERLESS_WARNING}\n`);
-  const text = `${mayBeBehind ? 'Synced to' : 'Up to date at'} #${sequence}: ${receivedCount} received, ${sharedCount} sent\n${formatMergedDrafts(mergedDrafts)}${unsharedText}${droppedText}`;
+  const text = `${mayBeBehind ? 'Synced to' : 'Up to date at'} #${sequence}: ${receivedCount} received, ${sharedCount} sent\n${formatMergedDrafts(mergedDrafts, io)}${unsharedText}${droppedText}`;
   const otherFolders = await findWaitingFolders(paths, io.env);
   const counts = { received: receivedCount, shared: sharedCount, sequence, waiting: pendingCount };
   printResult(
@@ -85,7 +86,7 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
       other_folders: otherFolders,
       ...(mayBeBehind && { leaderless: true }),
     },
-    text + [...formatWaitingFolders(otherFolders), ''].join('\n'),
+    text + [...formatWaitingFolders(otherFolders, chooseWording(io)), ''].join('\n'),
   );
 }
 
@@ -205,7 +206,7 @@ Examples:
   $ ctx connection listen --journal /srv/ctx/journal.jsonl`;
 
 const SYNC_HELP = `
-Exits with code 75 if receiving succeeded but your own entries are still pending
+Exits with code 75 if receiving succeeded but your own entries are still queued
 because the hub isn't accepting writes.
 
 Example:

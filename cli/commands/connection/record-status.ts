@@ -4,6 +4,7 @@ import type { ProgramIo } from '../../../core/base/program-io';
 import { findReadableProject, getFoundRecords } from '../../../core/client/records/find-project';
 import { NO_HUB_MESSAGE, resolveReaderProject } from '../../../core/client/setup/reader-project';
 import { readConnection } from '../../../core/client/state/connection-file';
+import { chooseWording } from '../../../core/entry/wording';
 import { isImportable } from '../../../core/records/formats/source-locations';
 import { formatJsonOutput, pluralize, sanitizeLine } from '../../common/output';
 
@@ -18,7 +19,7 @@ export async function showRecordStatus(isJson: boolean, io: ProgramIo): Promise<
   // Programs rely on the JSON that they got before a hub's host could read it.
   const hasHub = hub !== undefined && !(isJson && hub.own_hub === true);
   const places = folders.map((folder) => (isImportable(folder) ? folder : `${folder}/`));
-  const summary = `${pluralize(records, 'decision record')} in ${places.join(', ')}. To check the log, run "ctx review".`;
+  const summary = `${pluralize(records, chooseWording(io).adrInFull)} in ${places.join(', ')}. To check the log, run "ctx review".`;
   if (!isJson)
     io.stdout(`${[summary, ...warnings, ...(hasHub ? [] : [NO_HUB_MESSAGE])].map(sanitizeLine).join('\n')}\n`);
   else if (!hasHub) io.stdout(formatJsonOutput('record_status', { records, folders }));

@@ -204,7 +204,7 @@ async function runRegister(
   if (nameWarning !== undefined) createNoticePrinter(io)(`${nameWarning.problem} ${nameWarning.advice}`);
   // A rebuilt container has a new key, but entries signed with the old key may still be pending.
   for (const { file, entries } of await findOrphanedOutboxes(ensureHubFolder(paths, env), result.connection.project)) {
-    const pendingNotice = `${pluralize(entries.length, 'entry is', 'entries are')} pending in ${file}, which belongs to another user or a previous connection`;
+    const pendingNotice = `${pluralize(entries.length, 'entry is', 'entries are')} queued in ${file}, which belongs to another user or a previous connection`;
     createNoticePrinter(io)(
       `${pendingNotice}. To send them: ctx share --from ${shellQuote(file)} (add --dry-run to preview).`,
     );

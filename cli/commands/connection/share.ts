@@ -39,7 +39,6 @@ import {
   createNoticePrinter,
   pluralize,
   sanitizeLine,
-  sanitizeTitle,
 } from '../../common/output';
 import { readImportEvidence, refreshImports } from '../../import/merged-imports';
 import { findStaleSources, listStaleSources } from '../../import/stale-imports';
@@ -171,7 +170,7 @@ function explainLeftOut(items: readonly ProjectItem[], io: ProgramIo): void {
   const obsoleteItems = items.filter(({ isLocalGuideline }) => isLocalGuideline !== true);
   const lines = [
     ...formatSection(
-      `Left out ${pluralize(obsoleteItems.length, 'entry that is', 'entries that are')} obsolete or finished. To share one: ctx share --id <id>`,
+      `Left out ${pluralize(obsoleteItems.length, 'entry that is', 'entries that are')} retired, replaced or finished. To share one: ctx share --id <id>`,
       obsoleteItems,
     ).slice(1),
     ...(guidelineCount === 0
@@ -200,7 +199,7 @@ async function shareEdits(context: ShareContext, kinds: readonly EntryKind[] | u
   const exitCode = await sendEdits(context, kinds);
   // This sends the whole outbox, so the edits must have replaced any queued text by now.
   const { merged = [] } = isCurrent && flags.dryRun !== true ? await checkout.promote() : {};
-  if (flags.json !== true) io.stdout(formatMergedDrafts(merged));
+  if (flags.json !== true) io.stdout(formatMergedDrafts(merged, io));
   return exitCode;
 }
 
@@ -335,8 +334,8 @@ async function shareById(reference: string, context: ShareContext): Promise<numb
     );
   const firstPlan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true, shouldReplace });
   const plan = await offerToJoin(checkout, firstPlan, flags, io);
-  const { title = '', question, refusal } = plan.steps[0] ?? {};
-  const prompt = `"${sanitizeTitle(title)}" was retracted, maybe because of a secret. Is your text safe to share?`;
+  const { question, refusal } = plan.steps[0] ?? {};
+  const prompt = 'This entry was retracted, maybe because of a secret. Is your text safe to share?';
   const isAgreed = question === 'reshare' && (await createPrompter(flags, io)?.confirm(prompt)) === true;
   if (refusal !== undefined && !isAgreed) throw toError(refusal);
   return sendAndPrintOutcomes(plan, context);
@@ -393,11 +392,11 @@ async function sendAndPrintTotals(
   const result = await sendInBulk(plan, context, { sendsQueued: true });
   const { sharedCount = 0, pendingCount = 0, rejections = [], sendError } = result.totals ?? {};
   reportHeld(result, io);
-  for (const { entry, error } of rejections)
-    io.stderr(`ctx: entry ${entry.id} was rejected (${error.code}): ${error.message}\n`);
+  for (const { name, error } of rejections)
+    io.stderr(`ctx: entry ${name} was rejected (${error.code}): ${error.message}\n`);
   if (sendError !== undefined) {
     const subject = pluralize(pendingCount, 'entry is', 'entries are');
-    io.stderr(`ctx: ${subject} still pending (${sendError.code}): ${sendError.message}\n`);
+    io.stderr(`ctx: ${subject} still queued (${sendError.code}): ${sendError.message}\n`);
     return sendError.codeInfo.exit;
   }
   const jsonRejections = rejections.map(({ entry, error }) => ({
@@ -429,7 +428,7 @@ const formatPreviewLine = ({ id, type, content }: PublishedEntry): string =>
   `${sanitizeLine(id)}  ${type.padEnd(10)}  ${sanitizeLine(getTitle(content))}`;
 
 const HELP = `
-Without arguments, sends the pending entries in the outbox, and says what else
+Without arguments, sends the queued entries in the outbox, and says what else
 isn't shared. To write and share a new entry, use "ctx add … --share". The ID of
 a rule is rule:<name>.
 

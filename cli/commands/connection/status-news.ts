@@ -12,6 +12,7 @@ import type { ProjectPaths } from '../../../core/client/project/project-director
 import { hasRuleFiles } from '../../../core/client/rules/has-rule-files';
 import { loadRulesConfig } from '../../../core/client/rules/rule-files';
 import { ENTRY_KINDS } from '../../../core/entry/entry-kind';
+import type { Wording } from '../../../core/entry/wording';
 import { toFlagJson } from '../../../core/view/entry-json';
 import { formatOpenFlags } from '../../common/flag-report';
 import { openCatalog } from '../../common/open-catalog';
@@ -89,7 +90,7 @@ function summarizeForYou({ mentionCount, answerCount }: News): string[] {
   return lines;
 }
 
-export function formatNews(news: News): string[] {
+export function formatNews(news: News, wording: Wording): string[] {
   const { flagLines, outdatedSources, gitSources } = news;
   const sections: readonly (readonly [heading: string, lines: readonly string[]])[] = [
     ['Flags on your entries:', flagLines],
@@ -106,5 +107,5 @@ export function formatNews(news: News): string[] {
   ];
   const ownLines = sections.flatMap(([heading, lines]) => (lines.length === 0 ? [] : ['', heading, ...lines]));
   const droppedLines = news.dropped.length === 0 ? [] : ['', ...formatDroppedEntries(news.dropped)];
-  return [...droppedLines, ...ownLines, ...formatWaitingFolders(news.otherFolders)];
+  return [...droppedLines, ...ownLines, ...formatWaitingFolders(news.otherFolders, wording)];
 }

@@ -11,7 +11,7 @@ import { loadLastSync } from '../../../core/client/cache/not-modified-check';
 import { readCursor, readSyncProgress } from '../../../core/client/cache/project-cache';
 import { fetchWithheldRules } from '../../../core/client/follow/withheld-rules';
 import { promoteDrafts } from '../../../core/client/operations/promote-drafts';
-import { mayHaveDropped, viewOutbox } from '../../../core/client/outbox/outbox-view';
+import { mayHaveDropped, readVersionNames, viewOutbox } from '../../../core/client/outbox/outbox-view';
 import { requireHubProject } from '../../../core/client/setup/reader-project';
 import { isLeftToMirror, isOwnBusiness } from '../../../core/client/share-states/project-item';
 import { type ProjectStates, usesRules } from '../../../core/client/share-states/project-states';
@@ -22,6 +22,7 @@ import { openProjectSession } from '../../../core/client/transport/address-failo
 import { withSession } from '../../../core/client/transport/hub-session';
 import { getTitle } from '../../../core/entry/entry';
 import { describeMirrorState } from '../../../core/entry/mirror-notes';
+import { chooseWording } from '../../../core/entry/wording';
 import { type AskGit, rememberAnswers } from '../../../core/git/answers';
 import { findBranchProblem, formatBranchProblem } from '../../../core/git/branch-problems';
 import type { StaleSource } from '../../../core/import/stale-source';
@@ -30,6 +31,7 @@ import type { Cursor } from '../../../core/protocol/log-line';
 import type { MirrorInfo } from '../../../core/protocol/mirror';
 import { formatReadLimits, formatPendingApproval } from '../../../core/protocol/read-access';
 import { LEADERLESS_WARNING } from '../../../core/sync/sync-state';
+import { capitalize } from '../../../core/text/labels';
 import { toCheckoutOptions } from '../../common/checkout-options';
 import { trySync } from '../../common/hub-operations';
 import { openCommandCheckout } from '../../common/open-checkout';
@@ -126,7 +128,13 @@ async function collectStatus(
   const isMirrored = hub instanceof HubError ? connection.mirrored === true : hub.hello.mirrored === true;
   const { mirrors = [] } = hub instanceof HubError || hub.status instanceof HubError ? {} : hub.status;
   const { held = {} } = (isMirrored ? await readSyncProgress(paths, env) : undefined) ?? {};
+  const pendingEntries = await outbox.listPending();
+  const rejections = await outbox.listRejected();
+  // Scripts may look for a version's ID, so only a terminal gets its entry's name.
+  const needsNames = io.stdoutIsTty && isText && pendingEntries.length + rejections.length > 0;
   return {
+    wording: chooseWording(io),
+    names: needsNames ? await readVersionNames(folder) : undefined,
     heldCount: Object.keys(held).filter((key) => key.startsWith(`${connection.project}/`)).length,
     drafts: await (await openCommandCheckout(paths, io, askGit)).listOwnDrafts(),
     connection,
@@ -134,8 +142,8 @@ async function collectStatus(
     hub,
     /** Whether new entries could not be received or stored. */
     isSyncIncomplete: syncResult?.failure !== undefined && !isHarmlessTimeout,
-    pendingEntries: await outbox.listPending(),
-    rejections: await outbox.listRejected(),
+    pendingEntries,
+    rejections,
     states: omitLeftToMirror(await readStates()),
     mirror: mirrors.find(({ project }) => project === connection.project),
     staleImports: omitRecords(staleImports, isMirrored),
@@ -242,7 +250,7 @@ function formatHubLines({ connection, cursor, hub }: ProjectStatus): string[] {
 }
 
 function formatDetails(status: ProjectStatus): string[] {
-  const { connection, cursor, pendingEntries, states, unverifiedCount, rejections } = status;
+  const { connection, cursor, pendingEntries, states, unverifiedCount, rejections, wording, names } = status;
   const unverifiedNote =
     unverifiedCount === 0 ? '' : `, plus ${pluralize(unverifiedCount, 'unverified line')} that ctx won't send`;
   return [
@@ -252,8 +260,10 @@ function formatDetails(status: ProjectStatus): string[] {
     ...formatHubLines(status),
     ...(status.mirror === undefined ? [] : [`Source:   ${describeMirrorState(status.mirror)}`]),
     `Local at: ${formatPosition(cursor)}`,
-    `Outbox:   ${pendingEntries.length === 0 ? 'empty' : `${pendingEntries.length} pending`}${unverifiedNote}`,
-    ...rejections.map(({ entry, error }) => `Rejected: ${entry.id} (${error.code}): ${error.message}`),
+    `Outbox:   ${pendingEntries.length === 0 ? 'empty' : `${pendingEntries.length} ${wording.queued}`}${unverifiedNote}`,
+    ...rejections.map(
+      ({ entry, error }) => `Rejected: ${names?.getName(entry) ?? entry.id} (${error.code}): ${error.message}`,
+    ),
     ...formatStaleImports(status.staleImports),
     ...formatChangeLines(states, !(status.hub instanceof HubError) && getLag(status.hub, cursor) === 0),
   ];
@@ -285,6 +295,8 @@ function formatSummary(
     hub,
     isSyncIncomplete,
     news,
+    wording,
+    names,
   }: ProjectStatus,
   cloneLines: readonly string[] | undefined,
 ): string[] {
@@ -317,7 +329,12 @@ function formatSummary(
     : isRestored(hub)
       ? ['The hub was restored. Run "ctx sync".']
       : [];
-  const pendingRows = pendingEntries.map(({ type, id, content }) => ({ type, id, title: getTitle(content) }));
+  const pendingRows = pendingEntries.map(({ type, id, content }) => ({
+    type,
+    id,
+    title: getTitle(content),
+    number: names?.findNumber(id),
+  }));
   const readerLabel = cloneLines === undefined ? 'Outside a project, reading the hub' : 'Reading the hub';
   return [
     `${project || readerLabel} at ${isOffline ? hub_addr : hub.address}, as ${client}: ${connectionLabel}`,
@@ -327,10 +344,13 @@ function formatSummary(
     ...(isLeaderless ? [LEADERLESS_WARNING] : []),
     ...formatStaleImports(staleImports),
     ...formatChangeLines(states, !isOffline && !isSyncIncomplete),
-    ...formatDrafts(drafts),
-    ...formatSection(formatHeading('Pending:', 'ctx sync'), pendingRows),
-    ...rejections.flatMap(({ entry, error }) => ['', `Rejected: ${entry.id}: ${error.message}`]),
-    ...formatNews(news),
+    ...formatDrafts(drafts, wording),
+    ...formatSection(formatHeading(`${capitalize(wording.queued)}:`, 'ctx sync'), pendingRows),
+    ...rejections.flatMap(({ entry, error }) => [
+      '',
+      `Rejected: ${names?.getName(entry) ?? entry.id}: ${error.message}`,
+    ]),
+    ...formatNews(news, wording),
   ];
 }
 
@@ -362,7 +382,7 @@ async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?
 }
 
 const STATUS_HELP = `
-Lists your drafts, entries that are pending, rejected, edited, behind, deleted,
+Lists your drafts, entries that are queued, rejected, edited, behind, deleted,
 never shared or flagged, and followed rules that are behind, with the command to
 run for each. To read what is new, run "ctx feed". For connection details, run
 "ctx connection status".

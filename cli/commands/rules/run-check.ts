@@ -208,6 +208,6 @@ async function rejectMissingRules(error: HubError, { io }: CommandContext): Prom
   const { findReadableProject } = await import('../../../core/client/records/find-project');
   if ((await findReadableProject(io.cwd, io.env)) === undefined) throw error;
   throw new HubError(error.code, 'This repository has no rules to check.', {
-    advice: 'To check its decision records, run "ctx review". To write a rule, run "ctx init" and then "ctx add rule".',
+    advice: 'To check its ADRs, run "ctx review". To write a rule, run "ctx init" and then "ctx add rule".',
   });
 }

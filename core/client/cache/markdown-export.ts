@@ -8,6 +8,7 @@ import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { getTypeInfo } from '../../entry/entry-types';
 import { getStageNotes } from '../../entry/stage-notes';
 import { renderUntrustedEntry, type UntrustedEntry } from '../../entry/untrusted-text';
+import { RELEASED_WORDING } from '../../entry/wording';
 import { isDraft } from '../../lifecycle/lifecycle';
 import {
   selectSyncProgress,
@@ -168,7 +169,9 @@ function readExportedEntry(sql: Sqlite, reader: EntryReader, row: CachedEntry) {
   const isVersionToExport = row.entry.content === content && !isDraft(row.entry);
   const shown = isVersionToExport ? undefined : reader.shared.lifecycles.find(row.entry)?.shown;
   const { entry } = (shown && selectVersion(sql, shown)) ?? row;
-  const notes = getStageNotes({ successor, archived, held, doubt, retired_by }).map(({ text }) => text);
+  const notes = getStageNotes({ successor, archived, held, doubt, retired_by }, RELEASED_WORDING).map(
+    ({ text }) => text,
+  );
   const labels = [...(stage === 'current' ? [] : [rejection ?? stage]), ...(archived === true ? ['archived'] : [])];
   const text = { ...entry, sequence: number, client: author ?? entry.client, flag, labels, notes };
   // Agents read the Markdown file, and nothing rewrites it when a draft expires.

@@ -1,6 +1,7 @@
 /** Chooses the shortest identifier for each entry of a list. */
 
 import { groupBy } from '../../base/group-by';
+import { formatEntryName } from '../../entry/entry-name';
 import { getRuleKey } from '../../entry/rule-id';
 import { isDocument } from '../../entry/stage-notes';
 import { type EntryView, getEntryNumber, getShortName } from '../../view/entry-view';
@@ -54,7 +55,7 @@ export async function listShortIds(
     const recordName = recordNames.get(entry);
     const number = getEntryNumber(entry);
     if (recordName !== undefined) return recordName;
-    if (number !== undefined) return `#${number}`;
+    if (number !== undefined) return formatEntryName({ number });
     if (kind === 'rule') return `${origin === undefined ? '' : `${origin}/`}${getRuleKey(id)}`;
     return name ?? findUniquePrefix(id, ids);
   });

@@ -3,6 +3,7 @@
 import { type ErrorCode, HubError } from '../../base/errors';
 import type { EntryType, PublishedEntry } from '../../entry/entry';
 import type { EntryKind } from '../../entry/entry-kind';
+import { formatEntryName } from '../../entry/entry-name';
 import type { UntrustedEntry } from '../../entry/untrusted-text';
 import type { EntryReference } from '../../lifecycle/references';
 import type { LookupPolicy } from '../../machine/lookup/find-entry';
@@ -20,7 +21,8 @@ export type { ShareOutcome };
 export type SharedOutcome = Extract<ShareOutcome, { kind: 'shared' }>;
 
 /** Returns what people call an entry that was just shared: `ADR-41` or `#12`. */
-export const getSharedName = ({ label, number, sequence }: SharedOutcome): string => label ?? `#${number ?? sequence}`;
+export const getSharedName = ({ label, number, sequence }: SharedOutcome): string =>
+  formatEntryName({ label, number: number ?? sequence });
 
 export interface NewEntry extends Pick<Draft, 'title' | 'body' | 'isWholeText' | 'section' | 'priority'> {
   readonly type: EntryType;
@@ -263,7 +265,11 @@ export interface MergedDraft {
 }
 
 interface SendTotals extends Pick<ShareResult, 'sharedCount' | 'pendingCount' | 'sendError'> {
-  readonly rejections: readonly { readonly entry: Pick<PublishedEntry, 'id'>; readonly error: HubError }[];
+  readonly rejections: readonly {
+    readonly entry: Pick<PublishedEntry, 'id'>;
+    readonly error: HubError;
+    readonly name: string;
+  }[];
   /** A message for each rejected entry that was queued earlier. */
   readonly earlierRejections: readonly string[];
 }

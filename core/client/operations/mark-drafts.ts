@@ -39,7 +39,7 @@ async function describeSingleBranchClone(root: string): Promise<string | undefin
   const refspecs = remote === undefined ? [] : await listFetchRefspecs(root, remote);
   if (refspecs.length === 0 || refspecs.some((refspec) => refspec.includes('*'))) return undefined;
   const command = shellCommand`git remote set-branches ${remote ?? ''} "*"`;
-  return `This clone lacks the default branch, so what you share counts at once, even if it isn't merged. To have drafts here, run ${command}, and then fetch.`;
+  return `This clone lacks the default branch, so what you share is current at once, even if it isn't merged. To have drafts here, run ${command}, and then fetch.`;
 }
 
 function toDraftName(branch: string | undefined): string {

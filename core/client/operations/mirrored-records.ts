@@ -30,8 +30,8 @@ export async function assertNotRecord(
   const record = await findRecord(loaded, item);
   if (record === undefined) return;
   const advice = {
-    'change status': "This checkout doesn't have that record. Pull, or check out the default branch.",
-    delete: shellCommand`ctx keeps decision records. If it no longer applies: ctx review retire ${record}`,
+    'change status': "This checkout doesn't have that ADR. Pull, or check out the default branch.",
+    delete: shellCommand`ctx keeps ADRs. If it no longer applies: ctx retire ${record}`,
     edit: 'Edit that file, and merge the change.',
   }[action];
   throw new HubError('usage', `"${toSingleLine(item.title)}" comes from ${toSingleLine(record, 300)}.`, { advice });

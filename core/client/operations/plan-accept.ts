@@ -200,7 +200,7 @@ export async function planAcceptance(
   const draftSteps = draft === undefined ? [] : await planDraft(loaded, item, draft);
   const accepted = draftSteps[0]?.version?.content;
   if (isMirrored && accepted !== undefined) {
-    const advice = `${loaded.project} is mirrored, so a draft counts once it is merged. To warn readers now, flag the entry that it replaces.`;
+    const advice = `${loaded.project} is mirrored, so a draft becomes current only when it is merged. To warn readers now, flag the entry that it replaces.`;
     throw new HubError('usage', `${name} has a draft, which can't be accepted here.`, { advice });
   }
   if (draft !== undefined && accepted !== undefined)

@@ -68,7 +68,7 @@ export async function planAddition(
     // A mirror retires its record when the replacement is merged, whatever the record's file says.
     if (item?.record !== undefined && item.isMirrored === true)
       loaded.options.onNotice?.(
-        shellCommand`To mark the ADR's file as superseded too: ctx review retire ${item.record.path} --by ${id}`,
+        shellCommand`To mark the ADR's file as replaced too: ctx retire ${item.record.path} --by ${id}`,
       );
     else if (item?.location !== undefined && !isRuleEntryId(item.id)) replacedEntries.push(reference);
   }

@@ -79,7 +79,7 @@ function toEdit(
   { record, kind, successor, reason }: StatusChange,
 ): RecordEdit {
   if (!isMarkdown(record.path)) throw createStatusError(record, "isn't Markdown, the only format that ctx writes");
-  if (record.key !== '') throw createStatusError(record, 'holds several records');
+  if (record.key !== '') throw createStatusError(record, 'holds several ADRs');
   const previousText = readRecordText(root, record.path);
   if (/^<{7} /m.test(previousText)) throw createStatusError(record, 'has a merge conflict', 'Resolve it first.');
   const mention = successor && toMention(successor, record.path);
@@ -162,7 +162,7 @@ export async function planStatusChanges(
     const { record, kind, successor } = change;
     const after = findAgain(preview, record);
     if (after === undefined || getRecordStage(after) !== (kind === 'accepted' ? 'current' : 'obsolete'))
-      throw createStatusError(record, `wouldn't read as ${kind}, because another line or record contradicts that`);
+      throw createStatusError(record, `wouldn't read as ${kind}, because another line or ADR contradicts that`);
     const item = await loaded.requireItem(items.getId(record));
     const awaitedId = successor?.id;
     const isWaiting =
@@ -188,11 +188,7 @@ export async function planStatusChanges(
 export function assertReplaceable(record: DecisionRecord, successor: Target): void {
   const other = record.replacedBy.find((location) => location.path !== successor.path);
   if (other !== undefined)
-    throw createStatusError(
-      record,
-      `is already superseded by ${formatPath(other.path)}`,
-      'Replace that record instead.',
-    );
+    throw createStatusError(record, `is already replaced by ${formatPath(other.path)}`, 'Replace that ADR instead.');
 }
 
 /** If records superseded each other in a circle, none of them would apply. */
@@ -206,7 +202,7 @@ async function assertNotPredecessor(loaded: LoadedProject, record: DecisionRecor
     for (const next of items.find(laterId)?.replacedBy ?? []) laterIds.add(items.getId(next));
   if (!laterIds.has(items.getId(record))) return;
   const advice = `To go back to it: ctx accept ${shellQuote(formatPath(successor.path))}`;
-  throw createStatusError(successor, `is itself superseded by ${formatPath(record.path)}`, advice);
+  throw createStatusError(successor, `is itself replaced by ${formatPath(record.path)}`, advice);
 }
 
 export async function planRecordRetirement(
@@ -231,7 +227,7 @@ export async function planRecordRetirement(
     step ?? {
       ...toStep(item),
       contents: { before: '', after: '' },
-      held: `${formatPath(record.path)} was already obsolete, and is unchanged.`,
+      held: `${formatPath(record.path)} was already retired, and is unchanged.`,
     }
   );
 }

@@ -133,7 +133,7 @@ function listNotes(
     ...(emptyFields.length === 0 ? [] : [`Fill in or remove the empty fields: ${formatPath(emptyFields.join(', '))}.`]),
     ...(index === undefined
       ? []
-      : [`If ${formatPath(path.posix.join(folder, index))} lists the records, add this one. ctx doesn't edit it.`]),
+      : [`If ${formatPath(path.posix.join(folder, index))} lists the ADRs, add this one. ctx doesn't edit it.`]),
     ...(entry.questions?.length ? ['An ADR has no search questions, so those were left out.'] : []),
     ...unmarked.map(
       ({ title }) =>
@@ -145,14 +145,14 @@ function listNotes(
 function describeUnmarked({ id, edit }: Step, targets: readonly Target[]): string[] {
   const { label, path: file } = (edit === undefined ? targets.find((target) => target.id === id) : undefined) ?? {};
   const name = label ?? file;
-  return name === undefined ? [] : [`${formatPath(name)} is now obsolete. It has no status, so its file is unchanged.`];
+  return name === undefined ? [] : [`${formatPath(name)} is now replaced. It has no status, so its file is unchanged.`];
 }
 
 const listFormatNotes = ([latest]: readonly DecisionRecord[]): string[] =>
   latest === undefined || isMarkdown(latest.path)
     ? []
     : [
-        `The latest record is a ${formatPath(path.extname(latest.path))} file, but ctx writes only Markdown. Convert this one.`,
+        `The latest ADR is a ${formatPath(path.extname(latest.path))} file, but ctx writes only Markdown. Convert this one.`,
       ];
 
 /** @throws HubError if anything is unclear. Nothing is written then. */
@@ -166,13 +166,9 @@ export async function planRecord(loaded: LoadedProject, change: Addition, policy
   const { edit, neighbors } = await buildFile(loaded, { ...input, about: change.entry.about ?? [] }, folder, targets);
   const record = (await previewRecords(loaded, [edit])).find((candidate) => candidate.path === edit.path);
   if (record === undefined)
-    throw new HubError(
-      'bad_data',
-      `ctx wouldn't read ${formatPath(edit.path)} as a decision record, so nothing was changed.`,
-      {
-        advice: 'Choose another title, or name the folder under "records" in .context/project.yml.',
-      },
-    );
+    throw new HubError('bad_data', `ctx wouldn't read ${formatPath(edit.path)} as an ADR, so nothing was changed.`, {
+      advice: 'Choose another title, or name the folder under "records" in .context/project.yml.',
+    });
   const id = items.getId(record);
   const file = path.join(root, edit.path);
   const { title, label } = record;
@@ -181,7 +177,7 @@ export async function planRecord(loaded: LoadedProject, change: Addition, policy
     getRecordStage(record) === 'obsolete' &&
     classifyStatusText(input.fields['status'] ?? '') !== 'obsolete'
   )
-    throw new HubError('invalid', 'The title or text would mark the new record itself as obsolete. Reword it.');
+    throw new HubError('invalid', 'The title or text would mark the new ADR itself as retired. Reword it.');
   // A proposal replaces nothing until it is accepted.
   const isCurrent = getRecordStage(record) === 'current';
   const retirements = isCurrent

@@ -57,7 +57,7 @@ async function buildVerdictFields(
 }
 
 const createObsoleteError = ({ id, title }: Pick<ProjectItem, 'id' | 'title'>): HubError =>
-  new HubError('bad_data', `"${toSingleLine(title)}" is marked as obsolete.`, {
+  new HubError('bad_data', `"${toSingleLine(title)}" is retired or replaced.`, {
     advice: shellCommand`To make it current again, and retire what replaced it: ctx accept ${id}`,
   });
 
@@ -148,7 +148,7 @@ async function planWithoutFile(loaded: LoadedProject, item: ProjectItem, verdict
     if (location === undefined && !(await isCurrentOnHub(loaded, item)))
       throw new HubError(
         'bad_data',
-        `This ${isRule ? 'rule' : item.type} is obsolete. If it still applies, add it again.`,
+        `This ${isRule ? 'rule' : item.type} is retired. If it still applies, add it again.`,
       );
     const step = state === 'unmerged' && newerVersion === undefined ? await planKeeping(loaded, item) : toStep(item);
     return { ...step, location: undefined, clearsFlag: hasFlag ? 'request' : undefined };

@@ -31,6 +31,7 @@ import { type ProjectPaths, projectPaths } from '../project/project-directory';
 import { readFolderConnection } from '../state/connection-file';
 import { ensureHubFolder, type HubFolder } from '../state/hub-folder';
 
+/** `id` is that of the version. `name` is what a message calls its entry, if the two differ. */
 export type ShareOutcome =
   | {
       readonly kind: 'shared';
@@ -49,12 +50,12 @@ export type ShareOutcome =
   /**
    * The entry is queued in the outbox, and will be sent later by `ctx connection listen`, the editor or `ctx share`.
    */
-  | { readonly kind: 'pending'; readonly id: string; readonly reason: HubError }
+  | { readonly kind: 'pending'; readonly id: string; readonly reason: HubError; readonly name?: string }
   /**
    * Either the entry wasn't sent because it contains a secret, or it was permanently rejected by the hub and moved to
    * the rejected list.
    */
-  | { readonly kind: 'refused'; readonly id: string; readonly error: HubError };
+  | { readonly kind: 'refused'; readonly id: string; readonly error: HubError; readonly name?: string };
 
 interface ShareOptions {
   readonly env: Env;

@@ -80,7 +80,7 @@ export function readTemplate(root: string, folder: string, home = folder): strin
   const text = readLinkedText(root, file);
   if (outlineRecord(text).sections.length > 0 && !/^<{7} /m.test(text)) return text;
   throw new HubError('bad_data', `The template ${formatPath(file)} has no section headings, or has a merge conflict.`, {
-    advice: 'Fix it, or delete it to follow the other records.',
+    advice: 'Fix it, or delete it to follow the other ADRs.',
   });
 }
 

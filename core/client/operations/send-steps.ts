@@ -4,6 +4,7 @@ import fsp from 'node:fs/promises';
 import { HubError } from '../../base/errors';
 import { BACKLOG_AGE_MS } from '../../entry/backlog';
 import { checkPublishedEntry, getTitle, type PublishedEntry } from '../../entry/entry';
+import { mustOmitTitle, quoteTitle } from '../../entry/entry-name';
 import { getIdTime } from '../../entry/entry-time';
 import { getFirstNumber } from '../../entry/shared-versions';
 import { isMergeTool, JOB_TOOL } from '../../entry/stage';
@@ -15,7 +16,7 @@ import { findSecret } from '../../protocol/secret-scanner';
 import { decodeTextFile } from '../../rules/base/decode';
 import { describeRecord } from '../../view/entry-view';
 import { startBackfill } from '../outbox/backfill-marker';
-import { readVersions, type VersionIndex } from '../outbox/entry-versions';
+import { readVersions, type VersionIndex, findEntryId, nameVersion } from '../outbox/entry-versions';
 import { findLocalLinkFolder } from '../project/link-folder';
 import type { ItemLocation } from '../share-states/project-item';
 import { type ChangeResult, type Plan, type Question, type Step, type StepResult, toError } from './change';
@@ -59,7 +60,7 @@ export async function sendSteps(
 
   const earlierVersions = await loaded.readVersions();
   const { outcomes, ...totals } = await shareVersions(loaded, plan, sendingSteps, earlierVersions, options);
-  const earlierRejections = describeEarlierRejections(outcomes, totals.rejections);
+  const earlierRejections = describeEarlierRejections(outcomes, totals.rejections, earlierVersions);
   if (options.sendsQueued !== true) {
     for (const notice of earlierRejections) onNotice?.(notice);
   }
@@ -73,7 +74,10 @@ export async function sendSteps(
   const refusals = steps.flatMap(({ id, outcome }) =>
     outcome?.kind === 'refused' ? { entry: { id }, error: outcome.error } : [],
   );
-  const rejections = [...refusals, ...totals.rejections];
+  const rejections = [...refusals, ...totals.rejections].map((rejection) => ({
+    ...rejection,
+    name: nameVersion(rejection.entry, earlierVersions),
+  }));
   return { steps: finishedSteps, totals: { ...totals, rejections, earlierRejections } };
 }
 
@@ -185,13 +189,14 @@ async function shareVersions(
 async function assertSameBases(loaded: LoadedProject, steps: readonly Step[]): Promise<void> {
   if (steps.every(({ base }) => base === undefined)) return;
   const index = await readVersions(loaded.getFolder());
-  for (const { title, base, version } of steps) {
+  for (const { id, title, base, version } of steps) {
     const versions = index.get(base?.id ?? '') ?? [];
     const newest = versions.at(-1);
-    const wasRetracted = base?.isRetracted === false && versions.some(({ id, redacted }) => id === base.id && redacted);
+    const wasRetracted = base?.isRetracted === false && versions.some((old) => old.id === base.id && old.redacted);
     const isNewestQueued = newest !== undefined && newest.sequence === undefined;
     const hasOtherQueued = isNewestQueued && newest.id !== base?.id && newest.id !== version?.id;
-    if (wasRetracted || hasOtherQueued) throw createChangedError(`"${toSingleLine(title)}"`);
+    if (wasRetracted) throw createChangedError(`Entry ${id}`);
+    if (hasOtherQueued) throw createChangedError(`"${toSingleLine(title)}"`);
   }
 }
 
@@ -229,18 +234,30 @@ function isAfterFirstImport(sharedIds: readonly string[], versions: readonly Pub
 }
 
 /** A share also sends the entries that were queued earlier, and no step has their outcomes. */
-function describeEarlierRejections(outcomes: ShareResult['outcomes'], rejections: ShareResult['rejections']): string[] {
+function describeEarlierRejections(
+  outcomes: ShareResult['outcomes'],
+  rejections: ShareResult['rejections'],
+  versions: VersionIndex,
+): string[] {
   const ownIds = new Set(outcomes.map(({ id }) => id));
   const earlierRejections = rejections.filter(({ entry }) => !ownIds.has(entry.id));
   return earlierRejections.map(({ entry, error }) => {
-    const title = toSingleLine(getTitle(entry.content));
-    return `"${title}", which was queued earlier, was rejected: ${error.message}`;
+    const subject = mustOmitTitle(error)
+      ? `Entry ${findEntryId(entry, versions)}`
+      : `"${toSingleLine(getTitle(entry.content))}"`;
+    return `${subject}, which was queued earlier, was rejected: ${error.message}`;
   });
 }
 
-/** Adds the outcome to a step. A shared version also gets its entry's label, and the number of its first version. */
+/** Adds the outcome to a step, with what a message needs to name its entry. */
 function addOutcome(step: StepResult, outcome: ShareOutcome | undefined, earlierVersions: VersionIndex): StepResult {
-  if (outcome?.kind !== 'shared') return { ...step, outcome };
+  if (outcome === undefined) return { ...step, outcome };
+  if (outcome.kind !== 'shared') {
+    // Text that was queued has passed the scan for secrets, but rejected text may not have.
+    const fallback = outcome.kind === 'pending' ? quoteTitle(step.title) : step.id;
+    const name = nameVersion({ id: step.base?.id ?? step.id }, earlierVersions, fallback);
+    return { ...step, outcome: { ...outcome, name } };
+  }
   const entryVersions = earlierVersions.get(step.base?.id ?? '');
   const number = getFirstNumber(entryVersions) ?? outcome.sequence;
   const label = step.version && describeRecord(step.version)?.label;

@@ -9,6 +9,7 @@ import { asHubError } from '../../machine/files/file-errors';
 import type { BatchOutcome } from '../../sync/outbox-batches';
 import { pickBackoffMs } from '../../sync/reconnect-backoff';
 import type { HubSession } from '../transport/hub-session';
+import { describeVersion } from './entry-versions';
 import type { Outbox } from './outbox';
 import { sendBatches } from './send-batches';
 
@@ -73,7 +74,7 @@ export class BackgroundSender {
     const onBatch = (outcome: BatchOutcome): void => {
       if (outcome.sharedResults.length > 0) consecutiveFailures = 0;
       for (const { entry, error } of outcome.rejectedResults)
-        this.options.log(`Entry ${entry.id} was rejected and will not be retried: ${error.message}`);
+        this.options.log(`${describeVersion(entry)} was rejected and will not be retried: ${error.message}`);
       this.options.onShared(outcome);
     };
     while (!signal.aborted) {

@@ -1,9 +1,12 @@
 /** Tracks the shared and queued versions of a project's entries and rules. */
 
 import { isAdoptionEntry } from '../../entry/adoption-id';
-import { isRuleEntryId } from '../../entry/rule-id';
+import { formatEntryName } from '../../entry/entry-name';
+import { isRuleEntryId, getRuleEntryId } from '../../entry/rule-id';
+import { getFirstNumber } from '../../entry/shared-versions';
 import { buildVersionChains } from '../../entry/version-chains';
 import { sha256Hex } from '../../machine/files/sha256';
+import { isRevisionId } from '../../markdown/model';
 import type { HubFolder } from '../state/hub-folder';
 import { Outbox } from './outbox';
 import { readLedger, type SharedRecord } from './share-ledger';
@@ -22,6 +25,30 @@ export async function readVersions(folder: HubFolder): Promise<VersionIndex> {
     versions.set(id, { id, type, supersedes, sha256: sha256Hex(entry.content), entry });
   }
   return buildVersionChains(versions.values());
+}
+
+type VersionLink = Pick<EntryVersion, 'id' | 'supersedes'>;
+
+/** A rejected version isn't in the index, but the one that it follows is. */
+const findChain = ({ id, supersedes }: VersionLink, index: VersionIndex): readonly EntryVersion[] =>
+  index.get(id) ?? index.get(supersedes ?? id) ?? [];
+
+/** Returns the ID that a version's entry has in its file. */
+export const findEntryId = (version: VersionLink, index: VersionIndex): string =>
+  getRuleEntryId(version.id) ?? findChain(version, index)[0]?.id ?? version.id;
+
+/**
+ * Names a version's entry by its number.
+ * @param fallback names an entry that isn't shared. The default is safe even if the title is a secret.
+ */
+export function nameVersion(version: VersionLink, index: VersionIndex, fallback = findEntryId(version, index)): string {
+  return formatEntryName({ number: getFirstNumber(findChain(version, index)) }, fallback);
+}
+
+/** Names a version at the start of a log line, without reading the other versions. `ctx status` gives its number. */
+export function describeVersion({ id, supersedes = id }: VersionLink): string {
+  if (!isRevisionId(id)) return `Entry ${id}`;
+  return isRevisionId(supersedes) ? 'An edit' : `An edit of entry ${supersedes}`;
 }
 
 /** Whether a version is a rule or an adoption report. These come from rule files instead of entry files. */

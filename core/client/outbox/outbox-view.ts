@@ -1,6 +1,7 @@
-import { getTitle } from '../../entry/entry';
+import { getTitle, type PublishedEntry } from '../../entry/entry';
+import { getFirstNumber } from '../../entry/shared-versions';
 import type { HubFolder } from '../state/hub-folder';
-import { readVersions, type VersionIndex } from './entry-versions';
+import { findEntryId, nameVersion, readVersions, type VersionIndex } from './entry-versions';
 import { Outbox } from './outbox';
 import { readLedger } from './share-ledger';
 
@@ -36,3 +37,19 @@ export async function listDroppedEntries(folder: HubFolder): Promise<readonly Dr
 export type VersionIds = ReadonlyMap<string, readonly { readonly id: string }[]>;
 
 export const readVersionIds = (folder: HubFolder): Promise<VersionIds> => readVersions(folder);
+
+/** What a message calls the entry of a queued or rejected version. */
+export interface VersionNames {
+  readonly getName: (version: PublishedEntry) => string;
+  readonly getEntryId: (version: PublishedEntry) => string;
+  readonly findNumber: (id: string) => number | undefined;
+}
+
+export async function readVersionNames(folder: HubFolder): Promise<VersionNames> {
+  const index = await readVersions(folder);
+  return {
+    getName: (version) => nameVersion(version, index),
+    getEntryId: (version) => findEntryId(version, index),
+    findNumber: (id) => getFirstNumber(index.get(id)),
+  };
+}

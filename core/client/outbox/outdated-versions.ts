@@ -123,7 +123,7 @@ export class OutdatedVersions {
       const drafts = pendingEntries.filter(({ supersedes }) => supersedes === edit.id);
       await outbox.unqueue([edit, ...drafts], [rebased, ...drafts.map((draft) => rebaseVersion(draft, rebased.id))]);
       outbox.options.onNotice?.(
-        `The hub already had the earlier text of entry ${original.id}, so your edit is a new version. To erase both: ctx retract ${original.id}`,
+        `The hub already had the earlier text as #${original.sequence}, so your edit is a new version. To erase both: ctx retract ${original.id}`,
       );
     }
   }

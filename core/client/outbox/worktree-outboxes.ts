@@ -13,6 +13,7 @@ import { listConnectedProjects } from '../state/connected-projects';
 import { readConnection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import { findMainFolder, isSameTarget } from '../state/worktree-link';
+import { describeVersion } from './entry-versions';
 import { Outbox } from './outbox';
 import { sendOutbox } from './send-outbox';
 
@@ -38,7 +39,7 @@ export async function sendWorktreeOutboxes(mainFolder: HubFolder, { signal, log 
     const onBatch = ({ sharedResults, rejectedResults }: BatchOutcome): void => {
       counts.sharedCount += sharedResults.length;
       for (const { entry, error } of rejectedResults)
-        log(`Entry ${entry.id} from the worktree ${link.place} was rejected: ${error.message}`);
+        log(`${describeVersion(entry)} from the worktree ${link.place} was rejected: ${error.message}`);
     };
     const send = async (): Promise<void> => {
       const error = (await outbox.count()) === 0 ? undefined : await sendOutbox(outbox, { signal, onBatch });

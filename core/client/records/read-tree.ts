@@ -114,7 +114,7 @@ function formatNotes(notes: readonly RecordNote[]): string[] {
 }
 
 function listProblems({ skipped, doubtful }: RecordCollection, { unreadableFolders }: DocumentList) {
-  const advice = 'If it holds decision records, list it under "records" in .context/project.yml.';
+  const advice = 'If it holds ADRs, list it under "records" in .context/project.yml.';
   return {
     warnings: formatNotes([
       ...unreadableFolders.filter(isDecisionsName).map((path) => ({ path, message: "The folder can't be read." })),

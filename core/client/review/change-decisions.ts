@@ -77,7 +77,7 @@ async function findCitedInLines(
 function dropAmbiguous(links: readonly ChangeLink[], catalog: Catalog): ChangeLink[] {
   for (const { isAmbiguous, text, file } of links)
     if (isAmbiguous === true)
-      catalog.warn(`${text} in ${file} is ambiguous, so no record is listed for it. Add the record's path beside it.`);
+      catalog.warn(`${text} in ${file} is ambiguous, so no ADR is listed for it. Add the ADR's path beside it.`);
   return links.filter(({ isAmbiguous }) => isAmbiguous !== true);
 }
 

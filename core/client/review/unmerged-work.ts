@@ -6,6 +6,7 @@ import { getPersonName, type StoredEntry } from '../../entry/entry';
 import { getShareNote } from '../../entry/share-notes';
 import { getStageNotes } from '../../entry/stage-notes';
 import { toSafeName } from '../../entry/untrusted-text';
+import type { Wording } from '../../entry/wording';
 import { listBranches } from '../../git/revisions';
 import type { ReviewFinding } from '../../review/findings';
 import { type EntryView, getNewestSequence } from '../../view/entry-view';
@@ -39,6 +40,7 @@ export async function addUnmergedWork(
   catalog: Catalog,
   findings: readonly Finding[],
   entries: readonly EntryView[],
+  wording: Wording,
 ): Promise<readonly Finding[]> {
   // Loading the findings has already reported an unusable cache.
   const drafts = await catalog.listDrafts().catch(onHubError(() => []));
@@ -51,7 +53,7 @@ export async function addUnmergedWork(
   const branches = drafts.length === 0 ? [] : await listBranches(catalog.paths.root);
   const describeDraft = (entry: EntryView) => {
     const hasBranch = branches.some(({ name }) => name === entry.draft?.branch);
-    const why = getStageNotes(entry).map(({ text }) => text);
+    const why = getStageNotes(entry, wording).map(({ text }) => text);
     return { hasBranch, why: hasBranch ? why : [...why, 'This clone has no such branch.'] };
   };
   const describedFindings = findings.map((finding): Finding => {

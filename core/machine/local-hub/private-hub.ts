@@ -82,7 +82,7 @@ export async function planOpening(dataDir: string, { port }: HubFile, env: Env):
   return {
     explanation:
       `Opening the hub lets other machines on your network connect to port ${port}, even after a restart. Connections ` +
-      `are encrypted, and only people you let in can read entries, including those already shared.${caution}`,
+      `are encrypted, and only users you let in can read entries, including those already shared.${caution}`,
     port,
     openArguments: buildOpenArguments(dataDir, port, saved),
     privateArguments: buildStartArguments(dataDir, port, { ...saved.options, '--host': '127.0.0.1' }),

@@ -24,7 +24,7 @@ function createAmbiguityError(text: string, candidates: readonly EntryView[], pr
     [labels, paths].find((list) => new Set(list).size === candidates.length) ??
     candidates.map(({ id, name = id }) => name);
   const list = [...names.slice(0, MAX_LISTED_CANDIDATES), ...(names.length > MAX_LISTED_CANDIDATES ? ['…'] : [])];
-  const problem = `"${text.trim()}" is ambiguous: ${names.length} records match it.`;
+  const problem = `"${text.trim()}" is ambiguous: ${names.length} ADRs match it.`;
   return new HubError('usage', escapeLine(`${problem} Use one of these: ${list.join(', ')}`));
 }
 

@@ -243,8 +243,12 @@ export class Model {
 
   /** Records that a command has told its user about queued entries that the hub rejected. */
   recordRejections(folder: FolderName, stderr: string): void {
-    for (const wish of this.getWishes(folder))
-      if (stderr.includes(`${wish.topic}", which was queued earlier, was rejected`)) wish.isPromised = false;
+    for (const wish of this.getWishes(folder)) {
+      // A message about a retraction has the entry's ID instead of its title.
+      const names = [`${wish.topic}"`, `Entry ${this.ids.get(wish.topic) ?? wish.topic}`];
+      if (names.some((name) => stderr.includes(`${name}, which was queued earlier, was rejected`)))
+        wish.isPromised = false;
+    }
   }
 
   /** Records that a folder was replaced. The new one has shared nothing. */

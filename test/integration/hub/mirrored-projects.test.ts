@@ -82,7 +82,10 @@ describe('a mirrored project on the hub', () => {
     await mirror('docs');
     const promotions = [promotion('old', 'ctx-merge'), promotion('a', 'ctx-merge'), promotion('b', 'ctx-accept')];
     assert.deepEqual(await publishMarks(...promotions), [undefined, 'id_conflict', 'id_conflict']);
-    assert.match(JSON.stringify(await publish(promotion('a', 'ctx-merge'))), /docs is mirrored.*once it is merged/);
+    assert.match(
+      JSON.stringify(await publish(promotion('a', 'ctx-merge'))),
+      /docs is mirrored.*only when it is merged/,
+    );
   });
 
   it('has one publisher, which nothing but removing the mirror can replace or revoke', async () => {

@@ -89,12 +89,12 @@ describe("a project's pages", () => {
       'ADR-2 Use cron Replaced by ADR-10 Jun 18, 2024',
       'ADR-9 Use timers Replaced by ADR-10 Jun 18, 2024',
     ];
-    await expectRows(page, 'Decision records', [...obsolete, 'ADR-10 Use queues Current Jun 18, 2024']);
+    await expectRows(page, 'ADRs', [...obsolete, 'ADR-10 Use queues Current Jun 18, 2024']);
     await expectRows(page, 'Learnings', ['#5 Spell it OFFER_CASE Current Jun 18, 2024']);
     await page.getByRole('link', { name: 'Retired 2' }).press('Enter');
     await page.waitForURL('**/projects/shop?stage=obsolete');
     await page.reload();
-    await expectRows(page, 'Decision records', obsolete);
+    await expectRows(page, 'ADRs', obsolete);
     for (const key of ['j', 'j', 'Enter']) await page.keyboard.press(key);
     await page.getByRole('heading', { level: 1, name: 'Use timers' }).waitFor();
     await expectRows(page, 'Replacements, oldest first', [
@@ -120,11 +120,11 @@ describe("a project's pages", () => {
       'ADR-1 Use bikes Current Jun 18, 2024 Couriers ride.',
       'ADR-2 Use vans (check status) Current Jun 18, 2024',
     ];
-    await expectRows(page, 'Decision records', rows);
+    await expectRows(page, 'ADRs', rows);
     await page.getByRole('link', { name: 'Use bikes' }).click();
     await page.reload();
     await page.locator('.list [aria-current]', { hasText: 'Use bikes' }).waitFor();
-    await expectRows(page, 'Decision records', ['ADR-1 Use bikes Current', 'ADR-2 Use vans (check status) Current']);
+    await expectRows(page, 'ADRs', ['ADR-1 Use bikes Current', 'ADR-2 Use vans (check status) Current']);
     await page.keyboard.press('j');
     await page.locator('article .notice', { hasText: 'the fleet plan' }).waitFor();
     assert.doesNotMatch(await page.locator('.facts').innerText(), /Accepted/);

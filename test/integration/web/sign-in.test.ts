@@ -74,7 +74,7 @@ describe('signing in with a browser', () => {
     const { stderr } = await hubCommand(strictHub.dataDir, 'open', '--no-browser');
     const page = await browser.newPage();
     await page.goto(`http://ctx-hub.localhost:${strictHub.port}/hub#${/\w{5}-\w{5}/.exec(stderr)?.[0] ?? ''}`);
-    await page.getByRole('heading', { name: 'People' }).waitFor();
+    await page.getByRole('heading', { name: 'Users' }).waitFor();
     const count = await page.getByRole('button', { name: 'Invite' }).count();
     await Promise.all([page.close(), strictHub.stop()]);
     assert.equal(count, 0);

@@ -85,6 +85,8 @@ describe('abandoned drafts (needs Git)', () => {
         assert.match(await bob.print('show', 'road'), /draft edit/i);
         link.refuses = true;
         assert.equal((await bob.run('withdraw', 'road')).code, 69);
+        const { stderr } = await bob.run('flag', 'road', 'none');
+        assert.equal(stderr.match(/Cannot connect/g)?.length, 1, stderr);
         link.refuses = false;
         await bob.print('sync');
         assert.match(await show('road'), /vans/);

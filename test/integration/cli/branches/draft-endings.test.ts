@@ -118,7 +118,7 @@ describe('drafts that are withdrawn, accepted early or overtaken (needs Git)', (
     const single = projectAt(path.join(tempDir(), fixture.project));
     git(ada, 'clone', '-q', '--single-branch', '--branch', 'try', remote.dir, single.dir);
     await connect(single, fixture.hub);
-    assert.match(await addRival(single, '--share'), /counts at once.*git remote set-branches origin "\*"/);
+    assert.match(await addRival(single, '--share'), /is current at once.*git remote set-branches origin "\*"/);
     git(single, 'remote', 'set-branches', 'origin', '*');
     git(single, 'fetch', '-q');
     assert.match(await output(single, 'review', 'retire', 'short'), /draft/);

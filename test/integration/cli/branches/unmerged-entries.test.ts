@@ -37,6 +37,13 @@ describe('entries that were never merged (needs Git)', () => {
         .split(' ')
         .slice(1),
     );
+  const assertSameAdvice = async (expected: RegExp): Promise<void> => {
+    const listAdvice = async (command: string): Promise<string[]> =>
+      [...((await output(ada, command)).match(/(?<=^ +)To \w+[^:]*: .*/gm) ?? [])].sort();
+    const advice = await listAdvice('status');
+    assert.match(advice.join('\n'), expected);
+    assert.deepEqual(await listAdvice('review'), advice);
+  };
   const listUnmerged = async (project: CliProject): Promise<string[]> =>
     (await json<{ states: ListedEntry[] }>(project, 'status')).states.flatMap(({ title, share_state }) =>
       share_state === 'unmerged' ? [title] : [],
@@ -85,6 +92,7 @@ describe('entries that were never merged (needs Git)', () => {
     for (const args of [['status'], ['review'], ['share', '--merged']])
       assert.match(await output(ada, ...args), /never merged[^]*GraphQL|GraphQL[^]*never merged/i, args.join(' '));
     assert.equal(logOf(hub).length, logLength);
+    await assertSameAdvice(/ctx delete \d+ --share/);
     assert.deepEqual(await listUnmerged(bob), []);
     await follow(ada, 'ctx delete');
     assert.deepEqual(await listUnmerged(ada), []);
@@ -120,6 +128,7 @@ describe('entries that were never merged (needs Git)', () => {
       assert.equal(await team.stateOf(ada), 'behind');
       abandon();
       assert.deepEqual([await team.stateOf(ada), await team.stateOf(bob)], ['unmerged', 'behind']);
+      await assertSameAdvice(/ctx withdraw \d+ --branch spike/);
       skipDays(15);
       fetch(bob);
       assert.equal(await team.stateOf(bob), 'unmerged');

@@ -165,7 +165,7 @@ describe('unusual states of Git (needs Git)', () => {
     push(ada);
     assert.match(
       await output(ada, 'share', '--merged'),
-      /^Nothing to share\n[^]*Skipping 1 entry\.\n.*1 entry that is obsolete.*\n.*Old way/,
+      /^Nothing to share\n[^]*Skipping 1 entry\.\n.*1 entry that is retired.*\n.*Old way/,
     );
     assert.equal((await json<{ skipped: number }>(ada, 'share', '--merged')).skipped, 1);
     assert.match(await output(ada, 'status'), /never shared.*\n.*Old way \(retired\)/);

@@ -73,12 +73,12 @@ describe('help and completion', () => {
     }
     assert.equal(
       hidden.sort().join(', '),
-      'connection publish, connection sync, convention, decision, hub show, learning, listen, lsp, mcp, publish, register',
+      'connection publish, connection sync, convention, decision, hub show, learning, listen, lsp, mcp, publish, register, review retire',
     );
   });
 
   it('ctx status and ctx connection status each have their own help', async () => {
-    assert.match((await run('status', '--help')).stdout, /^Show pending entries/m);
+    assert.match((await run('status', '--help')).stdout, /^Show queued entries/m);
     assert.match((await run('connection', 'status', '--help')).stdout, /^Show connection details/m);
   });
 

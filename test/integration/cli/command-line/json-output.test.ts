@@ -176,6 +176,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   review: { kind: 'review', run: inProject('review') },
   'review confirm': { kind: 'reviewed', run: inProject('review', 'confirm', 'of-their-own'), wrong: ['nothing'] },
   'review retire': { kind: 'reviewed', run: inProject('review', 'retire', 'of-their-own'), wrong: ['nothing'] },
+  retire: { kind: 'reviewed', run: inProject('retire', 'of-their-own'), wrong: ['nothing'] },
   agent: { kind: 'agent_packet', run: inProject('agent', '--include-hub') },
   projects: { kind: 'projects', run: inProject('projects') },
   uninstall: { kind: 'uninstalled', run: inProject('uninstall', '--dry-run'), wrong: ['surplus'] },

@@ -93,14 +93,14 @@ describe('a connected project', () => {
     await restart();
     const register = ['connection', 'register', hub.address, '--token-file', path.join(hub.dataDir, 'admin.token')];
     const { stderr } = succeeded(await project.ctx(register));
-    const [, file = ''] = /1 entry is pending in (\S+), .*ctx share --from/.exec(stderr) ?? [];
+    const [, file = ''] = /1 entry is queued in (\S+), .*ctx share --from/.exec(stderr) ?? [];
     assert.doesNotMatch(stderr, /Waits/);
     const from = ['connection', 'publish', '--from', file];
     assert.match(succeeded(await project.ctx([...from, '--dry-run'])).stdout, /^\S+ {2}decision {4}Waits\n$/);
     assert.deepEqual(titles(), []);
     succeeded(await project.ctx(from));
     assert.deepEqual(titles(), ['Waits']);
-    assert.doesNotMatch(succeeded(await project.ctx(register)).stderr, /pending in/);
+    assert.doesNotMatch(succeeded(await project.ctx(register)).stderr, /queued in/);
     await hub.stop();
   });
 

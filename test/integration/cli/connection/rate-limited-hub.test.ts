@@ -79,10 +79,10 @@ describe('a hub that rate-limits or rejects entries', () => {
     await wait(more);
     await again('--publish-burst', '1', '--publish-rate', '1');
     const publishing = project.start(['connection', 'publish']);
-    await publishing.says(/6 entries are still pending/, 30_000);
+    await publishing.says(/6 entries are still queued/, 30_000);
     const impatient = await publishing.finished;
     assert.equal(impatient.code, 69, impatient.stderr);
-    assert.match(impatient.stderr, /6 entries are still pending \(rate_limited\): .*Try again in 6\d{4} ms/);
+    assert.match(impatient.stderr, /6 entries are still queued \(rate_limited\): .*Try again in 6\d{4} ms/);
     assert.equal(shared().length, 214);
   });
 

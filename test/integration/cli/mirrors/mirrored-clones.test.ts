@@ -69,7 +69,7 @@ describe('the clones of a mirrored project', () => {
     git(ada, 'switch', '-qc', 'retries');
     assert.match(await ada.print('add', 'learning', 'Jitter', '-m', 'Add it.', '--share'), /until retries is merged/);
     assert.match(await ada.print('status'), /mirrored from main at \w{7}\.\n\nYour drafts.*\n.*Rail\n.*Jitter, on/);
-    assert.match((await ada.run('accept', 'rail')).stderr, /counts once it is merged/);
+    assert.match((await ada.run('accept', 'rail')).stderr, /becomes current only when it is merged/);
     assert.match((await ada.run('share', '--merged')).stderr, /drafts is mirrored/);
     repository.push(ada);
     await ada.print('sync');

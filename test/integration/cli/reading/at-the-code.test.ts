@@ -183,7 +183,7 @@ describe("a file's entries (needs Git)", () => {
     writeFiles(shop, { [file]: '\n// ADR-0001\n' });
     commit(shop);
     const comment = await output(shop, 'review', '--diff', 'main', '--markdown');
-    const note = /floats` is \*\*obsolete\*\*, and replaced by `Store money as cents`\. Cited in `(.*?)`/;
+    const note = /floats` is \*\*replaced\*\* by `Store money as cents`\. Cited in `(.*?)`/;
     assert.equal(note.exec(comment)?.[1], `${file}:2`, comment);
     const { cited } = await json<{ cited: Linked[] }>(shop, 'review');
     assert.deepEqual(summarize(cited), ['Store money as floats: citation1,citation2']);
@@ -313,7 +313,7 @@ describe("a file's entries (needs Git)", () => {
       git(bob, 'pull', '-q');
       assert.match(await output(bob, 'why', 'src/pool.ts'), /\[draft edit\] Merged\n.*\n +Yes\./);
       writeFiles(bob, { 'new.ts': '// ADR 3\n' });
-      assert.match(await output(bob, 'why', 'new.ts'), /No entry matches ADR 3\. A record appears once it is merged/);
+      assert.match(await output(bob, 'why', 'new.ts'), /No entry matches ADR 3\. An ADR appears once it is merged/);
       writeFiles(bob, { 'src/pool.ts': `${POOL}// ${link}\n// ADR 1\n` });
     } finally {
       await hub.stop();

@@ -9,6 +9,8 @@ import type { EntryDetail, EntryList } from '../../../../core/protocol/web-api';
 import { loadEntryPage } from '../../../../extension/feed/entry-page';
 import { FeedModel } from '../../../../extension/feed/feed-model';
 import { loadFeedPage } from '../../../../extension/feed/feed-page';
+import { layOutEntry } from '../../../../extension/feed/page-markdown';
+import { describeStage } from '../../../../hub/web-ui/stage-label';
 import { type AgentClient, connectAgent, startAgent } from '../../../support/agent-client';
 import { commit, git } from '../../../support/git';
 import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
@@ -18,7 +20,7 @@ import { succeeded } from '../../../support/projects';
 import { createRepository, formatAdr, writeFiles } from '../../../support/record-repository';
 import { unpackReleasedProgram } from '../../../support/released';
 import { runCommand } from '../../../support/run-command';
-import { type Folder, joinTeam, openFolder, readExport, startProject } from '../../../support/team';
+import { type Folder, joinTeam, openFolder, readExport, startBranch, startProject } from '../../../support/team';
 import { visitPage } from '../../../support/web-ui-client';
 
 /** Each entry's title, number, stage and flag. Every title starts with "Parcels". */
@@ -249,7 +251,7 @@ describe('the same entries on every surface', () => {
   it("no screen mentions a later version's number", async () => {
     for (const args of [['list'], ['feed', '--since', '1h'], ['status'], ['review'], ['show', '3'], ['history', '3']]) {
       const { stdout } = await folders['the author'].run(...args);
-      const numbers = [...stdout.matchAll(/(?:#|ctx (?:show|review \w+|edit|flag) )(\d+)\b/g)].map(
+      const numbers = [...stdout.matchAll(/(?:#|ctx (?:show|review \w+|retire|edit|flag) )(\d+)\b/g)].map(
         ([, number = '']) => number,
       );
       assert.ok(args[0] === 'list' || numbers.length > 0, stdout);
@@ -288,6 +290,115 @@ describe('the same entries on every surface', () => {
         assert.deepEqual(current, released, `${path.basename(folder.cwd)}: ${args.join(' ')}`);
       }
     }
+  });
+
+  // Mocha runs this after the tests above, which don't expect another project's entries.
+  describe('the word for each state', () => {
+    /** Each entry's ID, the word that people read, and the word that scripts and agents have got since its release. */
+    const STATES = [
+      ['steel', 'current', 'current'],
+      ['glass', 'proposed', 'proposed'],
+      ['straw', 'retired', 'obsolete'],
+      ['wood', 'replaced', 'obsolete'],
+      ['clay', 'draft', 'draft'],
+    ] as const;
+    const STATE_WORD = /\b(?:proposed|retired|replaced|obsolete|superseded|draft)\b/i;
+    const numbers = new Map<string, string>();
+    let depot: Folder;
+    let reader: Folder;
+
+    const findRow = (text: string, id: string): string =>
+      text.split('\n').find((line) => line.includes(`Crates of ${id}`) && !/^ *Replace/.test(line)) ??
+      assert.fail(text);
+    const getHeading = (text: string): string =>
+      /^(?:## )?Decision [^]*?Crates of/m.exec(text)?.[0] ?? assert.fail(text);
+    const add = async (id: string, ...flags: string[]): Promise<void> => {
+      const output = await depot.print(
+        'add',
+        'decision',
+        `Crates of ${id}`,
+        '-m',
+        'They last.',
+        '--id',
+        id,
+        '--share',
+        ...flags,
+      );
+      numbers.set(id, /#(\d+)/.exec(output)?.[1] ?? assert.fail(output));
+    };
+    const readEditorPage = async (id: string): Promise<string> => {
+      const entryPage = await loadEntryPage(openCatalog(reader), { origin: 'depot', id, type: 'decision' });
+      return layOutEntry(entryPage?.shared?.entry ?? assert.fail(id)).banner;
+    };
+
+    before(async () => {
+      reader = folders['another project'];
+      depot = await startProject(folders['the author'], 'depot');
+      for (const id of ['straw', 'wood']) await add(id);
+      await add('steel', '--replaces', 'wood');
+      await add('glass', '--status', 'Proposed');
+      await depot.print('review', 'retire', 'straw', 'It rots');
+      startBranch(depot, 'pottery');
+      await add('clay');
+      await reader.print('sync');
+    });
+
+    const IDS = STATES.map(([id]) => id);
+    const readRows = async (output: Promise<string>): Promise<string[]> => {
+      const text = await output;
+      return IDS.map((id) => findRow(text, id));
+    };
+    const readHeadings = (read: (number: string) => Promise<string>): Promise<string[]> =>
+      Promise.all(IDS.map(async (id) => getHeading(await read(numbers.get(id) ?? assert.fail(id)))));
+    const readWebLabels = async (): Promise<string[]> => {
+      const { rows } = (await page.get('/v1/entries?project=depot')).body as EntryList;
+      return IDS.map((id) =>
+        describeStage(rows.find((row) => JSON.stringify(row.title).includes(id)) ?? assert.fail(id)),
+      );
+    };
+
+    const LIST = ['list', '--project', 'depot'];
+    const SURFACES: Record<string, readonly ['people' | 'programs', () => Promise<string[]>]> = {
+      'ctx list in a terminal': ['people', () => readRows(reader.look(...LIST))],
+      "ctx list in the author's terminal": ['people', () => readRows(depot.look(...LIST))],
+      'ctx search in a terminal': ['people', () => readRows(reader.look('search', 'crates', '--limit', '10'))],
+      'ctx show in a terminal': ['people', () => readHeadings((number) => reader.look('show', number))],
+      'ctx history in a terminal': ['people', () => readHeadings((number) => reader.look('history', number))],
+      'ctx feed': ['people', () => readRows(reader.print('feed', '--since', '1h'))],
+      "the editor's page": ['people', () => Promise.all(IDS.map(readEditorPage))],
+      'the web UI': ['people', readWebLabels],
+      'ctx list in a pipe': ['programs', () => readRows(reader.print(...LIST))],
+      'ctx search in a pipe': ['programs', () => readRows(reader.print('search', 'crates'))],
+      MCP: ['programs', () => readHeadings((number) => askAgent(reader, 'get_team_entries', { ids: [number] }))],
+    };
+
+    for (const [surface, [audience, read]] of Object.entries(SURFACES))
+      it(surface, async () => {
+        const texts = await read();
+        assert.deepEqual(
+          texts.map((text) => STATE_WORD.exec(text)?.[0].toLowerCase() ?? 'current'),
+          STATES.map(([, word, releasedWord]) => (audience === 'people' ? word : releasedWord)),
+          texts.join('\n'),
+        );
+      });
+
+    it('says that a draft is not current, and keeps the released words for a pipe and JSON', async () => {
+      assert.match(await depot.look('status'), /Your drafts, which aren't current until they are merged:/);
+      assert.match(await depot.print('status'), /Your drafts, which count once they are merged:/);
+      assert.match(await reader.look('show', 'depot/clay'), /It isn't current until it is\s+merged/);
+      assert.match(await reader.print('show', 'depot/clay'), /It counts once it is merged/);
+    });
+
+    it('retires an entry with "ctx retire", and no longer recommends it as a successor', async () => {
+      commit(depot);
+      git(depot, 'switch', '-q', 'main');
+      assert.match(await readEditorPage('wood'), /Use .*Crates of steel.* instead/);
+
+      assert.match(await depot.print('retire', 'steel', 'It rusts'), /^Retired: Crates of steel .*was shared\.\n$/);
+      assert.match(await reader.print('feed', '--since', '1h'), /\[retired\] Crates of steel.*\n +Reason: It rusts/);
+      assert.match(await reader.look('show', numbers.get('wood') ?? ''), /Replaced by #\d+, which was retired/);
+      assert.match(await readEditorPage('wood'), /which was retired\. Neither applies/);
+    });
   });
 });
 
@@ -358,7 +469,7 @@ describe('records in place on every surface', () => {
       const text = await read();
       assert.ok(text.includes(CURRENT) && text.includes('ADR-2'), text);
       assert.deepEqual(
-        [text.includes(OBSOLETE), /obsolete|superseded|\[past\]/i.test(text)],
+        [text.includes(OBSOLETE), /obsolete|replaced\*\*|superseded|\[past\]/i.test(text)],
         [showsObsolete, showsObsolete],
         text,
       );

@@ -227,7 +227,7 @@ describe("a team's day (needs a terminal)", () => {
         assert.match(await billing.print('rules', 'off', identifier, 'Later'), /Turned off web\/no-console/);
         assert.match(await billing.print('rules', 'on', identifier), /Removed 1 exception/);
         assert.match(await billing.print('rules', 'adoption', identifier), /no-console/);
-        assert.equal(await billing.print('flag', identifier, 'none'), `Cleared the flag: ${title}\n`);
+        assert.equal(await billing.print('flag', identifier, 'none'), `There was no flag to clear: ${title}\n`);
         const { entries } = await operate<Listing>(hub, 'unhide', identifier);
         assert.equal(entries[0]?.id, 'rule:no-console', identifier);
       }

@@ -210,7 +210,7 @@ describe('a decision log', () => {
         );
       }
       const page = await visitPage(hub.address, token);
-      assert.match(JSON.stringify((await page.get('/v1/entries?q=ADR-1')).body), question);
+      assert.match(JSON.stringify((await page.get('/v1/entries?q=ADR-1')).body), /3 later ADRs are accepted/);
     } finally {
       await hub.stop();
     }

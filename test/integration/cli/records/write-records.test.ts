@@ -59,7 +59,7 @@ describe('writing ADRs (needs Git)', () => {
     write(shop, CRON, text);
     for (const file of others) write(shop, file, text.replace('7. Use cron', `${file[12]}. Other`));
     commit(shop);
-    assert.match(succeeded(await shop.run(...REPLACE)).stderr, /ADR-7 is now obsolete/);
+    assert.match(succeeded(await shop.run(...REPLACE)).stderr, /ADR-7 is now replaced/);
     assert.equal(listChanges(shop), `?? ${QUEUE}\n`);
     await shop.print('review', 'retire', 'ADR-5', 'No logs are left');
     await shop.print('review', 'retire', 'ADR-6', '--by', 'ADR-8');
@@ -88,7 +88,7 @@ describe('writing ADRs (needs Git)', () => {
     assert.match(await shop.print('why', 'src/job.ts'), /Use a queue/);
     await shop.print('accept', 'ADR-7');
     assert.equal(await listStages(shop), 'ADR-7 current, ADR-8 obsolete');
-    assert.match((await shop.run('delete', 'ADR-7', '--yes')).stderr, /ctx review retire/);
+    assert.match((await shop.run('delete', 'ADR-7', '--yes')).stderr, /ctx retire/);
     await shop.print('review', 'retire', CRON, 'No jobs are left');
     assert.equal(read(shop, CRON), CRON_TEXT.replace('Accepted', 'Deprecated: No jobs are left'));
     assert.equal((await shop.run(...ADD, '--share')).code, 75);

@@ -349,7 +349,7 @@ story('ctx review (needs Git)', () => {
     const before = project.read('DECISIONS.md');
     const { code, stderr } = await project.ctx(['review', 'confirm', 'utc']);
     assert.deepEqual([code, project.read('DECISIONS.md')], [65, before]);
-    assert.match(stderr, /"Use UTC" is marked as obsolete/);
+    assert.match(stderr, /"Use UTC" is retired or replaced/);
   });
 
   it('changes nothing if a questions file has an invalid line', async () => {

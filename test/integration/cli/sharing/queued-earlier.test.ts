@@ -37,10 +37,12 @@ describe('a queued edit that a teammate has overtaken (needs Git)', () => {
       await hub.stop();
       edit(bob, 'DECISIONS.md', 'Give up', 'Stop');
       assert.equal((await bob.ctx(['share', '--changed'])).code, 75);
+      assert.match((await bob.ctx(['share', '--id', id])).stderr, /^Entry #\d+ is queued/m);
       hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
 
       const done = await bob.ctx(args.split(' '));
       assert.equal(done.stderr.match(new RegExp(`was rejected.* newer version of entry ${id}`, 'g'))?.length, 1);
+      assert.doesNotMatch(done.stderr, /entry r1-/i);
       assert.equal(done.code, code);
     });
 });

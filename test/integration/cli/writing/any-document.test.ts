@@ -48,7 +48,7 @@ describe('a document that people bring', () => {
     const text = '**Date:** 2026-07-05\n\n## Status\n\nRejected\n\n## Context\n\nCarts exceed a cookie.';
     writeFiles(ada, { 'carts.md': `# Keep carts in cookies\n\n${text}` });
     const add = (...args: string[]): Promise<string> => output(ada, 'add', 'decision', ...args, '--share');
-    assert.match(await add('--file', 'carts.md', '--id', 'file'), /this decision is obsolete.*ctx edit file/);
+    assert.match(await add('--file', 'carts.md', '--id', 'file'), /this decision is retired.*ctx edit file/);
     await add('Keep carts in forms', '-m', text, '--id', 'message');
     await add('Keep carts in Redis', '--file', 'carts.md', '--status', 'Proposed', '--id', 'option');
     assert.equal((await show(bob, 'file')).stage, 'obsolete');

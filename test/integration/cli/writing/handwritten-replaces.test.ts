@@ -26,7 +26,7 @@ describe('a handwritten Replaces field (needs Git)', () => {
       const { ada, id, stateOf } = await team.setUp();
       await add(ada, 'short', ...addFlags);
       addField(ada, 'short', id);
-      assert.match(await output(ada, 'share', ...shareFlags), /Marked as superseded in .*: Payment timeout/);
+      assert.match(await output(ada, 'share', ...shareFlags), /Marked as replaced in .*: Payment timeout/);
       assert.match(readFile(ada), /Superseded by \(short\)/);
       assert.equal(await stateOf(ada), 'shared');
       assert.deepEqual(await team.readStages(), REPLACED);

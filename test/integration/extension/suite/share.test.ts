@@ -421,12 +421,12 @@ story('sharing', () => {
     );
     await until('it is counted', async () => (await statusOf('alpha')).pending === 1);
     const { listRows, listNeedsYou, feedTree, statusBarText } = await extensionApi();
-    assert.match(statusBarText(), /1 pending/);
+    assert.match(statusBarText(), /1 queued/);
     const waiting = await until('it is in the feed', () =>
       listNeedsYou().find((row) => row.kind === 'unshared' && row.entry.title === title),
     );
     const { description, iconPath } = feedTree.getTreeItem(waiting);
-    assert.match(String(description), /^pending/);
+    assert.match(String(description), /^queued/);
     assert.equal((iconPath as vscode.ThemeIcon).id, 'clock', 'a long title leaves no room for the word');
     assert.ok(listRows().length > 0, 'cached entries remain');
     await run('startLocalHub');

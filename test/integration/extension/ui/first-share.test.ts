@@ -340,7 +340,7 @@ story('the first share', function () {
   it('keeps a sentence that is interrupted by the question of where decisions go', async () => {
     const { page } = shop;
     writeFiles({ dir: path.join(bench.dir, 'shop') }, { 'docs/adr/0001-cron.md': formatAdr('Run jobs with cron') });
-    await shop.viewRow('Decision Records', 'ADR-1').waitFor();
+    await shop.viewRow('ADRs', 'ADR-1').waitFor();
     await shop.palette('Share a Decision');
     await page.locator('.quick-input-widget:visible', { hasText: 'Enter a title' }).waitFor();
     await shop.fillIn('Use timers', 'Cron skips');

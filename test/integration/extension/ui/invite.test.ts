@@ -104,7 +104,7 @@ story('inviting a teammate (skipped without a network address)', function () {
     const window = new Driver(await ownerBench.openWindow({ open: folder }), shots);
     await window.ready();
     await window.palette('Start Sharing on This Machine');
-    await window.dialog('Other people can use your local hub').waitFor();
+    await window.dialog('Other users can reach your local hub').waitFor();
     await window.clickDialog('Cancel');
     assert.deepEqual(fs.readdirSync(folder), []);
     await window.page.close();

@@ -61,10 +61,10 @@ story('a repository with ADRs', function () {
 
   it('shares them with three clicks, and creates only ignored files', async () => {
     await window.openFeed();
-    await window.viewRow('Decision Records', `ADR-1: ${CRON}`).waitFor();
+    await window.viewRow('ADRs', `ADR-1: ${CRON}`).waitFor();
     await window.screenshotThemes('records-first-open');
     await window.clickWelcome('Share These ADRs');
-    await window.dialog('merged into main, which is now 1 decision record').waitFor();
+    await window.dialog('merged into main, which is now 1 ADR').waitFor();
     assert.equal(countPublished(), 0);
     await window.screenshot('mirror-preview');
     await window.clickDialog('Mirror');
@@ -84,7 +84,7 @@ story('a repository with ADRs', function () {
     await window.viewRow('Feed', 'Today in ').waitFor();
     await window.viewRow('Feed', 'Use a queue').waitFor();
     git(clone, 'pull', '-q');
-    await window.viewRow('Decision Records', 'ADR-2: Use a queue').waitFor();
+    await window.viewRow('ADRs', 'ADR-2: Use a queue').waitFor();
   });
 
   it('writes the next ADR without losing a key or touching the selected code, and shares it as a draft', async () => {
@@ -95,7 +95,7 @@ story('a repository with ADRs', function () {
     await window.clickViewAction('Feed', 'Share a New Entry');
     await window.choose('Decision');
     await typeRecord(window, 'Use Postgres', 'We need transactions for orders and refunds.');
-    await window.viewRow('Decision Records', 'Use Postgres').filter({ hasText: 'not shared' }).waitFor();
+    await window.viewRow('ADRs', 'Use Postgres').filter({ hasText: 'not shared' }).waitFor();
     await window.lens('Not shared · Share').click();
     await window.lens('Draft on postgres · Copy Link').waitFor();
     await window.status(/Shared as ADR-\d+: Use Postgres.*draft/);
@@ -116,7 +116,7 @@ story('a repository with ADRs', function () {
   });
 
   it('replaces a record from its page', async () => {
-    await window.clickRow(window.viewRow('Decision Records', CRON));
+    await window.clickRow(window.viewRow('ADRs', CRON));
     await window.webview.getByText('Replace…').click();
     await window.answer([['Replace ADR-1', 'Use timers']]);
     await window.page.locator('.tab.active', { hasText: '0004-use-timers.md' }).waitFor();
@@ -179,8 +179,7 @@ story('a repository with ADRs', function () {
 
   it('labels its rows, pages, hovers and search results as soon as it is archived', async () => {
     succeeded(await clone.ctx(['hub', 'mirror', '--archive', 'shop']));
-    for (const view of ['Feed', 'Decision Records'])
-      await window.viewRow(view, 'ADR-2').filter({ hasText: 'archived' }).waitFor();
+    for (const view of ['Feed', 'ADRs']) await window.viewRow(view, 'ADR-2').filter({ hasText: 'archived' }).waitFor();
     await window.openView('Projects');
     await window.viewRow('Projects', 'shop').filter({ hasText: 'archived' }).waitFor();
     await window.hover('ADR-2', 'Its project is archived');

@@ -61,7 +61,7 @@ describe("a record's page", function () {
 
   async function openRecord(title: string): Promise<void> {
     await window.palette('Close All Editors', 'View');
-    await window.clickRow(window.viewRow('Decision Records', title));
+    await window.clickRow(window.viewRow('ADRs', title));
     await heading(title).waitFor();
   }
 
@@ -120,8 +120,7 @@ describe("a record's page", function () {
 
   it('starts with the answer, and its row is selected however it was opened', async () => {
     const { page, webview } = window;
-    const selectedRow = (title: string): Locator =>
-      window.viewRow('Decision Records', title).and(page.locator('.selected'));
+    const selectedRow = (title: string): Locator => window.viewRow('ADRs', title).and(page.locator('.selected'));
     await window.palette('Close All Editors', 'View');
     await window.openFile('0003-retry.md');
     await selectedRow('Retry jobs').waitFor();

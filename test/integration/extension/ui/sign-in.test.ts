@@ -153,7 +153,7 @@ story('company sign-in', function () {
     await editor.newEntry('Task');
     await editor.answer([['What needs to be done?', 'Written while signed out']]);
     await editor.toasts('queued until you sign in').waitFor();
-    await editor.status(/1 pending/);
+    await editor.status(/1 queued/);
     await editor.screenshot('44-queued');
   });
 

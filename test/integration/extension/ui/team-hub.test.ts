@@ -253,7 +253,7 @@ story('a team hub', function () {
     await beta.newEntry('Convention');
     await beta.answer([['What is the convention?', 'Pending entries are sent once']]);
     await beta.toasts('queued until the hub is back').waitFor();
-    await beta.status(/1 pending/);
+    await beta.status(/1 queued/);
     await beta.screenshot('26-outage');
     const shareEntries = async (): Promise<void> => {
       await beta.newEntry('Existing Entries');
@@ -262,7 +262,7 @@ story('a team hub', function () {
       await beta.page.keyboard.press('Escape');
     };
     await shareEntries();
-    await beta.toasts('1 entry is still pending').waitFor();
+    await beta.toasts('1 entry is still queued').waitFor();
     await team.startAgain();
     await shareEntries();
     await beta.connected();

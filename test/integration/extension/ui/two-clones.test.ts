@@ -114,13 +114,13 @@ story('two clones', function () {
     // Bob is still browsing the feed, which holds new entries back.
     await bobWindow.clickViewAction('Feed', 'Show New Entries');
     await bobWindow.clickRow('Queue payments');
-    await bobWindow.webview.getByText('It counts once it is merged').waitFor();
+    await bobWindow.webview.getByText("It isn't current until it is merged").waitFor();
     await bobWindow.screenshot('63-draft');
     await adaWindow.contextMenu(adaWindow.row('Queue payments'), 'Accept');
     await adaWindow.dialog('Queue payments').waitFor();
     await adaWindow.screenshot('64-accept');
     await adaWindow.clickDialog('Accept');
-    await bobWindow.webview.getByText('It counts once it is merged').waitFor({ state: 'detached' });
+    await bobWindow.webview.getByText("It isn't current until it is merged").waitFor({ state: 'detached' });
     await adaWindow.page.locator('.codelens-decoration', { hasText: '· draft' }).first().waitFor({ state: 'detached' });
   });
 

@@ -73,8 +73,8 @@ describe("an entry's page", () => {
     ['Accepted', {}, '', false],
     ['Accepted, for new tables only', {}, '', true],
     ['Proposed', {}, "**Proposed.** It doesn't apply until it is accepted.", false],
-    ['Accepted', DRAFT, '**Draft** by bob on the branch ulids. It counts once it is merged.', false],
-    ['Proposed', DRAFT, '**Draft** by bob on the branch ulids. It counts once it is merged.', true],
+    ['Accepted', DRAFT, "**Draft** by bob on the branch ulids. It isn't current until it is merged.", false],
+    ['Proposed', DRAFT, "**Draft** by bob on the branch ulids. It isn't current until it is merged.", true],
     ['Accepted', OBSOLETE, `**Replaced.** Use ${SUCCESSOR_LINK} instead.`, false],
     ['Superseded by (b) on 2026-01-02', OBSOLETE, `**Replaced.** Use ${SUCCESSOR_LINK} instead.`, false],
     [

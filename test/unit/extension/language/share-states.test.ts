@@ -33,7 +33,7 @@ describe('the lenses above a local entry', () => {
     assert.deepEqual(lenses(undefined), ['Share → share']);
     assert.deepEqual(lenses(saved('shared')), ['Shared as #12']);
     assert.deepEqual(lenses(saved('edited')), ['Share again · changed since #12 → share']);
-    assert.deepEqual(lenses(saved('pending')), ['Pending → share']);
+    assert.deepEqual(lenses(saved('pending')), ['Queued → share']);
     assert.deepEqual(lenses(saved('rejected')), ['Share again · rejected → share']);
     assert.deepEqual(lenses(saved('retracted')), ['Retracted → share']);
   });

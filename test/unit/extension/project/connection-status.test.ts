@@ -105,7 +105,7 @@ describe('status item', () => {
     assert.deepEqual(
       formatStatusText(connected('waiting'), true, { unreadCount: 1, forYouCount: 4, pendingCount: 2 }),
       {
-        text: '$(cloud) ctx Hub · 4 for you · 1 unread · 2 pending',
+        text: '$(cloud) ctx Hub · 4 for you · 1 unread · 2 queued',
         problem: true,
       },
     );

@@ -96,7 +96,7 @@ describe('web UI entry index', () => {
       const hidden = await indexOf(web, shop, line(3, hiding('e-2')));
       const ask = (from: EntryIndex, reader: ReadFilter) =>
         from.readForAgent(['shop/ADR-11', 'ADR-11', '#2', 'shop #2', '(shop/e-2)'], reader).catch(String);
-      assert.match(JSON.stringify(await ask(index, {})), /2 records match/);
+      assert.match(JSON.stringify(await ask(index, {})), /2 ADRs match/);
       assert.deepEqual(await ask(hidden, {}), await ask(without, {}));
       for (const reader of [{ origins: new Set(['web']) }, { types: new Set(['task'] as const) }])
         assert.deepEqual(await ask(index, reader), await ask(without, reader));

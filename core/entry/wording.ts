@@ -1,0 +1,66 @@
+/**
+ * The words that differ between what people read and what programs get. Scripts and agents' instructions may match the
+ * released words, so agents, exports, and the rows and summaries in a pipe keep those.
+ */
+
+import { getStageLabel, getStateLabel, type StateFields } from './stage';
+
+export interface Wording {
+  readonly getLabel: (entry: StateFields) => string | undefined;
+  readonly queued: string;
+  readonly adr: string;
+  /** What a summary counts. */
+  readonly adrInFull: string;
+  readonly retired: string;
+  readonly replaced: string;
+  readonly retiredOrReplaced: string;
+  readonly currentText: string;
+  readonly openDraftsHeading: string;
+  readonly withdrawnDraftsHeading: string;
+  readonly untilMerged: string;
+  readonly retirementUntilMerged: string;
+  readonly onlyIfMerged: string;
+  readonly withdrawal: string;
+  /** Follows the name of a successor that was itself retired. */
+  readonly retiredSince: string;
+}
+
+export const WORDING: Wording = {
+  getLabel: getStateLabel,
+  queued: 'queued',
+  adr: 'ADR',
+  adrInFull: 'ADR',
+  retired: 'retired',
+  replaced: 'replaced',
+  retiredOrReplaced: 'retired or replaced',
+  currentText: 'the current text',
+  openDraftsHeading: "Your drafts, which aren't current until they are merged:",
+  withdrawnDraftsHeading: 'Your drafts that were withdrawn. They still become current if they are merged:',
+  untilMerged: "It isn't current until it is merged.",
+  retirementUntilMerged: 'It takes effect once it is merged.',
+  onlyIfMerged: 'It becomes current only if it is merged.',
+  withdrawal: 'A withdrawn draft is hidden from readers, but not erased, and it still becomes current if it is merged.',
+  retiredSince: ', which was retired',
+};
+
+export const RELEASED_WORDING: Wording = {
+  getLabel: getStageLabel,
+  queued: 'pending',
+  adr: 'record',
+  adrInFull: 'decision record',
+  retired: 'obsolete',
+  replaced: 'superseded',
+  retiredOrReplaced: 'obsolete',
+  currentText: 'the text that counts',
+  openDraftsHeading: 'Your drafts, which count once they are merged:',
+  withdrawnDraftsHeading: 'Your drafts that were withdrawn. They still count if they are merged:',
+  untilMerged: 'It counts once it is merged.',
+  retirementUntilMerged: 'It counts once it is merged.',
+  onlyIfMerged: 'It counts only if it is merged.',
+  withdrawal: 'A withdrawn draft is hidden from readers, but not erased, and it still counts if it is merged.',
+  retiredSince: '',
+};
+
+/** Chooses the words for a command's rows and summaries. */
+export const chooseWording = ({ stdoutIsTty }: { readonly stdoutIsTty: boolean }): Wording =>
+  stdoutIsTty ? WORDING : RELEASED_WORDING;

@@ -1,0 +1,11 @@
+/** The web UI's word for an entry's state. */
+
+import { getStateLabel } from '../../core/entry/stage';
+import type { EntryLink } from '../../core/protocol/web-api';
+
+type StageFields = Pick<EntryLink, 'stage' | 'type' | 'rejection' | 'replaced' | 'finished'>;
+
+/** Names the stage of an entry that isn't current. */
+export function describeStage({ stage = 'current', type, rejection, replaced, finished }: StageFields): string {
+  return getStateLabel({ stage, type, rejection, finished, successor: replaced }) ?? stage;
+}
