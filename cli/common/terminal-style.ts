@@ -42,7 +42,7 @@ export interface TerminalStyle {
   readonly useColor: boolean;
 }
 
-export const PIPED_STYLE: TerminalStyle = { width: Infinity, useColor: false };
+const PIPED_STYLE: TerminalStyle = { width: Infinity, useColor: false };
 
 export function getTerminalStyle(io: Pick<ProgramIo, 'env' | 'stdoutIsTty' | 'stdoutColumns'>): TerminalStyle {
   if (!io.stdoutIsTty) return PIPED_STYLE;
