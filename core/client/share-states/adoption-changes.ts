@@ -61,6 +61,7 @@ interface LocalAdoption {
 function readLocalAdoption(root: string, project: string): LocalAdoption | undefined {
   const { config, rules, problems } = loadLocalRules(root);
   if (problems.some(({ file, severity }) => file === RULES_CONFIG_FILE && severity === 'error')) return undefined;
+
   const contents = config.sources.map((source) => {
     const { pinned: pinnedFile } = readFollowedFile(root, source.name);
     const isUsable = pinnedFile?.settings === describeSourceSettings(source);
@@ -68,6 +69,7 @@ function readLocalAdoption(root: string, project: string): LocalAdoption | undef
     const content = adoption && formatAdoptionEntry(project, source.name, adoption);
     return [toAdoptionKey(source.name, sha256Hex), content] as const;
   });
+
   const pinnedFiles = config.sources.map(({ name }) => getFollowedFile(name));
   const folders = [RULES_DIR, ...config.folders.map((folder) => folder.path)];
   return { contents: new Map(contents), files: [RULES_CONFIG_FILE, ...pinnedFiles, ...folders] };
@@ -89,17 +91,21 @@ interface Difference {
 function listDifferences({ contents }: LocalAdoption, log: ProjectLog, isRepository: boolean): Difference[] {
   const chains = groupBy(log.adoptions, (version) => getAdoptionKey(version) ?? '');
   const withheldIds = [...log.withheldVersions.keys()];
-  return [...new Set([...contents.keys(), ...chains.keys()])].flatMap((key) => {
+
+  const differences: Difference[] = [];
+  for (const key of new Set([...contents.keys(), ...chains.keys()])) {
     const content = contents.has(key) ? contents.get(key) : formatEndedAdoptionEntry(log.project, key);
+    if (content === undefined) continue;
+
     const newestVersion = chains.get(key)?.at(-1);
     // The repository token restates what a working copy reported, so that the report counts as reviewed.
-    const isReported =
-      newestVersion !== undefined &&
-      newestVersion.content === content &&
-      (!isRepository || isReviewedVersion(newestVersion));
-    if (content === undefined || isReported) return [];
-    return withheldIds.some((id) => isAdoptionIdOf(id, content, sha256Hex)) ? [] : [{ key, content, newestVersion }];
-  });
+    const isReported = newestVersion?.content === content && (!isRepository || isReviewedVersion(newestVersion));
+    if (isReported) continue;
+
+    const isWithheld = withheldIds.some((id) => isAdoptionIdOf(id, content, sha256Hex));
+    if (!isWithheld) differences.push({ key, content, newestVersion });
+  }
+  return differences;
 }
 
 function createVersion({ key, content, newestVersion }: Difference, head: CheckoutCommit | undefined): PublishedEntry {
@@ -115,9 +121,12 @@ function createVersion({ key, content, newestVersion }: Difference, head: Checko
 
 export async function planAdoption(reporter: AdoptionReporter, log: ProjectLog): Promise<AdoptionPlan> {
   const { root, isRepository, isMerged } = reporter;
-  if (isRepository ? !isMerged : log.hasRepositoryToken) return EMPTY_PLAN;
+  const speaksForProject = isRepository ? isMerged : !log.hasRepositoryToken;
+  if (!speaksForProject) return EMPTY_PLAN;
+
   const localAdoption = readLocalAdoption(root, log.project);
   if (localAdoption === undefined) return EMPTY_PLAN;
+
   const changedAtMs = isRepository ? Infinity : await readChangeTimeMs(root, localAdoption.files);
   // Files that are older than the hub's version may just lack a teammate's change.
   const differences = listDifferences(localAdoption, log, isRepository).filter(

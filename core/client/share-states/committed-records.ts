@@ -15,9 +15,14 @@ import { toSharedForm } from './record-items';
 
 export const MAX_COMMITS = 30;
 
+const parseRecordContents = (contents: readonly string[]) =>
+  contents.map((content) => parseRecordContent(content)).filter((record) => record !== undefined);
+
 const listPaths = (contents: readonly string[]): string[] => [
-  ...new Set(contents.flatMap((content) => parseRecordContent(content)?.path ?? [])),
+  ...new Set(parseRecordContents(contents).map((record) => record.path)),
 ];
+
+type ListBlobs = () => Promise<readonly { path: string; blob: string }[]>;
 
 /** Each method takes the texts that are known of one record. Use one instance per command. */
 export class CommittedRecords {
@@ -58,39 +63,37 @@ export class CommittedRecords {
     return texts;
   }
 
-  private read(
-    object: string,
-    place: string,
-    list: () => Promise<readonly { path: string; blob: string }[]>,
-  ): Promise<readonly DecisionRecord[]> {
-    const load = async (): Promise<readonly DecisionRecord[]> => {
-      const blobs = new Map((await list()).map((entry) => [entry.path, entry.blob]));
-      const read: FileTree['read'] = async (files, maxBytes) => {
-        const contents = new Map<string, () => Uint8Array>();
-        for await (const { bytes } of readGitBlobs(
-          this.root,
-          files.map((file) => blobs.get(file) ?? ''),
-          maxBytes,
-        ))
-          contents.set(files[contents.size] ?? '', () => bytes);
-        return contents;
-      };
-      return (await readRecords({ paths: [...blobs.keys()], read }, { folders: [place] })).records;
-    };
-    const records = this.trees.get(`${object}:${place}`) ?? load();
-    this.trees.set(`${object}:${place}`, records);
+  /**
+   * @param object the blob or ref that the records are read from
+   * @param place their file or folder
+   */
+  private read(object: string, place: string, listBlobs: ListBlobs): Promise<readonly DecisionRecord[]> {
+    const key = `${object}:${place}`;
+    const records = this.trees.get(key) ?? this.load(place, listBlobs);
+    this.trees.set(key, records);
     return records;
+  }
+
+  private async load(place: string, listBlobs: ListBlobs): Promise<readonly DecisionRecord[]> {
+    const blobsByPath = new Map((await listBlobs()).map((entry) => [entry.path, entry.blob]));
+    const read: FileTree['read'] = async (files, maxBytes) => {
+      const blobs = files.map((file) => blobsByPath.get(file) ?? '');
+      const contents = new Map<string, () => Uint8Array>();
+      for await (const { bytes } of readGitBlobs(this.root, blobs, maxBytes))
+        contents.set(files[contents.size] ?? '', () => bytes);
+      return contents;
+    };
+    return (await readRecords({ paths: [...blobsByPath.keys()], read }, { folders: [place] })).records;
   }
 }
 
 function selectTexts(records: readonly DecisionRecord[], contents: readonly string[]): string[] {
-  const known = contents.flatMap((content) => parseRecordContent(content) ?? []);
+  const known = parseRecordContents(contents);
   const inPlace = records.filter((record) =>
     known.some(({ path: file, title }) => file === record.path && (record.key === '' || title === record.title)),
   );
   const isRenumbered = (record: DecisionRecord): boolean =>
     known.some(({ title, summary }) => title === record.title && summary === record.summary);
-  return (inPlace.length > 0 ? inPlace : records.filter(isRenumbered)).map((record) =>
-    toSharedForm(record, (location) => deriveRecordId(location, sha256), contents),
-  );
+  const matches = inPlace.length > 0 ? inPlace : records.filter(isRenumbered);
+  return matches.map((record) => toSharedForm(record, (location) => deriveRecordId(location, sha256), contents));
 }

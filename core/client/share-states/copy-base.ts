@@ -41,13 +41,9 @@ const LINKED_FIELDS = ['status', 'replaces'] as const;
 /** Lists a file's texts on this branch, newest first. */
 async function listCommittedTexts(root: string, source: string): Promise<string[]> {
   const versions = await listFileVersions(root, `:(literal)${source}`, [`--max-count=${MAX_COMMITS}`]);
+  const blobs = versions.map(({ blob }) => blob);
   const texts: string[] = [];
-  for await (const { bytes } of readGitBlobs(
-    root,
-    versions.map(({ blob }) => blob),
-    MAX_CONTENT_BYTES,
-  ))
-    texts.push(decodeTextFile(bytes) ?? '');
+  for await (const { bytes } of readGitBlobs(root, blobs, MAX_CONTENT_BYTES)) texts.push(decodeTextFile(bytes) ?? '');
   return texts;
 }
 
@@ -55,6 +51,7 @@ async function listCommittedTexts(root: string, source: string): Promise<string[
 async function createSourceTest(root: string, source: string, text: string, copy: Copy) {
   const read: FileTree['read'] = () => Promise.resolve(new Map([[source, () => Buffer.from(text)]]));
   const { records } = await readRecords({ paths: [source], read }, { folders: [source] });
+
   const parsedSource = parseSource({ source, text }, (target) => fs.existsSync(path.join(root, target)));
   const { drafts } = convertSources([parsedSource], {
     now: formatLocalDate(new Date()),
@@ -62,18 +59,20 @@ async function createSourceTest(root: string, source: string, text: string, copy
     sha256,
   });
   const copies = drafts.flatMap((draft) => [draft, ...(draft.earlierCopies ?? [])]).flatMap(listContentVariants);
+
   return (content: string): boolean => {
     if (isRemoval(content)) return false;
     const shared = parseRecordContent(content);
     const status = getDeclaredStage({ content });
-    if (shared !== undefined)
+    if (shared !== undefined) {
+      const hasStatus = (other: string): boolean => getDeclaredStage({ content: other }) === status;
       return records.some(
         (record) =>
           removeFormatting(record.document) === removeFormatting(removeFrontMatterComments(shared.document)) &&
-          [formatRecordContent(record, () => ''), copy.content].some(
-            (other) => getDeclaredStage({ content: other }) === status,
-          ),
+          [formatRecordContent(record, () => ''), copy.content].some(hasStatus),
       );
+    }
+
     const keptFields = LINKED_FIELDS.filter((name) => getField(content, name) === getField(copy.content, name));
     const strip = (fullText: string): string => removeFormatting(keptFields.reduce(removeField, fullText));
     return copies.map(strip).includes(strip(content));
@@ -89,22 +88,29 @@ export async function isCopyBasedOnNewest(
   const historyText = await readImportHistoryText(paths).catch(onHubError(() => ''));
   const importRecord = findImportRecord(historyText, copy.id);
   if (importRecord === undefined) return false;
+
   // A teammate's copy may have undone an edit that was made in `.context`, which the record's history doesn't show.
   const isNewestRecord = chain.slice(-1).some((version) => sharedTexts.isFromRecord(version));
   if (!isNewestRecord && !matchesImportRecord(importRecord, copy.content)) return false;
+
   const { source } = importRecord;
   const containsNewest = async (texts: readonly string[]): Promise<boolean> => {
     // The copy lacks whatever the record has gained since it was imported.
     const importedIndex = texts.findIndex((text) => historyText.includes(formatSourceLine(source, text).trim()));
+    const textsUntilImport = importedIndex === -1 ? [] : texts.slice(importedIndex);
     const matches: EntryVersion[] = [];
-    for (const text of importedIndex === -1 ? [] : texts.slice(importedIndex)) {
+    for (const text of textsUntilImport) {
       const isSameText = await createSourceTest(paths.root, source, text, copy);
-      matches.push(...chain.filter((version) => isSameText(sharedTexts.getContent(version) ?? '')).slice(-1));
+      const match = chain.findLast((version) => isSameText(sharedTexts.getContent(version) ?? ''));
+      if (match !== undefined) matches.push(match);
     }
     return containsNewestVersion(matches, chain);
   };
-  const fileTexts = [(await readImportSource(paths.root, source)) ?? []].flat();
+
+  const fileText = await readImportSource(paths.root, source);
+  const fileTexts = fileText === undefined ? [] : [fileText];
   // Most records are unchanged, and need no Git.
   if (await containsNewest(fileTexts)) return true;
-  return containsNewest([...fileTexts, ...(await listCommittedTexts(paths.root, source).catch(onHubError(() => [])))]);
+  const committedTexts = await listCommittedTexts(paths.root, source).catch(onHubError(() => []));
+  return containsNewest([...fileTexts, ...committedTexts]);
 }

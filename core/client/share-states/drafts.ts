@@ -50,35 +50,54 @@ export class MergedTexts {
   /** @returns the branch's text without formatting, no text if it lacks the entry, or undefined if Git fails */
   async read(item: VersionedItem, content?: string): Promise<readonly string[] | undefined> {
     const recordTexts = await this.history.listRecordTexts({ ...item, content }, item.versions);
-    if (recordTexts.length > 0)
-      return (await (await this.history.openRecords()).readTip(recordTexts, this.ref))?.map(removeFormatting);
+    if (recordTexts.length > 0) {
+      const records = await this.history.openRecords();
+      return (await records.readTip(recordTexts, this.ref))?.map(removeFormatting);
+    }
+
     const tip = this.tips.get(item.type) ?? this.readTip(item.type);
     this.tips.set(item.type, tip);
     const entries = await tip;
-    const forms = listVersionIds(item, item.versions).flatMap((id) => entries?.get(id) ?? []);
-    return entries && forms.flatMap(listForms).map(removeFormatting);
+    if (entries === undefined) return undefined;
+
+    const forms = listVersionIds(item, item.versions)
+      .map((id) => entries.get(id))
+      .filter((form) => form !== undefined);
+    return forms.flatMap(listForms).map(removeFormatting);
   }
 
   /** Whether the branch has this text of an entry, or if it is a deletion, has deleted the entry. */
   async has(item: VersionedItem, content: string, texts: SharedTexts): Promise<boolean> {
     const mergedTexts = await this.read(item, content);
+    if (mergedTexts === undefined) return false;
+
+    if (isRemoval(content)) {
+      if (mergedTexts.length > 0) return false;
+      // A clone that hasn't fetched for a while also lacks the entry, but none of its commits has had it.
+      const commits = await this.history.listCommits(item, item.versions, [this.ref]);
+      return commits.length > 0;
+    }
+
     const plainText = removeFormatting(content);
-    const isDeletion = isRemoval(content);
-    if (isDeletion ? mergedTexts?.length !== 0 : mergedTexts?.includes(plainText) !== true) return false;
-    // A clone that hasn't fetched for a while also lacks the entry, or has the text that a draft goes back to.
+    if (!mergedTexts.includes(plainText)) return false;
+
     const finalVersions = item.versions.filter((version) => texts.getDraft(version) === undefined);
     const finalTexts = finalVersions.map((version) => removeFormatting(texts.getContent(version) ?? ''));
-    if (!isDeletion && !finalTexts.slice(0, -1).includes(plainText)) return true;
+    const isRevert = finalTexts.slice(0, -1).includes(plainText);
+    if (!isRevert) return true;
+
+    // An outdated clone also has the text that a draft goes back to, so the branch must have had the text in between.
     const commits = await this.history.listCommits(item, item.versions, [this.ref]);
-    if (isDeletion) return commits.length > 0;
     const lastText = finalTexts.at(-1) ?? '';
     const distinctTexts = new Set(commits.flatMap(listForms));
     if (![...distinctTexts].some((text) => removeFormatting(text) === lastText)) return false;
     if (countRuns(finalTexts, lastText) === 1) return true;
+
     // After several reversals, an outdated clone has both texts too. It lacks only the last turn.
     const line = await this.history.listCommits(item, item.versions, ['--first-parent', this.ref]);
     const lineTexts = line.map((commit) => removeFormatting(commit.content));
     if (countRuns(lineTexts, plainText) > countRuns(finalTexts, plainText)) return true;
+
     // Some reversals were squashed or never committed, so only the time tells.
     const introduction = line[lineTexts.findIndex((text) => text !== lineTexts[0]) - 1];
     const [sharedAt = ''] = finalVersions.slice(-1).map((version) => texts.get(version)?.received_at);
@@ -113,19 +132,24 @@ export async function listDrafts(
   const cache = await findProjectCache(folder.project, folder.env, () => undefined).catch(onHubError(() => undefined));
   const entries = await cache?.entries.read((sql) => {
     const source = new CachedVersions(sql);
-    return source.listEverDrafted(project).flatMap((received) => {
+    const withOpenDrafts: Pick<DraftEntry, 'received' | 'openDrafts' | 'isIdle'>[] = [];
+    for (const received of source.listEverDrafted(project)) {
       const openDrafts = listOpenDrafts(received);
-      if (openDrafts.length === 0) return [];
-      return { received, openDrafts, isIdle: source.lifecycles.describe(received).fields.draft === undefined };
-    });
+      if (openDrafts.length === 0) continue;
+      const isIdle = source.lifecycles.describe(received).fields.draft === undefined;
+      withOpenDrafts.push({ received, openDrafts, isIdle });
+    }
+    return withOpenDrafts;
   });
   if (entries === undefined || entries.length === 0) return [];
+
   const index = await readVersions(folder);
   const mergedTexts = await openMerged();
   const texts = await SharedTexts.load(
     folder,
     entries.flatMap(({ received: [{ id }] }) => index.get(id) ?? []),
   );
+
   const drafts: DraftEntry[] = [];
   for (const { received, openDrafts, isIdle } of entries) {
     const [first] = received;
@@ -134,8 +158,10 @@ export async function listDrafts(
     const item = { id: first.id, type: newest.type, versions: index.get(newest.id) ?? [] };
     // The ledger also knows of queued, hidden and retracted versions.
     if (item.versions.at(-1)?.id !== last?.id) continue;
+
     let merged: Version | undefined;
     for (const draft of openDrafts) if ((await mergedTexts?.has(item, draft.content, texts)) === true) merged = draft;
+
     const branchTexts = (await mergedTexts?.read(item)) ?? [];
     const isReworded =
       branchTexts.length > 0 && !received.some(({ content }) => branchTexts.includes(removeFormatting(content)));

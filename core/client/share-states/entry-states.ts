@@ -52,11 +52,13 @@ function createComparer(query: StateQuery, history: VersionHistory): ItemCompare
   const readIds = lazy(() => readBranchIds(folder, [project]));
   const tips = new Map<EntryType, ReturnType<typeof readBranchTip>>();
   const checkouts = new Map<string, ReturnType<typeof readLocalEntries>>();
+
   const readKnownClients = lazy(async () => {
     const knownVersions = [...entries.map(({ id }) => id), ...settledIds].flatMap((id) => versions.get(id) ?? []);
     const texts = await SharedTexts.load(folder, knownVersions);
     return new Set([texts.ownClient, ...knownVersions.map((version) => texts.get(version)?.client)]);
   });
+
   const wasCommitted = async (item: ItemFacts): Promise<boolean> => {
     const branchIds = await readIds();
     const ids = listVersionIds(item, item.versions);
@@ -65,6 +67,7 @@ function createComparer(query: StateQuery, history: VersionHistory): ItemCompare
     const mayBeUnlisted = branchIds === undefined || ids.some(isDerivedId);
     return mayBeUnlisted && (await history.listCommits(item, item.versions)).length > 0;
   };
+
   const wasDeleted = async (item: ItemFacts): Promise<boolean> => {
     if (await wasCommitted(item)) return true;
     // Without Git history, the only evidence that an entry was once in a file is that this folder shared it.
@@ -72,15 +75,16 @@ function createComparer(query: StateQuery, history: VersionHistory): ItemCompare
     const wasInFile = sentEntry !== undefined && getProvenance(sentEntry).source !== 'no file';
     return wasInFile && (await history.readHistory(item.type)) === undefined;
   };
+
   return {
     removeFormatting,
     wasCommitted,
     unseenIds: listUnseenIds(versions.values()),
     isKnownClient: async (client) => (await readKnownClients()).has(client),
-    isBasedOnNewest: async ({ content, ...item }) =>
-      content === undefined
-        ? wasDeleted({ ...item, content })
-        : (await history.findBase({ ...item, content }, item.versions)) !== 'older',
+    async isBasedOnNewest({ content, ...item }) {
+      if (content === undefined) return wasDeleted({ ...item, content });
+      return (await history.findBase({ ...item, content }, item.versions)) !== 'older';
+    },
     isWithheld: (item) => isWithheldText(item, versions),
     async listTexts(item, refs) {
       if ((await history.readHistory(item.type, refs)) === undefined) return undefined;
@@ -92,14 +96,23 @@ function createComparer(query: StateQuery, history: VersionHistory): ItemCompare
     async readTipText(item, ref) {
       const recordTexts = await history.listRecordTexts(item, item.versions);
       if (recordTexts.length > 0) {
-        const merged = await (await history.openRecords()).readTip(recordTexts, ref);
-        return merged && (merged[0] === undefined ? 'deleted' : { text: merged[0] });
+        const records = await history.openRecords();
+        const mergedTexts = await records.readTip(recordTexts, ref);
+        if (mergedTexts === undefined) return undefined;
+        const [text] = mergedTexts;
+        return text === undefined ? 'deleted' : { text };
       }
+
       const tip = tips.get(item.type) ?? folder.askGit(readBranchTip, folder.project, project, item.type, ref);
       tips.set(item.type, tip);
       const texts = await tip;
-      const [text] = listVersionIds(item, item.versions).flatMap((id) => texts?.get(id) ?? []);
-      return texts && (text === undefined ? 'deleted' : { text: getTextAsShared(text, item.versions) });
+      if (texts === undefined) return undefined;
+
+      for (const id of listVersionIds(item, item.versions)) {
+        const forms = texts.get(id);
+        if (forms !== undefined) return { text: getTextAsShared(forms, item.versions) };
+      }
+      return 'deleted';
     },
     async readFileText(item, root) {
       const checkout = checkouts.get(root) ?? readLocalEntries(projectPaths(root), project);
@@ -125,21 +138,24 @@ function listMissingItems(
     ...fileItems.map((item) => item.versions),
     ...settledIds.map((id) => versions.get(id)),
   ]);
-  return [...new Set(versions.values())].flatMap((chain) => {
+
+  const missingItems: ItemFacts[] = [];
+  for (const chain of new Set(versions.values())) {
     const newest = chain.at(-1);
-    if (newest === undefined || presentChains.has(chain) || newest.redacted === true) return [];
+    if (newest === undefined || presentChains.has(chain) || newest.redacted === true) continue;
     // `rule-states.ts` and `adoption-changes.ts` handle the other chains.
-    if (!types.includes(newest.type) || chain.some(comesFromRuleFiles)) return [];
-    return [{ id: newest.id, type: newest.type, title: newest.id, content: undefined, versions: chain }];
-  });
+    if (!types.includes(newest.type) || chain.some(comesFromRuleFiles)) continue;
+    missingItems.push({ id: newest.id, type: newest.type, title: newest.id, content: undefined, versions: chain });
+  }
+  return missingItems;
 }
 
 /** Adds the decision records that were shared from a checkout. Those that were never shared have no state. */
 async function addRecords(query: StateQuery, items: readonly ItemFacts[]): Promise<readonly ItemFacts[]> {
   const { folder, versions } = query;
-  const absent = listMissingItems(query, items).flatMap((item) =>
-    item.type === 'decision' ? item.versions.slice(-1) : [],
-  );
+  const absent = listMissingItems(query, items)
+    .filter(({ type }) => type === 'decision')
+    .flatMap((item) => item.versions.slice(-1));
   const texts = await SharedTexts.load(folder, absent);
   const hasMirror = absent.length > 0 && (await isMirrored(folder.project, folder.env));
   const shared = absent.filter(
@@ -147,18 +163,32 @@ async function addRecords(query: StateQuery, items: readonly ItemFacts[]): Promi
   );
   const differs = (item: ItemFacts): boolean => isRecord(item.content) && !isUnchanged(item);
   if (shared.length === 0 && !items.some(differs)) return items;
-  const records = await (await import('./record-items')).RecordItems.load(folder.project, folder.env, versions);
+
+  const { RecordItems } = await import('./record-items');
+  const records = await RecordItems.load(folder.project, folder.env, versions);
   const findFacts = (id: string): ItemFacts | undefined => {
     const record = records.find(id);
     return record && records.toFacts(record);
   };
   return [
     ...items.map((item) => (differs(item) ? { ...item, content: findFacts(item.id)?.content ?? item.content } : item)),
-    ...shared.flatMap(({ id }) => findFacts(id) ?? []),
+    ...shared.map(({ id }) => findFacts(id)).filter((facts) => facts !== undefined),
   ];
 }
 
 const isRecord = (content = ''): boolean => parseRecordContent(content) !== undefined;
+
+async function listGivenItems(query: StateQuery, history: VersionHistory): Promise<ItemFacts[]> {
+  const items: ItemFacts[] = [];
+  for (const entry of query.entries) {
+    const { id, type, title, date } = entry;
+    const item = { id, type, title, date, content: getSharedContent(entry), versions: query.versions.get(id) ?? [] };
+    const isSettled = isUnchanged(item) && item.versions.at(-1)?.redacted !== true;
+    if (isSettled || entry.hasLegacyForm === false) items.push(item);
+    else items.push({ ...item, legacyContent: await history.findLegacyContent(item) });
+  }
+  return items;
+}
 
 /**
  * @returns the state of each of the given entries, in order, followed by the other shared decision records, and the
@@ -166,20 +196,10 @@ const isRecord = (content = ''): boolean => parseRecordContent(content) !== unde
  */
 export async function readEntryStates(query: StateQuery): Promise<readonly ProjectItem[]> {
   const history = new VersionHistory(query.folder, query.project);
-  const givenItems: ItemFacts[] = [];
-  for (const entry of query.entries) {
-    const { id, type, title, date } = entry;
-    const item = { id, type, title, date, content: getSharedContent(entry), versions: query.versions.get(id) ?? [] };
-    const isSettled = isUnchanged(item) && item.versions.at(-1)?.redacted !== true;
-    givenItems.push(
-      isSettled || entry.hasLegacyForm === false
-        ? item
-        : { ...item, legacyContent: await history.findLegacyContent(item) },
-    );
-  }
-  const fileItems = await addRecords(query, givenItems);
+  const fileItems = await addRecords(query, await listGivenItems(query, history));
   const differingItems = new Set(fileItems.filter((item) => !isUnchanged(item)));
   const missingItems = listMissingItems(query, fileItems);
+
   const comparedItems = [...differingItems, ...missingItems];
   const resolver = await StateResolver.open(
     query.folder,
@@ -196,19 +216,22 @@ export async function readEntryStates(query: StateQuery): Promise<readonly Proje
     const contents = versions.map((version) => resolver.texts.getContent(version));
     const content = contents.at(-1);
     const title = content === undefined ? item.title : getTitle(content);
+
     // This branch may have had any of the versions.
     const isSuccessor = (candidate: ItemFacts): boolean =>
       candidate.type === item.type &&
       contents.some((text = '') => computeSimilarity(candidate.title, getTitle(text)) >= MIN_RENAME_SIMILARITY);
     const mayBeRenamed =
       neverSharedItems.size > 0 && isDerivedId(versions[0]?.id ?? '') && !isRemoval(content) && !isRecord(content);
+
     // Readers already know that an obsolete entry doesn't apply. A draft deletion only waits for its merge.
-    const [counted] = resolver.texts.dropLastDrafts(versions).slice(-1);
+    const counted = resolver.texts.dropLastDrafts(versions).at(-1);
     const shownContent = counted && !isRemoval(content) ? resolver.texts.getContent(counted) : content;
     const isObsolete = [content, shownContent].every(
       (text) => text !== undefined && getDeclaredStage({ type: item.type, content: text }) === 'obsolete',
     );
     if (isObsolete && !mayBeRenamed) continue;
+
     const state = await resolver.resolve({ ...item, title, versions });
     const successor = mayBeRenamed && state.state === 'deleted' ? [...neverSharedItems].find(isSuccessor) : undefined;
     if (successor !== undefined) {
@@ -216,6 +239,7 @@ export async function readEntryStates(query: StateQuery): Promise<readonly Proje
       states.set(successor, await resolver.resolve({ ...successor, versions }));
     } else if (!isObsolete && state.state !== 'shared') missingStates.push({ ...state, hasUnsharedEdit: false });
   }
+
   await resolver.close();
   return [...fileItems.map((item) => states.get(item) ?? resolver.resolveUnchanged(item)), ...missingStates];
 }

@@ -34,6 +34,7 @@ const tailsByFile = new WeakMap<ContextFile, FileTails>();
 function getFileTails(source: ContextFile): FileTails {
   const known = tailsByFile.get(source);
   if (known !== undefined) return known;
+
   const getLine = createLineCounter(source.text);
   const tails = new Map<ContextEntry, LocatedTail>();
   const owners = new Map<ContextEntry, ContextEntry>();
@@ -53,27 +54,31 @@ export function findUnsharedTail(
 ): LocatedTail | undefined {
   const tail = getFileTails(source).tails.get(entry);
   if (tail === undefined) return undefined;
+
   const { sections, splitOff } = tail;
   const isShared = (other: Parameters<typeof getLocalId>[0]): boolean => versions.has(getLocalId(other, project));
   const sharedIndex = sections.findIndex(({ title, entries }) =>
     [...entries, { type: entry.type, title, id: undefined, date: undefined }].some(isShared),
   );
   if (sharedIndex !== -1) return { ...tail, sections: sections.slice(0, sharedIndex), splitOff: undefined };
+
   const isMeantAsEntry = splitOff?.entry !== undefined && (splitOff.entry.id !== undefined || isShared(splitOff.entry));
   return isMeantAsEntry ? { ...tail, splitOff: undefined } : tail;
 }
 
 function findOwnerId({ entry, source }: EntryInFile, project: string, versions: VersionIndex): string | undefined {
   const owner = getFileTails(source).owners.get(entry);
-  const tail = owner && findUnsharedTail({ entry: owner, source }, project, versions);
-  return owner && tail?.sections.some(({ entries }) => entries.includes(entry))
-    ? getLocalId(owner, project)
-    : undefined;
+  if (owner === undefined) return undefined;
+
+  const tail = findUnsharedTail({ entry: owner, source }, project, versions);
+  const isInTail = tail?.sections.some(({ entries }) => entries.includes(entry)) === true;
+  return isInTail ? getLocalId(owner, project) : undefined;
 }
 
 export function findLeftOutText(localEntry: EntryInFile, project: string, versions: VersionIndex): LeftOutText {
   const ownerId = findOwnerId(localEntry, project, versions);
   if (ownerId !== undefined) return { ownerId };
+
   const { level = 0, line = 0, sections = [], splitOff } = findUnsharedTail(localEntry, project, versions) ?? {};
   const { file, text } = localEntry.source;
   const start = sections[0]?.heading.start;

@@ -63,11 +63,14 @@ export class MergeLocator {
   /** Locates an item that this branch has never had. */
   async locateEntry(item: ItemFacts): Promise<Location> {
     const branch = await this.findBranch();
-    const mergedTexts = branch && (await this.history.listTexts(item, [branch.ref, '^HEAD']));
+    if (branch === undefined) return undefined;
+
+    const incomingRefs = [branch.ref, '^HEAD'];
+    const mergedTexts = await this.history.listTexts(item, incomingRefs);
     if (mergedTexts === undefined) return undefined;
     if (mergedTexts.length > 0) return 'default branch';
-    if (branch === undefined || (await this.history.isTruncated?.(item, [branch.ref, '^HEAD'])) === true)
-      return undefined;
+    if ((await this.history.isTruncated?.(item, incomingRefs)) === true) return undefined;
+
     const otherTexts = await this.history.listTexts(item, await this.listOtherRefs());
     if (otherTexts === undefined || !(await this.isFromBranch(item, otherTexts.length > 0))) return undefined;
     return otherTexts.length > 0 ? 'elsewhere' : this.locateUnseen(item);
@@ -77,21 +80,27 @@ export class MergeLocator {
   async locateEdit(item: ItemFacts): Promise<Location> {
     const { isNewest, isOlder, isRemoval } = this.createMatchers(item);
     const branch = await this.findBranch();
-    const tip = branch && (await this.history.readTipText(item, branch.ref));
-    if (branch === undefined || tip === undefined) return undefined;
+    if (branch === undefined) return undefined;
+
+    const tip = await this.history.readTipText(item, branch.ref);
+    if (tip === undefined) return undefined;
     if (tip === 'deleted') {
       const wasRemoved = isRemoval && ((await this.history.listTexts(item, [branch.ref])) ?? []).length > 0;
       return wasRemoved ? 'default branch' : undefined;
     }
     if (isNewest(tip.text)) return 'default branch';
-    if ((await this.history.listTexts(item, [branch.ref, '^HEAD']))?.some(isNewest) === true) return 'default branch';
+    const incomingTexts = await this.history.listTexts(item, [branch.ref, '^HEAD']);
+    if (incomingTexts?.some(isNewest) === true) return 'default branch';
+
     // Text that was never shared may be a later edit of the newest version, as after a squash merge.
     if (!isOlder(tip.text) || !(await this.isFromBranch(item, true))) return undefined;
-    // This branch has had the newest version, and then reverted it.
-    if ((await this.history.listTexts(item, []))?.some(isNewest) !== false) return undefined;
+    // If this branch has had the newest version, it has reverted that version, which isn't waiting for a merge.
+    const ownTexts = await this.history.listTexts(item, []);
+    if (ownTexts === undefined || ownTexts.some(isNewest)) return undefined;
     const deletion = isRemoval ? item.versions.at(-1) : undefined;
     if (deletion && (await isRestoredAfter(this.folder, { ...item, content: tip.text }, deletion, branch.ref)))
       return undefined;
+
     const otherRefs = await this.listOtherRefs();
     const otherTexts = await this.history.listTexts(item, otherRefs);
     if (otherTexts === undefined) return undefined;
@@ -110,6 +119,7 @@ export class MergeLocator {
       const tip = await this.history.readTipText(item, branch.ref);
       return typeof tip === 'object' && isFileText(tip.text);
     }
+
     const texts = (await this.history.listTexts(item, [])) ?? [];
     const newestIndex = texts.findIndex(isNewest);
     return newestIndex !== -1 && newestIndex < texts.findLastIndex(isFileText);
@@ -140,31 +150,38 @@ export class MergeLocator {
     const { isNewest, isOlder } = this.createMatchers(item);
     const branch = await this.findBranch();
     if (branch === undefined || newest === undefined || item.versions.some(({ redacted }) => redacted)) return false;
+
     const isFileText = this.createFileMatcher(item);
     const tip = await history.readTipText(item, branch.ref);
     if (typeof tip !== 'object' || !isFileText(tip.text) || !(await this.isFromBranch(item, true))) return false;
+
     const merged = await history.listCommits(item, [branch.ref]);
     if (merged.some(({ content }) => isNewest(content))) return false;
     const isFirstMerge =
       !merged.some(({ content }) => isOlder(content)) && (await history.isTruncated?.(item, [branch.ref])) !== true;
-    const source = (await history.listCommits(item, await this.listOtherRefs())).findLast(({ content }) =>
-      isNewest(content),
-    );
+
+    const otherCommits = await history.listCommits(item, await this.listOtherRefs());
+    const source = otherCommits.findLast(({ content }) => isNewest(content));
     // Without the branch, only the time shows that the default branch didn't have the item before it was shared.
     if (source === undefined) {
       const shared = this.texts.get(newest);
       const repository = shared && getProvenance(shared).repository;
       const isFromHere = repository !== undefined && repository === (await readCachedRepositoryId(this.folder));
       // An unrelated repository may have an entry with the same heading, or a rule with the same name.
-      if ((isDerivedId(item.id) || isRuleEntryId(item.id)) && !isFromOwnFile(newest) && !isFromHere) return false;
-      const sharedAtMs = Date.parse(shared?.received_at ?? '');
-      return isFirstMerge && (await readCommitTime(this.root, merged.at(-1)?.commit ?? branch.ref)) > sharedAtMs;
+      const isIdFromName = isDerivedId(item.id) || isRuleEntryId(item.id);
+      if (isIdFromName && !isFromOwnFile(newest) && !isFromHere) return false;
+      if (!isFirstMerge) return false;
+
+      const firstMergedAtMs = await readCommitTime(this.root, merged.at(-1)?.commit ?? branch.ref);
+      return firstMergedAtMs > Date.parse(shared?.received_at ?? '');
     }
+
     const earlier = await history.listCommits(item, [source.commit]);
     if (earlier.some(({ content }) => isFileText(content))) return false;
     const isAddedOnBranch =
       isFirstMerge && !earlier.some(({ commit }) => merged.some((other) => other.commit === commit));
     if (isAddedOnBranch || isFromOwnFile(newest)) return true;
+
     // A teammate's version may be an open pull request, unless their branch went on to this text.
     const later = await history.listCommits(item, ['--all', '--ancestry-path', `^${source.commit}`]);
     return later.some(({ content }) => isFileText(content));
@@ -241,9 +258,11 @@ export class MergeLocator {
   private async isFromBranch({ versions }: ItemFacts, isInRepository: boolean): Promise<boolean> {
     const [first, newest] = [versions[0], versions.at(-1)].map((version) => version && this.texts.get(version));
     if (newest?.client === undefined || newest.client === repositoryClientName(newest.origin ?? '')) return false;
+
     const { source, repository } = getProvenance(newest);
     if (source === 'no file') return false;
     if (isInRepository) return true;
+
     if (getProvenance(first ?? newest).source !== 'file') return false;
     if (repository !== undefined) return repository === (await readCachedRepositoryId(this.folder));
     return versions.at(-1)?.entry !== undefined || this.history.isKnownClient(newest.client);

@@ -54,6 +54,7 @@ async function isWithheldRuleText(
   if (chain.some(({ id }) => withheldVersions.has(deriveVersionId({ id: ruleId, type: 'convention', content }, id))))
     return true;
   if (!withheldVersions.has(ruleId)) return false;
+
   // The first version's ID reveals nothing. The hub stores nothing under an ID that is taken, but it does report whether
   // the text is the same. A placeholder stands for text that can't be compared, so it blocks any text.
   const placeholder = createPlaceholder(ruleId, 'convention');
@@ -74,14 +75,17 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
   const { root, folders, localRules, chains, errors } = versions;
   const hubChains = groupRuleVersions(log.versions);
   const isRepository = connection.client === repositoryClientName(connection.project);
+
   const head = await readCheckoutCommit(root);
   const lastPublishedCommit = parseCheckoutCommit(log.versions.findLast(isReviewedVersion)?.meta?.via);
   const isOutdated = head !== undefined && (await isOutdatedCheckout(root, head, lastPublishedCommit));
+
   const { items } = await readRuleStates(folder, versions);
   // Retiring a rule that was never merged is a person's decision.
   const unmergedRules = items.filter(({ state, content }) => state === 'unmerged' && content === undefined);
   const editedRules = items.filter((item) => item.hasUnsharedEdit && !unmergedRules.includes(item));
   const editedRuleIds = new Set(isRepository ? [] : editedRules.map(({ id }) => id));
+
   const mayOverride = (ruleId: string, newestVersion: StoredEntry | undefined): boolean => {
     if (isRepository) return !isOutdated;
     if (newestVersion === undefined || editedRuleIds.has(ruleId)) return true;
@@ -92,6 +96,7 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
     return !isOutdated && isCheckoutNewer;
   };
 
+  // While a rule file is invalid, a missing rule may only be unreadable.
   const missingRuleIds = new Set(
     errors.length > 0 ? [] : [...hubChains.keys()].filter((ruleId) => !localRules.has(ruleId)),
   );
@@ -110,7 +115,9 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
   for (const ruleId of [...localRules.keys(), ...deletedRuleIds]) {
     const { rule, content = formatDeletedRuleEntry(ruleId) } = localRules.get(ruleId) ?? {};
     const newestVersion = hubChains.get(ruleId)?.at(-1);
-    if (newestVersion?.content === content && (!isRepository || isReviewedVersion(newestVersion))) continue;
+    const isPublished = newestVersion?.content === content && (!isRepository || isReviewedVersion(newestVersion));
+    if (isPublished) continue;
+
     const chain = chains.get(ruleId) ?? [];
     const isWithheld = chain.length > 0 && chain.every(({ redacted }) => redacted === true);
     // A retracted draft must not keep the job from publishing the different text that was merged.
@@ -121,6 +128,7 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
     const text = toRuleText({ id: ruleId, content, versions: chain });
     const nextVersion =
       isBlocked || isWithheldRule(text) ? undefined : buildVersion(text, new Date(), { restates: true });
+
     const item = items.find(({ id }) => id === ruleId);
     const skippedRule = {
       id: ruleId,
@@ -130,14 +138,18 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
       versions: chain,
       hasUnsharedEdit: false,
     } as const;
-    if (nextVersion === undefined) skippedRules.push({ ...skippedRule, state: 'retracted' });
-    // A checkout can be too old for the job even if Git shows no newer version.
-    else if (!mayOverride(ruleId, newestVersion))
-      skippedRules.push(
-        item?.newerVersion === undefined ? { ...skippedRule, state: 'behind' } : { ...item, hasUnsharedEdit: false },
-      );
-    else entries.push(head === undefined ? nextVersion : { ...nextVersion, meta: { via: head.via } });
+    if (nextVersion === undefined) {
+      skippedRules.push({ ...skippedRule, state: 'retracted' });
+    } else if (mayOverride(ruleId, newestVersion)) {
+      entries.push(head === undefined ? nextVersion : { ...nextVersion, meta: { via: head.via } });
+    } else if (item?.newerVersion === undefined) {
+      // A checkout can be too old for the job even if Git shows no newer version.
+      skippedRules.push({ ...skippedRule, state: 'behind' });
+    } else {
+      skippedRules.push({ ...item, hasUnsharedEdit: false });
+    }
   }
+
   const adoption = await planAdoption({ root, isRepository, isMerged: true }, log);
   return {
     entries: [...entries, ...adoption.entries],

@@ -46,12 +46,14 @@ export async function findMovedEntries<E extends MissingEntry>(
   // Only Git knows which files belong to the project.
   if (missingEntries.length === 0 || findRepositoryRoot(paths.root) === undefined || findGit() === undefined)
     return moveMessages;
+
   const missingById = new Map(missingEntries.flatMap((entry) => entry.ids.map((id) => [id, entry] as const)));
   const types = new Set(missingEntries.map(({ type }) => type));
   // An entry without an ID comment can be found only by its title.
   const titles = missingEntries
     .filter(({ ids, title }) => title !== '' && ids.some(isDerivedId))
     .map(({ title }) => title);
+
   for (const file of await findFilesContaining(paths.root, [...missingById.keys(), ...titles])) {
     const text = await fsp.readFile(file, 'utf8').catch(rethrowFileError('read', file));
     const isInContext = file.startsWith(paths.contextDir + path.sep);

@@ -7,7 +7,7 @@ import { findCommentedOutEntries, findCommentedOutItems } from '../../markdown/e
 import { hasHeadingEntries } from '../../markdown/parse';
 import { removeReferenceTitles } from '../../text/reference-titles';
 import type { IndexedEntry } from '../local-index/indexed-entry';
-import type { VersionIndex } from '../outbox/entry-versions';
+import type { EntryVersion, VersionIndex } from '../outbox/entry-versions';
 import { getTextForms } from '../project/legacy-text';
 import type { LocalEntry } from '../project/local-entries';
 
@@ -29,28 +29,41 @@ export const mayBeOvershared = ({ id, type, legacySha256 }: IndexedEntry, versio
     ({ sha256, entry }) => sha256 === legacySha256 || containsHiddenEntry(type, entry?.content ?? ''),
   );
 
+/** Whether a version has the text that 0.4.0 would share, and that has lines which aren't the entry's own. */
+function wasSharedWithOtherText(
+  entry: LocalEntry['entry'],
+  legacyContent: string,
+  versions: readonly EntryVersion[],
+): boolean {
+  if (legacyContent === '') return false;
+  const legacyHash = sha256Hex(legacyContent);
+  if (!versions.some(({ sha256 }) => sha256 === legacyHash)) return false;
+
+  const ownLines = new Set(entry.content.split('\n'));
+  const legacyLines = removeReferenceTitles(entry.legacyContent).split('\n');
+  return legacyLines.some((line) => !/^[-\s]*$/.test(line) && !ownLines.has(line));
+}
+
 export function findOversharedEntries(
   entries: readonly Pick<LocalEntry, 'id' | 'entry'>[],
   versions: VersionIndex,
 ): OversharedEntry[] {
-  return entries.flatMap(({ id, entry }) => {
+  const overshared: OversharedEntry[] = [];
+  for (const { id, entry } of entries) {
     const readableVersions = (versions.get(id) ?? []).filter(({ redacted }) => redacted !== true);
-    if (readableVersions.length === 0) return [];
+    if (readableVersions.length === 0) continue;
+
     const { legacyContent = '' } = getTextForms(entry);
-    const legacyHash = legacyContent !== '' && sha256Hex(legacyContent);
-    const contentLines = new Set(legacyHash === false ? [] : entry.content.split('\n'));
-    const hasOtherText =
-      readableVersions.some(({ sha256 }) => sha256 === legacyHash) &&
-      removeReferenceTitles(entry.legacyContent)
-        .split('\n')
-        .some((line) => !/^[-\s]*$/.test(line) && !contentLines.has(line));
+    const hasOtherText = wasSharedWithOtherText(entry, legacyContent, readableVersions);
+
     // Earlier versions stay readable, even after the text has been moved.
-    const sentTexts = readableVersions.flatMap((version) => version.entry?.content ?? []);
-    const hasHiddenEntry = [...sentTexts, hasOtherText ? legacyContent : ''].some((text) =>
-      containsHiddenEntry(entry.type, text),
-    );
-    return hasOtherText || hasHiddenEntry ? [{ id, title: entry.title, hasHiddenEntry }] : [];
-  });
+    const sentTexts = readableVersions.map((version) => version.entry?.content).filter((text) => text !== undefined);
+    if (hasOtherText) sentTexts.push(legacyContent);
+    const hasHiddenEntry = sentTexts.some((text) => containsHiddenEntry(entry.type, text));
+
+    if (hasOtherText || hasHiddenEntry) overshared.push({ id, title: entry.title, hasHiddenEntry });
+  }
+  return overshared;
 }
 
 export function describeOversharedEntry({ id, title, hasHiddenEntry }: OversharedEntry): string {

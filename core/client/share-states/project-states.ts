@@ -70,15 +70,19 @@ async function findNewSuccessorRecords(
   states: readonly ProjectItem[],
   versions: VersionIndex,
 ): Promise<ProjectItem[]> {
-  const ids = states
-    .flatMap(({ state, content = '' }) =>
-      state === 'shared' || state === 'local' ? [] : (findSuccessorReference(content)?.id ?? []),
-    )
-    .filter((id) => isDerivedId(id) && !versions.has(id));
+  const ids: string[] = [];
+  for (const { state, content = '' } of states) {
+    if (state === 'shared' || state === 'local') continue;
+    const id = findSuccessorReference(content)?.id;
+    if (id !== undefined && isDerivedId(id) && !versions.has(id)) ids.push(id);
+  }
   if (ids.length === 0) return [];
-  const records = await (await import('./record-items')).RecordItems.load(project, env, versions);
+
+  const { RecordItems } = await import('./record-items');
+  const records = await RecordItems.load(project, env, versions);
   return ids
-    .flatMap((id) => records.find(id) ?? [])
+    .map((id) => records.find(id))
+    .filter((record) => record !== undefined)
     .map((record) => ({ ...records.toFacts(record), state: 'local', hasUnsharedEdit: false }));
 }
 
@@ -94,13 +98,15 @@ function addFileFacts(
   const itemsById = new Map([...newRecords, ...states].map((item) => [item.id, item]));
   return states.map((item, index) => {
     if (item.record !== undefined) return item.awaitedId === undefined ? item : { ...item, hasUnsharedEdit: false };
+
     const { location, blocker, declaredStage, leftOutSections, splitOffTitle, ownerId } = entries[index] ?? {};
     const fileItem = { ...item, location, blocker, leftOutSections, splitOffTitle, ownerId };
     if (item.versions.length === 0) return { ...fileItem, declaredStage };
     if (item.state === 'shared') return { ...fileItem, hasUnsharedEdit: leftOutSections !== undefined };
+
     const isUnsent = !['pending', 'retracted'].includes(item.state);
     const awaitedId = isUnsent ? findAwaitedId(item, itemsById) : undefined;
-    return { ...fileItem, ...(awaitedId && { awaitedId, hasUnsharedEdit: false }) };
+    return awaitedId ? { ...fileItem, awaitedId, hasUnsharedEdit: false } : fileItem;
   });
 }
 
@@ -112,6 +118,7 @@ export async function compareEntries(
   const { folder, project, versions } = query;
   const entryStates = await readEntryStates({ ...query, entries, types: ENTRY_TYPES });
   const states = addFileFacts(entryStates, entries, await findNewSuccessorRecords(folder, entryStates, versions));
+
   const blockedEntries = entries.filter(({ blocker }) => blocker !== undefined);
   // Deleted entries can't be detected reliably while a file has a merge conflict or a duplicate ID.
   const blockedTypes = new Set(blockedEntries.map(({ type }) => type));
@@ -119,18 +126,22 @@ export async function compareEntries(
     .filter(({ content, type, state }) => content === undefined && state !== 'pending' && !blockedTypes.has(type))
     .map((item) => ({ ...item, ids: listVersionIds(item, item.versions) }));
   const moveMessages = await findMovedEntries(folder.project, project, missingEntries);
+
   const blockedIds = new Set([...blockedEntries, ...moveMessages.keys()].map(({ id }) => id));
   const isBlocked = ({ id, type, content, ownerId }: ProjectItem): boolean =>
     ownerId !== undefined || blockedIds.has(id) || (content === undefined && blockedTypes.has(type));
+
   const importHistory = await readImportHistory(folder.project);
   const isLocalGuideline = ({ id, type, versions: chain }: ProjectItem): boolean =>
     chain.length === 0 && type === 'convention' && importHistory.has(id);
+
+  const blockers = entries.map(({ blocker }) => blocker).filter((blocker) => blocker !== undefined);
   return {
     items: states
       .filter((item) => !isBlocked(item))
       .map((item) => (isLocalGuideline(item) ? { ...item, isLocalGuideline: true } : item)),
     blockedItems: states.filter(isBlocked),
-    conflicts: [...new Set(blockedEntries.flatMap(({ blocker }) => blocker ?? [])), ...moveMessages.values()],
+    conflicts: [...new Set(blockers), ...moveMessages.values()],
   };
 }
 
@@ -162,7 +173,9 @@ export async function addRuleStates(
   versions?: VersionIndex,
 ): Promise<ProjectStates> {
   if (!(await usesRules(folder, versions))) return entryStates;
-  const { items, conflicts } = await (await import('./rule-states')).readRuleStates(folder);
+
+  const { readRuleStates } = await import('./rule-states');
+  const { items, conflicts } = await readRuleStates(folder);
   return {
     ...entryStates,
     items: [...entryStates.items, ...items],

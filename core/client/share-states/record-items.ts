@@ -47,6 +47,7 @@ export function toSharedForm(record: DecisionRecord, getId: RecordItems['getId']
       removeFormatting(removeFrontMatterComments(document)),
     ].join('\n');
   };
+
   const contents = listRecordContents(record, getId);
   const isSame = (text: string): boolean =>
     contents.some((own) => text === own || getEssence(text) === getEssence(own));
@@ -57,8 +58,8 @@ async function listChains(folder: HubFolder, index: VersionIndex): Promise<Share
   const chains = [...new Set(index.values())].filter(([first]) => first?.type === 'decision');
   const texts = await SharedTexts.load(folder, chains.flat());
   return chains.map((versions) => {
-    const contents = versions.flatMap((version) => texts.getContent(version) ?? []);
-    const [counted] = texts.dropLastDrafts(versions).slice(-1);
+    const contents = versions.map((version) => texts.getContent(version)).filter((text) => text !== undefined);
+    const counted = texts.dropLastDrafts(versions).at(-1);
     const content = (counted && texts.getContent(counted)) ?? contents.at(-1);
     const file = content && findRecordPath({ type: 'decision', content });
     const draft = counted === undefined ? parseRecordContent(content ?? '') : undefined;
@@ -75,10 +76,11 @@ async function matchRenamedRecords<Entry extends KnownEntry>(
   entries: readonly Entry[],
 ): Promise<ReadonlyMap<DecisionRecord, Entry>> {
   const files = new Set(records.map(({ path }) => path));
-  const knownFiles = new Set(entries.flatMap(({ path }) => path ?? []));
+  const knownFiles = new Set(entries.map(({ path }) => path).filter((file) => file !== undefined));
   const isFileGone = [...knownFiles].some((file) => !files.has(file));
   const newFiles = isFileGone ? [...files].filter((file) => !knownFiles.has(file)) : [];
   const formerPaths = newFiles.length > 0 ? await findFormerPaths(paths, env, newFiles) : undefined;
+
   const names = records.map((record) => {
     const { path, key, title, summary } = record;
     return { path, key, title, summary, formerPaths: formerPaths?.get(path), record };
@@ -126,26 +128,30 @@ export class RecordItems {
 
   getContent(record: DecisionRecord): string {
     const { versions = [], contents = [] } = this.getChain(record) ?? {};
-    // Retracted text must still be recognized after its first commit has given it an author and a date.
-    const earlierForms = versions.some(({ redacted }) => redacted)
-      ? [{}, { authors: [] }, { date: undefined }, { authors: [], date: undefined }]
-      : [];
-    const retracted = earlierForms
-      .flatMap((facts) => [{}, ...(record.formerReadings ?? [])].map((reading) => ({ ...reading, ...facts })))
-      .map((facts) => formatRecordContent({ ...record, ...facts }, this.getId))
-      .find((text) => wasRetracted(versions, sha256Hex(text)));
-    return retracted ?? toSharedForm(record, this.getId, contents);
+    return this.findRetractedContent(record, versions) ?? toSharedForm(record, this.getId, contents);
+  }
+
+  /** Retracted text must still be recognized after its first commit has given it an author and a date. */
+  private findRetractedContent(record: DecisionRecord, versions: readonly EntryVersion[]): string | undefined {
+    if (!versions.some(({ redacted }) => redacted)) return undefined;
+
+    const readings = [{}, ...(record.formerReadings ?? [])];
+    for (const earlierFacts of [{}, { authors: [] }, { date: undefined }, { authors: [], date: undefined }]) {
+      for (const reading of readings) {
+        const text = formatRecordContent({ ...record, ...reading, ...earlierFacts }, this.getId);
+        if (wasRetracted(versions, sha256Hex(text))) return text;
+      }
+    }
+    return undefined;
   }
 
   toFacts(record: DecisionRecord): RecordFacts {
-    const {
-      title,
-      date,
-      replacedBy: [successor],
-    } = record;
+    const { title, date } = record;
     const { versions = [], contents = [] } = this.getChain(record) ?? {};
     const file = path.join(this.root, record.path);
     const location = { file, line: 1, text: decodeTextFile(readSmallFileBytes(file)) ?? '' };
+
+    const [successor] = record.replacedBy;
     const isCurrentForReaders = contents.slice(-1).some((content) => getDeclaredStage({ content }) !== 'obsolete');
     const awaitedId = isCurrentForReaders && successor && !this.getChain(successor) ? this.getId(successor) : undefined;
     return {

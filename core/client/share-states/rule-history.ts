@@ -59,21 +59,26 @@ async function readHistory(
   { root, folders, ruleIds }: RuleHistoryQuery,
   fileChanges: readonly FileChange[],
 ): Promise<RuleHistory> {
-  const changes = fileChanges.flatMap(([blob, file, commit]) => {
+  const changes = [];
+  for (const [blob, file, commit] of fileChanges) {
     const folder = folders.find((candidate) => file.startsWith(`${candidate}/`)) ?? '.';
     const pathInFolder = path.posix.relative(`/${folder}`, `/${file}`);
     const ruleId = toRuleEntryId(getRuleNameFromPath(pathInFolder) ?? '', sha256Hex);
-    return ruleIds.has(ruleId) ? [{ ruleId, blob, commit, file, pathInFolder }] : [];
-  });
+    if (ruleIds.has(ruleId)) changes.push({ ruleId, blob, commit, file, pathInFolder });
+  }
+
+  // Git gives a deleted file a blob ID of zeros.
   const blobIds = [...new Set(changes.map(({ blob }) => blob))].filter((blob) => !/^0+$/.test(blob));
   const bytesByBlobId = new Map<string | undefined, Uint8Array | undefined>();
   for await (const content of readGitBlobs(root, blobIds, MAX_RULE_FILE_BYTES)) {
     bytesByBlobId.set(blobIds[bytesByBlobId.size], content.size > MAX_RULE_FILE_BYTES ? undefined : content.bytes);
   }
+
   const history = new Map<string, CommittedRule[]>();
   for (const { ruleId, blob, commit, ...location } of changes) {
     const bytes = bytesByBlobId.get(blob);
     const [rule] = bytes === undefined ? [] : parseRuleFolders([{ ...location, read: () => bytes }]).rules;
+    // A file that is invalid or too large doesn't delete its rule.
     if (rule === undefined && bytesByBlobId.has(blob)) continue;
     const content = rule === undefined ? formatDeletedRuleEntry(ruleId) : formatRuleEntry(rule);
     history.set(ruleId, [...(history.get(ruleId) ?? []), { commit, content, sha256: sha256Hex(content), rule }]);
@@ -94,6 +99,7 @@ export async function readRuleHistory(
     list(query, refs)
       .then((changes) => readHistory(query, changes))
       .catch(onHubError(() => undefined));
+
   // A partial clone lacks old objects, so reading the full history may fail.
   const history = await tryReading(listChanges);
   if (history !== undefined || refs.join() !== 'HEAD') return history;

@@ -43,6 +43,7 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
   };
   const listTexts = async ({ id }: Pick<ItemFacts, 'id'>, refs: readonly string[]): Promise<string[] | undefined> =>
     (await listCommits(id, refs.length === 0 ? ['HEAD'] : refs))?.map(({ content }) => content);
+
   return {
     listTexts,
     listCommits: async ({ id }, refs) => (await listCommits(id, refs)) ?? [],
@@ -56,29 +57,32 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
       const branchCommits = await listCommits(id, ['HEAD']);
       if (branchCommits === undefined) return newest?.entry !== undefined || isEdit;
       if (containsNewestVersion(branchCommits, dropRepeatedVersions(versions))) return true;
+
       const sharedTexts = await SharedTexts.load(folder, versions);
       const newestText = newest && sharedTexts.getContent(newest);
       if (containsReformatted(branchCommits, dropRepeatedVersions(versions), newestText, removeRuleFormatting))
         return true;
+
       if (newest?.entry === undefined || !isFromOwnFile(newest)) return false;
       // A rule can be retired from a folder that never had a teammate's edit of it.
       const earlierVersions = versions.slice(0, -1);
       const mayLackEdit =
         newest.entry.content === formatDeletedRuleEntry(id) && earlierVersions.at(-1)?.entry === undefined;
       if (mayLackEdit && !containsNewestVersion(branchCommits, dropRepeatedVersions(earlierVersions))) return false;
-      const undoneChain =
-        isOlderVersion &&
-        listThroughUndoneVersion(
-          versions,
-          (version) =>
-            removeRuleFormatting(sharedTexts.getContent(version) ?? '') === removeRuleFormatting(content ?? ''),
-        );
-      if (undoneChain && !containsNewestVersion(branchCommits, dropRepeatedVersions(undoneChain))) return false;
+
+      if (isOlderVersion) {
+        const hasLocalText = (version: EntryVersion): boolean =>
+          removeRuleFormatting(sharedTexts.getContent(version) ?? '') === removeRuleFormatting(content ?? '');
+        const undoneChain = listThroughUndoneVersion(versions, hasLocalText);
+        if (undoneChain && !containsNewestVersion(branchCommits, dropRepeatedVersions(undoneChain))) return false;
+      }
+
       // The newest version was shared from this folder, so the local text is an edit of that version, unless the user
       // has since switched branches or stashed the file.
       const isOnOtherBranch = ({ sha256 }: CommittedRule): boolean =>
         isEdit ? sha256 === newest.sha256 : !branchCommits.some((commit) => commit.sha256 === sha256);
-      const otherCommits = await listCommits(id, ['--all', ...(await folder.askGit(listStashCommits, root)), '^HEAD']);
+      const stashes = await folder.askGit(listStashCommits, root);
+      const otherCommits = await listCommits(id, ['--all', ...stashes, '^HEAD']);
       return otherCommits?.some(isOnOtherBranch) !== true;
     },
     isDeletedIn: async ({ id }, refs) => (await listCommits(id, refs))?.some(({ rule }) => rule === undefined) === true,
@@ -105,14 +109,16 @@ function addLocation(item: ProjectItem, { root, localRules }: RuleVersions): Pro
 }
 
 function listRuleItems({ localRules, chains, errors }: RuleVersions): ItemFacts[] {
-  return [...new Set([...chains.keys(), ...localRules.keys()])].flatMap((id): ItemFacts[] => {
+  const items: ItemFacts[] = [];
+  for (const id of new Set([...chains.keys(), ...localRules.keys()])) {
     const { rule, content } = localRules.get(id) ?? {};
     const versions = chains.get(id) ?? [];
     const newest = versions.at(-1);
     const isGoneFromHub = newest?.redacted === true || newest?.sha256 === sha256Hex(formatDeletedRuleEntry(id));
-    if (rule === undefined && (errors.length > 0 || isGoneFromHub)) return [];
-    return [{ id, type: 'convention', title: rule?.title ?? id, content, versions }];
-  });
+    if (rule === undefined && (errors.length > 0 || isGoneFromHub)) continue;
+    items.push({ id, type: 'convention', title: rule?.title ?? id, content, versions });
+  }
+  return items;
 }
 
 /** Like {@link readRuleStates}, for a caller that has already compiled the project's rules. */
@@ -142,17 +148,20 @@ export async function readRuleStates(
     const { id, state, versions, hasUnsharedEdit } = item;
     const [sharedText] = versions.slice(-1).map((version) => resolver.texts.getContent(version));
     const isDeletion = hasUnsharedEdit && !isWithheldRule(item);
+
     // The rule was deleted here, but sharing that would discard a teammate's newer version.
     const isContested =
       state === 'shared' && !resolver.isMirrored && ((await comparer.listTexts(item, [])) ?? []).length > 0;
     const title = getTitle(sharedText ?? id);
     if (state === 'shared' && !isContested) states.delete(id);
     else states.set(id, { ...item, state: isContested ? 'deleted' : state, title, hasUnsharedEdit: isDeletion });
+
     // If the rule was renamed, also share it under its new name. Otherwise, followers would see only the deletion.
     const deletedRule = isDeletion ? parseSharedRule(sharedText ?? '') : undefined;
+    if (deletedRule === undefined) continue;
     const renamedItem = [...states.values()].find((candidate) => {
-      const rule = candidate.state === 'local' ? rules.localRules.get(candidate.id)?.rule : undefined;
-      return deletedRule !== undefined && rule !== undefined && isRenameOf(deletedRule, rule);
+      const rule = rules.localRules.get(candidate.id)?.rule;
+      return candidate.state === 'local' && rule !== undefined && isRenameOf(deletedRule, rule);
     });
     if (renamedItem !== undefined)
       states.set(renamedItem.id, { ...renamedItem, state: 'edited', hasUnsharedEdit: true });

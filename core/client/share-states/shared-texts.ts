@@ -25,7 +25,7 @@ export class SharedTexts {
   static async load({ project, env }: HubFolder, versions: readonly EntryVersion[]): Promise<SharedTexts> {
     const readCache = async (): Promise<SharedTexts | undefined> => {
       const cache = await findProjectCache(project, env, () => undefined);
-      const sequences = versions.flatMap(({ sequence }) => sequence ?? []);
+      const sequences = versions.map(({ sequence }) => sequence).filter((sequence) => sequence !== undefined);
       const entries = ((await cache?.entries.read((sql) => selectLines(sql, sequences))) ?? []).map(parseStoredEntry);
       // After a restore, a sequence number may belong to another entry.
       const ownEntries = entries.filter(({ origin }) => origin === cache?.connection.project);
@@ -38,7 +38,10 @@ export class SharedTexts {
   /** @returns undefined if the version was retracted, or this machine doesn't have it */
   get({ id, entry, redacted }: EntryVersion): SharedText | undefined {
     if (redacted === true) return undefined;
-    return this.entriesById.get(id) ?? (entry && { ...entry, ...(this.ownClient && { client: this.ownClient }) });
+    const received = this.entriesById.get(id);
+    if (received !== undefined) return received;
+    if (entry === undefined) return undefined;
+    return this.ownClient ? { ...entry, client: this.ownClient } : { ...entry };
   }
 
   /** Returns the branch that a version is a draft of, which is empty if it has no name. */

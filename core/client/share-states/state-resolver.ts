@@ -1,6 +1,19 @@
 /**
  * Gathers the facts that decide the share state of an entry or rule. Only text that differs from the newest shared
  * version needs the cache of received entries, or Git.
+ *
+ * The invariants of this folder:
+ *
+ * 1. Text counts as an edit only if it is based on the newest version that counts. Otherwise, an outdated checkout would
+ *    undo a teammate's correction for every reader. See `version-base.ts`.
+ * 2. Retracted or hidden text never counts as an edit, even if this folder never received the version. Files and
+ *    commits keep such text, so the next `ctx share --changed` would publish it again.
+ * 3. An item that no file has is deleted only if this branch or folder once had it. It may also be on another branch,
+ *    in a file that ctx doesn't read, or behind a merge conflict, and retiring it would take it from its readers.
+ * 4. A version is called unmerged only if Git leaves no doubt, because the user may then retire it. See
+ *    `merge-location.ts`.
+ * 5. Cached evidence may depend only on the refs and the inputs that are hashed with it. Anything else, such as the
+ *    files of another worktree, is read again for each query, or the state would stay wrong until a ref changes.
  */
 
 import { onHubError } from '../../base/errors';
@@ -100,13 +113,16 @@ export class StateResolver {
     const result = await this.compare(item);
     const lacksNewest = result.state === 'behind' || result.state === 'unmerged';
     if (!lacksNewest || result.newerVersion?.merged === true) return result;
+
     const versions = this.texts.dropEndedDrafts(item.versions);
     if (versions.length === item.versions.length) return result;
     if (versions.length === 0) return this.resolveUnchanged(item);
-    return {
-      ...(await this.compare({ ...item, versions }, `${item.id} without ended drafts`)),
-      versions: item.versions,
-    };
+    const withoutEndedDrafts = await this.compare({ ...item, versions }, `${item.id} without ended drafts`);
+    return { ...withoutEndedDrafts, versions: item.versions };
+  }
+
+  private resolveWithheld(item: ItemFacts): ProjectItem {
+    return this.toItemState(item, IDENTICAL, 0, true);
   }
 
   private async compare(item: ItemFacts, cacheKey = item.id): Promise<ProjectItem> {
@@ -114,11 +130,15 @@ export class StateResolver {
     const content = getComparedText(item);
     const newest = versions.at(-1);
     if (newest === undefined || isUnchanged(item)) return this.resolveUnchanged(item);
+
     const isRetractedText = content !== undefined && wasRetracted(versions, sha256Hex(content));
     if (content !== undefined && !isRetractedText && this.comparer.isWithheld({ ...item, content }))
-      return this.toItemState(item, IDENTICAL, 0, true);
-    if (this.isMirrored)
-      return this.toItemState(item, isRetractedText ? IDENTICAL : this.compareWithMirror(item), 0, isRetractedText);
+      return this.resolveWithheld(item);
+    if (this.isMirrored) {
+      if (isRetractedText) return this.resolveWithheld(item);
+      return this.toItemState(item, this.compareWithMirror(item), 0);
+    }
+
     const sharedAtMs = Date.parse(this.texts.get(newest)?.received_at ?? '');
     const mayBeOverdue = newest.entry !== undefined || Date.now() - sharedAtMs >= MERGE_WAIT_MS;
     const versionKeys = versions.map((version) => [version.id, version.redacted, version.entry !== undefined]);
@@ -126,19 +146,24 @@ export class StateResolver {
     let evidence = await this.cache.get(cacheKey, inputs, () =>
       this.gatherEvidence({ ...item, content }, mayBeOverdue),
     );
-    if (evidence.match === 'withheld') return this.toItemState(item, IDENTICAL, 0, true);
+    if (evidence.match === 'withheld') return this.resolveWithheld(item);
+
     // Retracted text is never sent again, so it isn't an edit, even if there is nothing left to pull.
     if (isRetractedText && (evidence.isBasedOnNewest || evidence.revertedTo !== undefined))
       evidence = { ...evidence, isBasedOnNewest: false, revertedTo: 'retracted' };
     const mayBeSent = !isRetractedText && evidence.revertedTo !== 'retracted';
     if (mayBeSent && (await this.replacesDraft({ ...item, content }, evidence, inputs)))
       evidence = { match: 'none', isBasedOnNewest: true };
-    if (evidence.location === undefined || evidence.location === 'default branch' || !mayBeOverdue)
-      return this.toItemState(item, evidence, 0);
+
+    const isUnmerged = evidence.location !== undefined && evidence.location !== 'default branch';
+    if (!isUnmerged || !mayBeOverdue) return this.toItemState(item, evidence, 0);
+
     // Neither of these can be cached, because they change while all refs stay the same.
-    const isInWorktree = evidence.location === 'nowhere' && (await this.locator.isInOtherWorktree(item));
-    const waitedMs = Date.now() - sharedAtMs < MERGE_WAIT_MS ? 0 : (await this.locator.readCheckTime()) - sharedAtMs;
-    return this.toItemState(item, isInWorktree ? { ...evidence, location: 'elsewhere' } : evidence, waitedMs);
+    if (evidence.location === 'nowhere' && (await this.locator.isInOtherWorktree(item)))
+      evidence = { ...evidence, location: 'elsewhere' };
+    const isRecent = Date.now() - sharedAtMs < MERGE_WAIT_MS;
+    const waitedMs = isRecent ? 0 : (await this.locator.readCheckTime()) - sharedAtMs;
+    return this.toItemState(item, evidence, waitedMs);
   }
 
   /** Saves what Git has shown, for the next query. */
@@ -176,28 +201,35 @@ export class StateResolver {
       const location = mayBeUnmerged ? await this.locator.locateEntry(item) : undefined;
       return { match: 'none', isBasedOnNewest, location };
     }
+
     const isMatch = this.createMatcher({ ...item, content });
     if (versions.slice(-1).some(isMatch)) return IDENTICAL;
     const isOlderVersion = versions.some(isMatch);
-    if (!isOlderVersion && (await this.hasUnseenBase(item))) return { match: 'withheld', isBasedOnNewest: false };
-    if (!isOlderVersion && (await this.isUnseenFirstVersion({ ...item, content })))
-      return { match: 'older', isBasedOnNewest: false, revertedTo: 'retracted' };
-    if (!isOlderVersion && (await this.hasRetractedBase(item))) return { match: 'withheld', isBasedOnNewest: false };
+    if (!isOlderVersion) {
+      // Text that matches no readable version may still be withheld text, or an edit of it.
+      if (await this.hasUnseenBase(item)) return { match: 'withheld', isBasedOnNewest: false };
+      if (await this.isUnseenFirstVersion({ ...item, content }))
+        return { match: 'older', isBasedOnNewest: false, revertedTo: 'retracted' };
+      if (await this.hasRetractedBase(item)) return { match: 'withheld', isBasedOnNewest: false };
+    }
+
     const mayBeReviewed = !isOlderVersion && this.texts.getDraft(versions.at(-1)) === undefined;
     const isBasedOnNewest =
       (await this.comparer.isBasedOnNewest(item, isOlderVersion)) ||
       (mayBeReviewed && (await this.locator.isReviewed({ ...item, content })));
+
     // A stacked branch's draft is still shared after the draft below it has started to count.
     const draftIndex = isBasedOnNewest ? this.texts.findCountedDraft(versions) : undefined;
     if (draftIndex !== undefined && versions.slice(draftIndex + 1).some(isMatch)) return IDENTICAL;
+
     // The after-merge job's warning is never committed, so no pull can bring it.
     const [newestText = ''] = versions.slice(-1).map((version) => this.texts.getContent(version));
     const mayBeMerged = (isOlderVersion || !isBasedOnNewest) && removeStaleWarning(newestText) !== content;
     const location = mayBeMerged ? await this.locator.locateEdit(item) : undefined;
     const mayBeReverted = isOlderVersion && mayBeMerged && !isBasedOnNewest && location !== 'elsewhere';
     const isReverted = mayBeReverted && (await this.locator.isReverted({ ...item, content }));
-    const match = isOlderVersion ? 'older' : 'none';
-    return { match, isBasedOnNewest, location, ...(isReverted && { revertedTo: 'earlier' }) };
+    const evidence: Evidence = { match: isOlderVersion ? 'older' : 'none', isBasedOnNewest, location };
+    return isReverted ? { ...evidence, revertedTo: 'earlier' } : evidence;
   }
 
   /** Of a first version that was retracted before this folder received it, only Git has the text. */
@@ -229,11 +261,13 @@ export class StateResolver {
       return false;
     // An edit would take a queued draft's place, and its text would be lost.
     if (item.versions.at(-1)?.sequence === undefined) return false;
+
     const versions = this.texts.dropLastDrafts(item.versions);
     if (versions.length === item.versions.length) return false;
     // An edit of retracted text may repeat it, so sharing that has to be deliberate.
     if (versions.at(-1)?.redacted === true) return false;
     if (versions.length === 0 && !(await this.isOnDefaultBranch())) return false;
+
     const isRevert = match === 'older';
     if (isRevert && this.findNewerVersion(item, evidence) !== versions.at(-1)) return false;
     const compare = async (): Promise<Evidence> => ({
@@ -249,6 +283,7 @@ export class StateResolver {
     const finalCount = this.texts.dropLastDrafts(versions).length;
     const isRetracted = versions[finalCount - 1]?.redacted === true;
     if (match !== 'older' || finalCount === versions.length || isRetracted) return versions.at(-1);
+
     const { removeFormatting } = this.comparer;
     const plainTexts = listForms({ ...item, content }).map(removeFormatting);
     const index = versions.findLastIndex((version) =>
@@ -285,12 +320,14 @@ export class StateResolver {
     };
     const isInFile = content !== undefined;
     const state = getShareState({ ...evidence, isInFile, isRejected: rejection !== undefined, newest: newestFacts });
+
     const hasNewerVersion = state === 'behind' || state === 'diverged' || (state === 'unmerged' && isInFile);
-    const newerVersion = hasNewerVersion ? this.findNewerVersion(item, evidence) : undefined;
-    const { client, meta } = (evidence === IDENTICAL ? undefined : newest && this.texts.get(newest)) ?? {};
+    const newestText = evidence === IDENTICAL ? undefined : newest && this.texts.get(newest);
+    const { client, meta } = newestText ?? {};
     // A reverted draft never counted, so readers have lost nothing.
     const isRevertedDraft = evidence.revertedTo === 'earlier' && meta?.draft !== undefined;
     const revertedTo = state === 'behind' && !isRevertedDraft ? evidence.revertedTo : undefined;
+
     return {
       ...item,
       ...(client !== undefined && {
@@ -300,16 +337,23 @@ export class StateResolver {
       ...(this.isMirrored && { isMirrored: true as const }),
       state,
       hasUnsharedEdit: evidence.match !== 'newest' && evidence.isBasedOnNewest && state !== 'behind',
-      newerVersion: newerVersion && {
-        ...toNewerVersion(
-          newerVersion,
-          this.texts.get(newerVersion),
-          newerVersion === newest || this.isMirrored ? evidence.location : undefined,
-        ),
-        ...(revertedTo !== undefined && { revertedTo }),
-      },
+      newerVersion: hasNewerVersion ? this.describeNewerVersion(item, evidence, revertedTo) : undefined,
       rejection: state === 'rejected' ? rejection?.error.message : undefined,
     };
+  }
+
+  private describeNewerVersion(
+    item: ItemFacts,
+    evidence: Evidence,
+    revertedTo: Evidence['revertedTo'],
+  ): NewerVersion | undefined {
+    const version = this.findNewerVersion(item, evidence);
+    if (version === undefined) return undefined;
+
+    // Git was asked only about the newest version. With a mirror, the version that counts is always merged.
+    const isLocated = version === item.versions.at(-1) || this.isMirrored;
+    const newerVersion = toNewerVersion(version, this.texts.get(version), isLocated ? evidence.location : undefined);
+    return revertedTo === undefined ? newerVersion : { ...newerVersion, revertedTo };
   }
 }
 

@@ -13,5 +13,8 @@ export async function listUncommittedRules(folder: HubFolder, ruleIds: readonly 
   // Git lists only the link, for a rule in a linked folder or a submodule.
   const isCommitted = (file: string): boolean =>
     file.split('/').some((_, index, parts) => committedPaths.has(parts.slice(0, index + 1).join('/')));
-  return ruleIds.flatMap((id) => localRules.get(id)?.rule.file ?? []).filter((file) => !isCommitted(file));
+  return ruleIds
+    .map((id) => localRules.get(id)?.rule.file)
+    .filter((file) => file !== undefined)
+    .filter((file) => !isCommitted(file));
 }

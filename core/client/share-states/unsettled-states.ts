@@ -16,7 +16,7 @@ import { addRuleStates, compareEntries, type ProjectStates } from './project-sta
 /** Returns why entries can't be shared: a merge conflict in their file, or a duplicate ID. */
 function findBlockers({ files }: LocalIndex): ReadonlyMap<IndexedEntry, string> {
   // Both sides of a merge conflict usually have the same ID.
-  const candidates = files.flatMap(({ conflict, entries }) => (conflict === undefined ? entries : []));
+  const candidates = files.filter(({ conflict }) => conflict === undefined).flatMap(({ entries }) => entries);
   const clashes = findClashingIds(candidates, ({ type, sha256 }) => `${type} ${sha256}`);
   const blockers = new Map<IndexedEntry, string>();
   for (const { conflict, entries } of files) {
@@ -78,10 +78,12 @@ async function readLeftOutText(
       await leftOutPart.write(folder.project, folder.env, { key: '', leftOutById: [] });
     return [];
   }
+
   const key = sha256Hex(
     JSON.stringify([project, files.map(({ file, sha256 }) => [file, sha256]), [...versions.keys()]]),
   );
   if (known?.key === key) return known.leftOutById;
+
   const leftOutById = await parseLeftOutText(files, project, versions);
   // An earlier version of ctx may have shared the sections, and ctx must not keep a copy of retracted text.
   const isRetracted = leftOutById.some(([id]) => versions.get(id)?.some(({ redacted }) => redacted === true) === true);
@@ -104,9 +106,11 @@ export async function readUnsettledStates(folder: HubFolder, project: string): P
   await index.save();
   // A skipped file's entries would seem deleted, so fail with the error from reading it.
   for (const { file, type, isSkipped } of index.files) if (isSkipped === true) await readContextFile(file, type);
+
   const blockers = findBlockers(index);
   const versions = index.versions ?? (await readVersions(folder));
   const leftOutById = new Map(await readLeftOutText(folder, index, project, versions));
+
   const needsState = (entry: IndexedEntry): boolean =>
     blockers.has(entry) || leftOutById.has(entry.id) || !isSettled(entry, versions.get(entry.id));
   const settledIds = index.entries.filter((entry) => !needsState(entry)).map(({ id }) => id);
@@ -117,6 +121,7 @@ export async function readUnsettledStates(folder: HubFolder, project: string): P
     // The index classifies a task without its checkbox.
     declaredStage: entry.state === undefined ? entry.declaredStage : undefined,
   }));
+
   const states = await compareEntries({ folder, project, versions, settledIds }, entries);
   return addRuleStates(folder, { ...states, overshared: await readOvershared(index, project, versions) }, versions);
 }

@@ -119,6 +119,21 @@ interface Comparison {
   readonly isOlderVersion: boolean;
 }
 
+/** Lists the texts from which the newest version may have been written. A version that this branch has had is preferred. */
+function listBaseTexts(
+  earlierVersions: readonly EntryVersion[],
+  commits: readonly CommittedText[],
+  textsByHash: ReadonlyMap<string, string>,
+): string[] {
+  const lastCommitted = earlierVersions.findLast(({ sha256 }) => commits.some((commit) => commit.sha256 === sha256));
+  const candidates = lastCommitted === undefined ? earlierVersions : [lastCommitted];
+  const texts = candidates.map(({ sha256 }) => textsByHash.get(sha256)).filter((text) => text !== undefined);
+
+  const [lastCommit] = commits;
+  if (texts.length === 0 && lastCommit !== undefined) return [removeStaleWarning(lastCommit.content)];
+  return texts;
+}
+
 const includesNewestChange = (text: string, { newestText, baseTexts }: Comparison): boolean =>
   newestText !== undefined &&
   baseTexts.length > 0 &&
@@ -133,6 +148,7 @@ export class VersionHistory {
     private readonly folder: HubFolder,
     private readonly project: string,
   ) {
+    // A sync client's folder doesn't remember Git's answers, and many entries need the same history.
     this.askGit = rememberAnswers(folder.askGit);
   }
 
@@ -168,19 +184,23 @@ export class VersionHistory {
     const newestVersion = chain.at(-1);
     if (newestVersion === undefined || (originalText !== undefined && sha256Hex(originalText) === newestVersion.sha256))
       return 'newest';
+
     const commits = await this.listCommits(localText, chain);
     if (containsNewestVersion(commits, chain)) return 'newest';
+
     const sharedTexts = await this.loadTexts(chain);
     if (isWithdrawal(sharedTexts.get(newestVersion))) return this.findBase(localText, chain.slice(0, -1), originalText);
     // Making a draft count doesn't revert the drafts that a stacked branch has written on top of it.
     const draftIndex = sharedTexts.findCountedDraft(chain);
     if (draftIndex !== undefined && containsNewestVersion(commits, chain.slice(0, draftIndex + 1))) return 'newest';
+
     const isCopy = findRecordPath(localText) !== undefined && parseRecordContent(localText.content) === undefined;
     if (isCopy && chain.some((version) => sharedTexts.isFromRecord(version))) {
       // The parsers are slow to load.
       const { isCopyBasedOnNewest } = await import('./copy-base');
       if (await isCopyBasedOnNewest(this.folder.project, localText, chain, sharedTexts)) return 'newest';
     }
+
     // No commit has the text of a deletion.
     const wasDeleted = !isFromOwnFile(newestVersion) && isRemoval(sharedTexts.getContent(newestVersion));
     if (wasDeleted && (await isRestoredAfter(this.folder, localText, newestVersion, 'HEAD'))) return 'newest';
@@ -188,23 +208,19 @@ export class VersionHistory {
     const isOwnRemoval = isRemoval(newestVersion.entry?.content);
     if (isOwnRemoval && (await this.findBase(localText, chain.slice(0, -1), originalText)) === 'older') return 'older';
 
-    const rawTextsByHash = [...mapTextsByHash(chain, sharedTexts, commits)];
-    const textsByHash = new Map(rawTextsByHash.map(([hash, text]) => [hash, removeStaleWarning(text)]));
+    const rawTextsByHash = mapTextsByHash(chain, sharedTexts, commits);
+    const textsByHash = new Map([...rawTextsByHash].map(([hash, text]) => [hash, removeStaleWarning(text)]));
     const newestText = textsByHash.get(newestVersion.sha256);
     const plainText = newestText && removeFormatting(newestText);
     if (originalText !== undefined && removeFormatting(removeStaleWarning(originalText)) === plainText) return 'newest';
-    if (containsReformatted(commits, chain, new Map(rawTextsByHash).get(newestVersion.sha256), removeFormatting))
+    if (containsReformatted(commits, chain, rawTextsByHash.get(newestVersion.sha256), removeFormatting))
       return 'newest';
+
+    // No commit has the newest version, but the local text may still include the change that it made.
     const earlierVersions = chain.slice(0, -1).filter(({ sha256 }) => sha256 !== newestVersion.sha256);
-    const lastCommittedVersion = earlierVersions.findLast(({ sha256 }) =>
-      commits.some((commit) => commit.sha256 === sha256),
-    );
-    const baseTexts = (lastCommittedVersion ? [lastCommittedVersion] : earlierVersions).flatMap(
-      ({ sha256 }) => textsByHash.get(sha256) ?? [],
-    );
-    if (baseTexts.length === 0 && commits[0] !== undefined) baseTexts.push(removeStaleWarning(commits[0].content));
-    const sha256 = sha256Hex(localText.content);
-    const isOlderVersion = earlierVersions.some((version) => version.sha256 === sha256);
+    const baseTexts = listBaseTexts(earlierVersions, commits, textsByHash);
+    const localHash = sha256Hex(localText.content);
+    const isOlderVersion = earlierVersions.some(({ sha256 }) => sha256 === localHash);
     const comparison = { textsByHash, newestText, baseTexts, commits, isOlderVersion };
     if (!isOlderVersion && includesNewestChange(localText.content, comparison)) return 'newest';
 
@@ -237,10 +253,12 @@ export class VersionHistory {
     const isNewer = (text: CommittedText): boolean =>
       text.sha256 === chain.at(-1)?.sha256 ||
       (isMissingHere(text) && (isOlderVersion || includesNewestChange(text.content, comparison)));
+
     const { project } = this.folder;
     const stashes = await this.askGit(listStashCommits, project.root);
     const stashed = stashes.length === 0 ? [] : await this.listCommits(localText, chain, [...stashes, '^HEAD']);
     if (stashed.some(isMissingHere)) return 'older';
+
     // After an amend or a rebase, this branch's remote copy still has the original commit.
     const ownRemote = isOlderVersion ? [] : await this.excludeOwnRemote();
     const otherRefs = [...ownRemote, '--all', ...stashes, '^HEAD'];
@@ -300,7 +318,9 @@ export class VersionHistory {
     if (type !== 'decision' || !isDerivedId(chain[0]?.id ?? id)) return [];
     if (content !== undefined && parseRecordContent(content) === undefined) return [];
     const texts = await this.loadTexts(chain);
-    const contents = [content ?? [], ...chain.map((version) => texts.getContent(version) ?? [])].flat();
+    const contents = [content, ...chain.map((version) => texts.getContent(version))].filter(
+      (text) => text !== undefined,
+    );
     return parseRecordContent(contents.at(-1) ?? '') === undefined ? [] : contents;
   }
 
@@ -316,7 +336,7 @@ export class VersionHistory {
 /** Returns the text of each version that is available locally, keyed by hash. */
 function mapTextsByHash(chain: readonly EntryVersion[], sharedTexts: SharedTexts, commits: readonly CommittedText[]) {
   const texts = new Set([
-    ...chain.flatMap((version) => sharedTexts.getContent(version) ?? []),
+    ...chain.map((version) => sharedTexts.getContent(version)).filter((text) => text !== undefined),
     ...commits.map(({ content }) => content),
   ]);
   return new Map([...texts].map((text) => [sha256Hex(text), text]));
