@@ -69,7 +69,7 @@ interface ReviewNode extends Pick<ReviewFinding<EntryView>, 'why'> {
   readonly entry: EntryName & { readonly title: string };
 }
 
-/** Leads to the Decision Records view, so that the side bar doesn't list a checkout's records twice. */
+/** Leads to the ADRs view, so that the side bar doesn't list a checkout's records twice. */
 interface RecordsLink {
   readonly kind: 'records';
   readonly count: number;
