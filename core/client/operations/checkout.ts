@@ -7,6 +7,17 @@
  *     const plan = await checkout.plan({ kind: 'share', ids: [identity.id] });
  *     const result = await checkout.apply(plan, { ask });
  *
+ * The invariants of this folder:
+ *
+ * 1. Planning changes no entry and shares nothing, so a surface can show a plan and then drop it.
+ * 2. A plan applies only to the text and the version that it was made for. If either has changed in this folder since,
+ *    the step fails with `locked`. Otherwise, it could overwrite an edit, or send text that was just retracted. The
+ *    outbox's sender checks for teammates' versions.
+ * 3. Files are written first, and a version is in the outbox before it is sent, so an unreachable hub loses nothing.
+ * 4. A change sends only itself. An earlier edit in the same file may be private, and retracted text must not return.
+ *    `share-rules.ts` says when the user is asked.
+ * 5. A retirement isn't sent without the entry that replaces it, or readers would be left with neither.
+ *
  * Modules are loaded on demand, because most commands need neither the rule engine nor a connection.
  */
 
@@ -304,7 +315,7 @@ export class Checkout {
       const { steps, totals } = await this.send(plan, savedSteps, options);
       const finishedSteps: StepResult[] = [];
       for (const step of steps) finishedSteps.push(await this.clearFlag(step));
-      const outcomes = finishedSteps.flatMap(({ outcome }) => outcome ?? []);
+      const outcomes = finishedSteps.map(({ outcome }) => outcome).filter((outcome) => outcome !== undefined);
       return { steps: finishedSteps, outcomes, totals };
     } finally {
       this.reload();
@@ -496,7 +507,7 @@ export class Checkout {
 
   /** Does the local part of a plan: writes the files, and drops the queued versions that the plan makes obsolete. */
   private async save({ steps }: Plan): Promise<StepResult[]> {
-    const recordEdits = steps.flatMap(({ edit }) => (edit?.kind === 'record' ? edit : []));
+    const recordEdits = steps.map(({ edit }) => edit).filter((edit) => edit?.kind === 'record');
     if (recordEdits.length === 0) return this.saveSteps(steps);
     const { writeRecords } = await import('./record-files');
     return writeRecords(this.loaded, recordEdits, () => this.saveSteps(steps));

@@ -16,6 +16,7 @@ import { addEntry } from '../project/context-file';
 import { type EntryInFile, getLocalId, updateLocalEntry } from '../project/local-entries';
 import type { ItemLocation } from '../share-states/project-item';
 import type { FileEdit, Step, StepResult } from './change';
+import type { RuleChange } from './change-rules';
 import type { LoadedProject } from './loaded-project';
 
 export const createChangedError = (subject: string): HubError =>
@@ -61,6 +62,7 @@ export async function editFiles(loaded: LoadedProject, step: Step): Promise<Step
   const { paths, project, options } = loaded;
   const { edit, location } = step;
   const writeOptions = options.signal === undefined ? {} : { signal: options.signal };
+
   if (edit?.kind === 'add') {
     const added = await addEntry(paths, edit.draft, writeOptions);
     return { ...step, title: added.entry.title, added, isChanged: added.added };
@@ -68,21 +70,25 @@ export async function editFiles(loaded: LoadedProject, step: Step): Promise<Step
   // `writeRecords` has written all of the plan's records together.
   if (edit?.kind === 'record') return { ...step, isChanged: edit.text !== edit.previousText };
   if (edit === undefined || location === undefined) return { ...step, isChanged: false };
+
   if (isRuleEntryId(step.id)) {
     await editRule(loaded, location, edit);
     const { changeRules } = await import('./change-rules');
-    const ruleUpdate = await changeRules(
-      loaded,
-      edit.kind === 'delete' ? { kind: 'forget', rule: getRuleKey(step.id) } : { kind: 'index' },
-    ).catch(onHubError(({ message }) => ({ files: [], warnings: [message] })));
+    const change: RuleChange =
+      edit.kind === 'delete' ? { kind: 'forget', rule: getRuleKey(step.id) } : { kind: 'index' };
+    const ruleUpdate = await changeRules(loaded, change).catch(
+      onHubError(({ message }) => ({ files: [], warnings: [message] })),
+    );
     return { ...step, isChanged: true, ruleUpdate };
   }
+
   let saved = { id: step.id, location };
   const { changed } = await updateLocalEntry(paths, step.type, { project, ...writeOptions }, (entries) => {
     const match = selectUnchanged(entries, step);
     if (edit.kind === 'delete') return { ...match, newText: removeEntry(match.source, match.entry) };
     if (edit.kind === 'replace')
       return { ...match, newText: replaceEntry(match.source, match.entry, match.id, edit.text) };
+
     const { entry, source } = updateEntry(match, edit);
     const { start, end } = entry.span;
     const place = {

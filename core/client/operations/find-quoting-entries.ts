@@ -40,10 +40,12 @@ export async function findQuotingEntries(
   const paths = projectPaths(projectDir);
   const origin = await readProjectName(paths, env, () => undefined);
   const versions = await readVersions(ensureHubFolder(paths, env));
+
   const quoteKeys = new Set(
     [{ id }, ...(versions.get(id) ?? [])].flatMap((version) => getQuoteKeys({ ...version, origin })),
   );
   const isCopy = (content: string): boolean => findQuotedKeys(content, origin).some((key) => quoteKeys.has(key));
+
   const localEntries = await readLocalEntries(paths, origin, { skipsUnreadable: true });
   const sentCopies = [...new Set(versions.values())]
     .flat()

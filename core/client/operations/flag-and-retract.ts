@@ -48,6 +48,7 @@ export async function flagEntry(
     throw new HubError('invalid', problem, { advice: 'Shorten it, or link to a longer text.' });
   }
   checkReason(reason);
+
   const paths = projectPaths(projectDir);
   const { project } = await requireConnection(paths, options.env);
   // Readers see the newest version, but the file may still have the first version's ID.
@@ -73,6 +74,7 @@ export async function retractVersions(projectDir: string, id: string, options: M
   const outbox = new Outbox(ensureHubFolder(projectPaths(projectDir), options.env));
   const lockOptions = { timeoutMs: SEND_LOCK_TIMEOUT_MS, resourceName: 'the outbox' };
   const wasQueued = await withLock(outbox.folder.sendLock, lockOptions, () => outbox.removeQueuedVersions(id));
+
   try {
     const report = await sendMark(projectDir, { mark: 'redacted', reason: '', of: { id } }, options);
     const ids = report.entries.map((entry) => entry.id);
@@ -87,6 +89,7 @@ export async function retractVersions(projectDir: string, id: string, options: M
     };
   } catch (error) {
     if (!(error instanceof HubError)) throw error;
+
     // The entry never reached the hub.
     if (error.code === 'invalid' && (wasQueued || (await outbox.listRejected()).some(({ entry }) => entry.id === id))) {
       await outbox.eraseText([id]);
@@ -104,10 +107,12 @@ export async function retractVersions(projectDir: string, id: string, options: M
         copies: await findQuotingEntries(projectDir, id, options.env),
       };
     }
+
     // Even if this entry was never shared, a shared entry may quote its title.
     const copies = error.code === 'invalid' ? await findQuotingEntries(projectDir, id, options.env) : [];
     if (copies.length > 0)
       throw new HubError(error.code, `${error.message}\n${describeQuotingEntries(copies).trimEnd()}`, { cause: error });
+
     if (!wasQueued) throw error;
     const partialResultMessage = 'The queued version will not be sent, but older versions may still be on the hub';
     const explanation = error.codeInfo.retry ? `${error.problem} Try again when the hub is reachable.` : error.message;

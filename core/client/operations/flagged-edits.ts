@@ -27,13 +27,19 @@ export async function findFlaggedEdits(
     );
   });
   if (edits.length === 0) return [];
+
   const outcomesByChain = new Map(edits.map((outcome) => [versions.get(outcome.id), outcome]));
-  const loadFlaggedEdits = async (): Promise<FlaggedEdit[]> =>
-    (await catalog.listOpenFlags()).flatMap((entry) => {
+  const loadFlaggedEdits = async (): Promise<FlaggedEdit[]> => {
+    const stillFlagged: FlaggedEdit[] = [];
+    for (const entry of await catalog.listOpenFlags()) {
       const outcome = outcomesByChain.get(versions.get(entry.id));
       // Any change to a rule clears its flag.
-      return outcome === undefined || entry.kind === 'rule' ? [] : [{ entry, isSent: outcome.kind === 'shared' }];
-    });
+      if (outcome === undefined || entry.kind === 'rule') continue;
+      stillFlagged.push({ entry, isSent: outcome.kind === 'shared' });
+    }
+    return stillFlagged;
+  };
+
   const flaggedEdits = await loadFlaggedEdits();
   if (!flaggedEdits.some(({ isSent }) => isSent)) return flaggedEdits;
   await sync();

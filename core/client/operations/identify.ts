@@ -28,16 +28,19 @@ async function listCandidates(loaded: LoadedProject) {
   const otherChains = [...new Set(versions.values())].filter((chain) => !chainsInFiles.has(chain));
   const folder = findHubFolder(loaded.paths, loaded.options.env);
   const rejections = folder === undefined ? [] : await viewOutbox(folder).listRejected();
-  const ids = [
-    ...fileIds,
-    ...otherChains.flatMap((chain) => chain[0]?.id ?? []),
-    ...rejections.flatMap(({ entry }) => (entry.supersedes === undefined ? entry.id : [])),
-  ];
+
+  const ids = [...fileIds];
+  for (const [first] of otherChains) {
+    if (first !== undefined) ids.push(first.id);
+  }
+  for (const { entry } of rejections) {
+    if (entry.supersedes === undefined) ids.push(entry.id);
+  }
   return ids.map((id) => ({
     id,
     name: getRuleEntryId(id) ?? id,
     // A withheld version that this folder never received has the number 0.
-    shared_as: (versions.get(id) ?? []).flatMap(({ sequence = 0 }) => (sequence > 0 ? sequence : [])),
+    shared_as: (versions.get(id) ?? []).map(({ sequence = 0 }) => sequence).filter((sequence) => sequence > 0),
   }));
 }
 
@@ -47,21 +50,20 @@ async function matchOwn(loaded: LoadedProject, text: string, policy: LookupPolic
   const versions = await loaded.readVersions();
   const exactMatch = matchEntry(candidates, text, ['number', 'id'], versions);
   if (exactMatch !== undefined) return { id: exactMatch.id, isLoose: false };
+
   const ruleId = toRuleId(text);
   const isRule =
     ruleId !== undefined &&
     (candidates.some(({ name }) => name === ruleId) ||
       (hasRuleFiles(loaded.paths.root) && (await loaded.readRuleFiles()).has(ruleId)));
   if (isRule) return { id: ruleId, isLoose: false };
+
   const isShort = text.length < MIN_PREFIX_LENGTH;
   if (policy.requiresFullId === true || (isShort && !isLast)) return undefined;
   const partMatch = matchEntry(candidates, text, ['prefix', 'suffix'], versions);
-  return (
-    partMatch && {
-      id: partMatch.id,
-      isLoose: partMatch.id.startsWith(text) && (isShort || isRuleEntryId(partMatch.id)),
-    }
-  );
+  if (partMatch === undefined) return undefined;
+  const { id } = partMatch;
+  return { id, isLoose: id.startsWith(text) && (isShort || isRuleEntryId(id)) };
 }
 
 /** @throws HubError `usage` if several entries match, even if only one is this project's */
@@ -86,12 +88,14 @@ export async function identify(
 ): Promise<Identity | undefined> {
   const { project = initial.project, id: text } = parseIdentifier(reference);
   if (text === '') return undefined;
+
   const findOwn = async (loaded: LoadedProject, isLast: boolean): Promise<Identity | undefined> => {
     const match = project === loaded.project ? await matchOwn(loaded, text, policy, isLast) : undefined;
     return match && { owner: 'this project', ...match };
   };
   const knownMatch = await findOwn(initial, false);
   if (knownMatch !== undefined) return knownMatch;
+
   const loaded = await receive();
   const findAnywhere = async (requiresFullId: boolean): Promise<Identity | undefined> => {
     const entry = await lookUpAnywhere(loaded, reference, { requiresFullId });
@@ -117,7 +121,9 @@ export async function findOwnerFolder({ paths, options }: LoadedProject, { origi
     )
     // A main checkout comes before its worktrees.
     .sort((a, b) => Number(a.link !== undefined) - Number(b.link !== undefined))
-    .flatMap(({ folder }) => folder ?? []);
+    .map(({ folder }) => folder)
+    .filter((folder) => folder !== undefined);
+
   for (const folder of folders) {
     const item = await new LoadedProject(folder.project, origin, options)
       .findItem(id)

@@ -90,11 +90,15 @@ function reuseIds(
       sourceDraft,
     }));
   const sources = new Set(records.map((record) => record.path));
-  const copies = existingEntries.flatMap(({ id, title, content, source = getSourcePath(content) }) => {
-    if (id === undefined || source === undefined) return [];
+
+  const copies = [];
+  for (const { id, title, content, source = getSourcePath(content) } of existingEntries) {
+    if (id === undefined || source === undefined) continue;
     // A file that this import hasn't read keeps its copy.
-    return sources.has(source) || !fs.existsSync(path.join(root, source)) ? { id, ids: [id], path: source, title } : [];
-  });
+    const isKept = !sources.has(source) && fs.existsSync(path.join(root, source));
+    if (!isKept) copies.push({ id, ids: [id], path: source, title });
+  }
+
   const ids = new Map([...matchRecords(records, copies, sha256)].map(([{ sourceDraft }, { id }]) => [sourceDraft, id]));
   return drafts.map((sourceDraft) => {
     const { draft } = sourceDraft;
@@ -154,6 +158,7 @@ function keepFormerIds(
   const importedIds = new Map(
     existingEntries.map(({ entry, source }) => [`${source ?? ''}\n${getEntryHeading(entry)}`, entry.id]),
   );
+
   const usedIds = new Set<string>();
   return drafts.map((sourceDraft) => {
     const { source, draft, former } = sourceDraft;
@@ -163,6 +168,7 @@ function keepFormerIds(
       former.id ??
       importedIds.get(`${source}\n${former.heading}`) ??
       deriveId(project, draft.type, former.heading, sha256);
+
     const existing = entriesById.get(id);
     const isOtherEntry =
       existing !== undefined && existing.source === undefined && !hasContent(existing.entry, predictContent(draft));
@@ -192,19 +198,18 @@ function recordImportedEntry(
   const { source, draft, linkedSources = [], unlinkedDraft } = sourceDraft;
   const isLinked = !run.sources.has(source);
   if (!isLinked || addedEntry.updated) run.entries.push({ source, draft, addedEntry, isLinked, linkedSources });
+
   // A copy of the same text in another file doesn't become the entry's source.
   const isSource = addedEntry.id === draft.id || addedEntry.added || addedEntry.updated;
-  if (isSource)
-    run.records.set(
-      addedEntry.id,
-      createImportRecord(
-        addedEntry.id,
-        source,
-        addedEntry.entry.ownContent,
-        unlinkedDraft && predictContent(unlinkedDraft),
-      ),
-    );
-  else keepRecord(run, addedEntry.id);
+  if (!isSource) {
+    keepRecord(run, addedEntry.id);
+    return;
+  }
+  const unlinkedContent = unlinkedDraft && predictContent(unlinkedDraft);
+  run.records.set(
+    addedEntry.id,
+    createImportRecord(addedEntry.id, source, addedEntry.entry.ownContent, unlinkedContent),
+  );
 }
 
 function recordFailure(run: ImportRun, sourceDraft: Omit<LinkedDraft, 'key' | 'sourceText'>, error: HubError): void {
@@ -215,6 +220,7 @@ function recordFailure(run: ImportRun, sourceDraft: Omit<LinkedDraft, 'key' | 's
     keepRecord(run, id);
     return;
   }
+
   const record = run.history.get(id);
   const isSourceUnchanged = listContentVariants(sourceDraft).some((text) => matchesImportRecord(record, text));
   const reason = `Already imported as ${id}, but the source or the entry has changed since. The entry was not updated.`;
@@ -237,16 +243,17 @@ function createDeletedRecordFinder(
   const recordsByKey = new Map(
     deletedRecords.flatMap((record) => [record.id, record.unformatted].map((key) => [key, record])),
   );
-  return ({ source, draft, content }) =>
-    namedSources.has(source) || ids.has(draft.id)
-      ? undefined
-      : (recordsByKey.get(draft.id) ?? recordsByKey.get(hashUnformatted(content)));
+  return ({ source, draft, content }) => {
+    if (namedSources.has(source) || ids.has(draft.id)) return undefined;
+    return recordsByKey.get(draft.id) ?? recordsByKey.get(hashUnformatted(content));
+  };
 }
 
 async function importType(type: EntryType, allDrafts: readonly DraftFromSource[], run: ImportRun): Promise<void> {
   const { paths, options, history } = run;
   const draftsOfType = allDrafts.filter(({ draft }) => draft.type === type);
   if (draftsOfType.length === 0) return;
+
   const existingEntries = await readExistingEntries(run, type);
   const entries = existingEntries.map(({ entry }) => entry);
   const renamedDrafts = reuseIds(paths, existingEntries, keepFormerIds(run, existingEntries, draftsOfType));
@@ -256,6 +263,7 @@ async function importType(type: EntryType, allDrafts: readonly DraftFromSource[]
     const reason = "Some ADRs here replace each other, but weren't linked when they were imported.";
     recordSkip(run, folder, `${reason} To link them, import them by name.`, false);
   }
+
   const drafts = linked.drafts
     .map((sourceDraft) => {
       const { draft, previousDraft = draft, legacyDraft = draft } = sourceDraft;
@@ -269,6 +277,7 @@ async function importType(type: EntryType, allDrafts: readonly DraftFromSource[]
     })
     // Sort oldest first, because each entry is inserted above the previous ones.
     .sort((a, b) => compareStrings(a.draft.date, b.draft.date));
+
   const findDeletedRecord = createDeletedRecordFinder(run, entries);
   const matches = matchDrafts(drafts, existingEntries).filter((match) => {
     const record = match.kind === 'write' ? findDeletedRecord({ ...match.sourceDraft, draft: match.draft }) : undefined;
@@ -281,7 +290,7 @@ async function importType(type: EntryType, allDrafts: readonly DraftFromSource[]
   });
 
   const mayReplace = (id: string, content: string): boolean => matchesImportRecord(history.get(id), content);
-  const draftsToWrite = matches.flatMap((match) => (match.kind === 'write' ? [match.draft] : []));
+  const draftsToWrite = matches.filter((match) => match.kind === 'write').map(({ draft }) => draft);
   const outcomes = await addEntries(paths, type, draftsToWrite, { ...options, matchContent: true, mayReplace });
   let outcomeIndex = 0;
   for (const match of matches) {
@@ -308,8 +317,10 @@ function keepRecordsOfOtherSources(drafts: readonly DraftFromSource[], run: Impo
 /** Reports entries that are no longer in their source file. */
 async function reportRemovedEntries(notices: ImportNotice[], run: ImportRun): Promise<void> {
   const { paths, history, records } = run;
+  if (history.size === 0) return;
+
   const sourcesWithEntries = new Set([...records.values(), ...run.entries].map(({ source }) => source));
-  for (const type of history.size === 0 ? [] : ENTRY_TYPES) {
+  for (const type of ENTRY_TYPES) {
     for (const { id = '', title, file, line, source } of await readExistingEntries(run, type)) {
       if (source === undefined || records.has(id)) continue;
       keepRecord(run, id);
@@ -338,6 +349,7 @@ export async function importSources(
   const notices = [...parsedSources.notices];
   const reportedItems = [...skippedSources, ...notices];
   const namedSources = new Set(files.filter(({ isNamed }) => isNamed).map(({ source }) => source));
+
   for (const { file, source, willMove } of files) {
     if (willMove !== true || !drafts.some((sourceDraft) => sourceDraft.source === source)) continue;
     const destination = path.resolve(paths.root, source);
@@ -346,6 +358,7 @@ export async function importSources(
       throw new HubError('cannot_create', `${destination} already exists. Rename it and try again.`);
     if (!options.dryRun) fs.renameSync(file, destination);
   }
+
   const run: ImportRun = {
     paths,
     options,
@@ -366,12 +379,14 @@ export async function importSources(
   notices.push(...run.notices);
   await reportRemovedEntries(notices, run);
   keepRecordsOfOtherSources(drafts, run);
+
   const { entries, records, removedEntries, conflicts, quietItems } = run;
   const textsBySource = new Map(drafts.map(({ source, sourceText }) => [source, sourceText]));
   // These files still differ from their entries.
   for (const { source } of [...removedEntries, ...skippedSources.filter(({ isError }) => isError)])
     textsBySource.delete(source);
   if (!options.dryRun) await writeImportHistory(paths, records, textsBySource);
+
   const unchangedSources = new Set([...entries, ...history.values()].map(({ source }) => source));
   for (const { source, addedEntry } of entries)
     if (addedEntry.added || addedEntry.updated) unchangedSources.delete(source);

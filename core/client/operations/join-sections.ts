@@ -23,6 +23,7 @@ export async function writeJoinedEntry(
     const match = entries.find((entry) => entry.id === id && entry.source.file === file);
     const tail = match && findUnsharedTail(match, project, versions);
     if (match === undefined || tail === undefined) throw createChangedError(file);
+
     const fileText = match.source.text;
     const splice = joinSections(fileText, tail);
     const sectionSpan = { start: tail.sections[0]?.heading.start ?? 0, end: splice.span.end };
@@ -30,19 +31,13 @@ export async function writeJoinedEntry(
       fileText.slice(start, end),
     );
     if (entryText !== location?.text || sectionText !== text) throw createChangedError(file);
+
     // Such a block runs to the end of the file, so the entries below it would be shared too.
-    if (
-      filterWithinSpan(match.source.outline.opaqueBlocks, splice.span).some(
-        ({ isClosed, depth }) => !isClosed && depth === 0,
-      )
-    )
-      throw new HubError(
-        'invalid',
-        `The section at ${file}:${line} has a code fence or comment that is never closed.`,
-        {
-          advice: 'Close it, and share the entry again.',
-        },
-      );
+    const blocks = filterWithinSpan(match.source.outline.opaqueBlocks, splice.span);
+    if (blocks.some(({ isClosed, depth }) => !isClosed && depth === 0)) {
+      const problem = `The section at ${file}:${line} has a code fence or comment that is never closed.`;
+      throw new HubError('invalid', problem, { advice: 'Close it, and share the entry again.' });
+    }
     return { ...match, newText: applySplice(fileText, splice) };
   });
 }

@@ -48,9 +48,13 @@ export function linkImportedRecords(
     ids.has(id) || namedSources.has(source) || (sources.has(source) && !history.has(id));
   const originals = drafts.filter(willExist);
   const linked = linkReplacements(originals);
-  const linkedFiles = new Set(
-    linked.drafts.flatMap(({ source, linkedSources }) => (linkedSources ? [source, ...linkedSources] : [])),
-  );
+
+  const linkedFiles = new Set<string>();
+  for (const { source, linkedSources } of linked.drafts) {
+    if (linkedSources === undefined) continue;
+    for (const file of [source, ...linkedSources]) linkedFiles.add(file);
+  }
+
   const isAsImported = (original: DraftFromSource): boolean => {
     const record = history.get(original.draft.id);
     return (
@@ -63,14 +67,20 @@ export function linkImportedRecords(
   );
   const affectedFiles = addLinkedSources(new Set(triggers.map(({ source }) => source)), linked.drafts);
   const notices = linked.notices.filter(({ source }) => sources.has(source));
+
   const unlinkedSources: string[] = [];
-  const selectedDrafts = linked.drafts.flatMap((linkedDraft, index) => {
+  const selectedDrafts: LinkedDraft[] = [];
+  for (const [index, linkedDraft] of linked.drafts.entries()) {
     const { source, linkedSources } = linkedDraft;
-    if (affectedFiles.has(source)) return linkedDraft;
-    if (!sources.has(source)) return [];
-    if (linkedSources !== undefined) unlinkedSources.push(source);
-    return originals[index] ?? [];
-  });
+    if (affectedFiles.has(source)) {
+      selectedDrafts.push(linkedDraft);
+    } else if (sources.has(source)) {
+      if (linkedSources !== undefined) unlinkedSources.push(source);
+      const original = originals[index];
+      if (original !== undefined) selectedDrafts.push(original);
+    }
+  }
+
   const deletedDrafts = drafts.filter((draft) => sources.has(draft.source) && !willExist(draft));
   return { drafts: [...selectedDrafts, ...deletedDrafts], notices, unlinkedSources };
 }

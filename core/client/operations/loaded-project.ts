@@ -41,11 +41,17 @@ export interface CheckoutOptions {
 const NO_STATES: ProjectStates = { items: [], blockedItems: [], conflicts: [] };
 
 /** The state of an item that needs no comparison, because either the files or the hub lack it. */
-function withOneSidedState(item: ItemFacts): ProjectItem {
-  const newest = item.versions.at(-1);
-  const sentState = newest?.sequence === undefined ? 'pending' : 'shared';
-  const state = newest === undefined ? 'local' : newest.redacted === true ? 'retracted' : sentState;
-  return { ...item, state, hasUnsharedEdit: false };
+const withOneSidedState = (item: ItemFacts): ProjectItem => ({
+  ...item,
+  state: getOneSidedState(item),
+  hasUnsharedEdit: false,
+});
+
+function getOneSidedState({ versions }: ItemFacts): ProjectItem['state'] {
+  const newest = versions.at(-1);
+  if (newest === undefined) return 'local';
+  if (newest.redacted === true) return 'retracted';
+  return newest.sequence === undefined ? 'pending' : 'shared';
 }
 
 /** A snapshot. After a file, the outbox or the ledger has changed, call {@link reload}. */
@@ -163,12 +169,12 @@ export class LoadedProject {
    */
   async receive(timeoutMs?: number): Promise<{ readonly loaded: LoadedProject; readonly isCurrent: boolean }> {
     const { env, signal, log = () => undefined } = this.options;
-    if ((await readConnection(this.paths, env).catch(onHubError(() => undefined))) === undefined)
-      return { loaded: this, isCurrent: false };
+    const connection = await readConnection(this.paths, env).catch(onHubError(() => undefined));
+    if (connection === undefined) return { loaded: this, isCurrent: false };
+
     const earlierVersions = this.earlierVersions ?? (await this.readVersions());
-    const { failure } = await (
-      await import('../cache/catch-up')
-    ).attemptSync(this.paths.root, { env, log, signal }, timeoutMs, true);
+    const { attemptSync } = await import('../cache/catch-up');
+    const { failure } = await attemptSync(this.paths.root, { env, log, signal }, timeoutMs, true);
     return {
       loaded: new LoadedProject(this.paths, this.project, this.options, earlierVersions),
       isCurrent: failure === undefined,
@@ -187,7 +193,8 @@ export class LoadedProject {
     // In a mirrored project, a record beats its imported copy.
     const mayBeRecord =
       item.content === undefined || (getSourcePath(item.content) !== undefined && (await this.isMirrored()));
-    return (mayBeRecord ? await this.findRecordItem(id) : undefined) ?? item;
+    if (!mayBeRecord) return item;
+    return (await this.findRecordItem(id)) ?? item;
   }
 
   private async findRecordItem(id: string): Promise<ProjectItem | undefined> {
@@ -195,6 +202,7 @@ export class LoadedProject {
     const record = records.find(id);
     // Without a mirror, removing a shared copy retires the decision.
     if (record === undefined || (records.isConverted(record) && !(await this.isMirrored()))) return undefined;
+
     const facts = records.toFacts(record);
     if (facts.versions.length === 0) return withOneSidedState(facts);
     const query = { folder: this.getFolder(), project: this.project, versions: await this.readVersions() };
@@ -207,12 +215,14 @@ export class LoadedProject {
     const localEntry = nearbyEntries?.find((entry) => entry.id === id) ?? (await this.indexEntries()).get(id);
     const ruleId = localEntry === undefined ? getRuleEntryId(id) : undefined;
     if (ruleId !== undefined) return this.findRule(ruleId);
+
     const index = await this.readVersions();
     // Most new entries need no comparison. One without an ID comment may be a shared one with a new title.
     if (localEntry !== undefined && (index.size === 0 || (!index.has(id) && localEntry.entry.id !== undefined)))
       return { ...toNewItem(localEntry), ...findLeftOutText(localEntry, this.project, index) };
     const item = (await this.indexEntryStates()).get(id);
     if (item !== undefined) return item;
+
     const versions = index.get(id) ?? [];
     const newest = versions.at(-1);
     if (newest === undefined) return undefined;
@@ -240,6 +250,7 @@ export class LoadedProject {
     const location = file === undefined ? undefined : locateRule(this.paths.root, file);
     const item = (await this.readRuleStates()).items.find((candidate) => candidate.id === id);
     if (item !== undefined) return { ...item, location };
+
     const versions = groupVersionsByRule(await this.readVersions()).get(id) ?? [];
     if (location === undefined && versions.length === 0) return undefined;
     const facts = { id, type: 'convention', title: getRuleKey(id), content: undefined, versions } as const;

@@ -141,58 +141,91 @@ export async function markDrafts<P extends Plan>(loaded: LoadedProject, plan: P)
   if (plan.isResend === true || plan.steps.some(withdraws)) return plan;
   const steps: Step[] = [];
   for (const step of plan.steps) steps.push(await renewEndedDraft(loaded, step));
-  return ((await loaded.isMirrored()) ? markMirrored : markUnmerged)(loaded, { ...plan, steps });
+  if (await loaded.isMirrored()) return markMirrored(loaded, { ...plan, steps });
+  return markUnmerged(loaded, { ...plan, steps });
 }
 
-async function markUnmerged<P extends Plan>(loaded: LoadedProject, plan: P): Promise<P> {
-  const isCandidate = ({ id, type, version, base, countsNow }: Step): boolean =>
-    version !== undefined &&
-    countsNow !== true &&
-    (DRAFTED_TYPES.includes(type) || base !== undefined || version.content.includes(REPLACES_MARKER)) &&
-    !isRuleEntryId(id);
-  if (!plan.steps.some(isCandidate)) return plan;
-  const folder = loaded.getFolder();
-  const index = await loaded.readVersions();
-  const getVersions = ({ base }: Step) => index.get(base?.id ?? '') ?? [];
-  const texts = await SharedTexts.load(folder, plan.steps.flatMap(getVersions));
-  const readBranch = lazy(() => findDraftBranch(loaded));
-  const openMerged = lazy(() => MergedTexts.open(folder, loaded.project));
+function mayBecomeDraft({ id, type, version, base, countsNow }: Step): boolean {
+  if (version === undefined || countsNow === true || isRuleEntryId(id)) return false;
+  return DRAFTED_TYPES.includes(type) || base !== undefined || version.content.includes(REPLACES_MARKER);
+}
 
-  const mark = async (step: Step, version: PublishedEntry): Promise<Step> => {
-    const versions = getVersions(step);
-    const newest = versions.at(-1);
+/** Decides which versions of one plan are drafts, in a project without a mirror. Git is asked only when it matters. */
+class DraftMarker {
+  constructor(
+    private readonly loaded: LoadedProject,
+    private readonly texts: SharedTexts,
+  ) {}
+
+  private readonly readBranch = lazy(() => findDraftBranch(this.loaded));
+  private readonly openMerged = lazy(() => MergedTexts.open(this.loaded.getFolder(), this.loaded.project));
+
+  /** @param versions those that the entry already has */
+  async mark(step: Step, version: PublishedEntry, versions: readonly EntryVersion[]): Promise<Step> {
+    const { texts } = this;
     const { content } = version;
-    const isMerged = async (): Promise<boolean> =>
-      (await (await openMerged())?.has({ ...step, versions }, content, texts)) === true;
+    const newest = versions.at(-1);
     if (version.id === newest?.id) {
       const draft = texts.getDraft(newest);
       // Until it is merged, a draft that is repeated stays one, even if the hub has lost it.
-      if (draft === undefined || !(await isMerged())) return { ...step, version: withDraft(version, draft) };
-      return { ...step, version: buildCountingVersion({ ...version, versions }) };
+      const startsToCount = draft !== undefined && (await this.isMerged(step, content, versions));
+      if (startsToCount) return { ...step, version: buildCountingVersion({ ...version, versions }) };
+      return { ...step, version: withDraft(version, draft) };
     }
-    const counted = texts.dropLastDrafts(versions).at(-1);
-    const needsMerge =
-      version.meta?.via !== VIA_NO_FILE &&
-      (DRAFTED_TYPES.includes(step.type) ||
-        (newest !== undefined &&
-          (await readBranch()).branch !== undefined &&
-          (texts.getDraft(newest) !== undefined || (await wasMerged(loaded, step, versions)))) ||
-        (await replacesDraftedType(loaded, content, counted && texts.getContent(counted))));
-    const { branch, warning: branchWarning } = needsMerge ? await readBranch() : {};
+
+    const needsMerge = await this.needsMerge(step, version, versions);
+    const { branch, warning: branchWarning } = needsMerge ? await this.readBranch() : {};
     const warning = [step.warning, branchWarning].filter((text) => text !== undefined).join(' ') || undefined;
     if (branch === undefined) return { ...step, warning };
+
     // Deleting an entry that has never counted takes nothing from its readers.
-    const isHarmless = isRemoval(content) && counted === undefined;
-    if (isHarmless || (await isMerged())) return step;
+    const isHarmless = isRemoval(content) && texts.dropLastDrafts(versions).length === 0;
+    if (isHarmless || (await this.isMerged(step, content, versions))) return step;
+
     const isRepeated =
       newest !== undefined &&
       texts.getDraft(newest) !== undefined &&
       texts.getContent(newest) === content &&
       texts.dropEndedDrafts(versions).at(-1) === newest;
     return { ...step, warning, version: isRepeated ? undefined : withDraft(version, branch) };
-  };
+  }
+
+  /** Whether a version counts only once the default branch has it. */
+  private async needsMerge(step: Step, version: PublishedEntry, versions: readonly EntryVersion[]): Promise<boolean> {
+    const { loaded, texts } = this;
+    if (version.meta?.via === VIA_NO_FILE) return false;
+    if (DRAFTED_TYPES.includes(step.type)) return true;
+
+    // On a branch, an edit of a learning or task waits too, if the entry has a draft or was merged.
+    const newest = versions.at(-1);
+    if (newest !== undefined && (await this.readBranch()).branch !== undefined) {
+      if (texts.getDraft(newest) !== undefined) return true;
+      if (await wasMerged(loaded, step, versions)) return true;
+    }
+
+    const counted = texts.dropLastDrafts(versions).at(-1);
+    return replacesDraftedType(loaded, version.content, counted && texts.getContent(counted));
+  }
+
+  private async isMerged(step: Step, content: string, versions: readonly EntryVersion[]): Promise<boolean> {
+    const mergedTexts = await this.openMerged();
+    return (await mergedTexts?.has({ ...step, versions }, content, this.texts)) === true;
+  }
+}
+
+async function markUnmerged<P extends Plan>(loaded: LoadedProject, plan: P): Promise<P> {
+  if (!plan.steps.some(mayBecomeDraft)) return plan;
+
+  const folder = loaded.getFolder();
+  const index = await loaded.readVersions();
+  const getVersions = ({ base }: Step) => index.get(base?.id ?? '') ?? [];
+  const marker = new DraftMarker(loaded, await SharedTexts.load(folder, plan.steps.flatMap(getVersions)));
+
   const steps: Step[] = [];
-  for (const step of plan.steps)
-    steps.push(step.version !== undefined && isCandidate(step) ? await mark(step, step.version) : step);
+  for (const step of plan.steps) {
+    if (step.version !== undefined && mayBecomeDraft(step))
+      steps.push(await marker.mark(step, step.version, getVersions(step)));
+    else steps.push(step);
+  }
   return { ...plan, steps };
 }

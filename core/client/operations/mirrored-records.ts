@@ -16,7 +16,7 @@ export async function findRecord(
   if (record !== undefined) return record.path;
   if (!(await loaded.isMirrored())) return undefined;
   const texts = await SharedTexts.load(loaded.getFolder(), versions);
-  const [counted] = texts.dropLastDrafts(versions).slice(-1);
+  const counted = texts.dropLastDrafts(versions).at(-1);
   const text = counted && texts.get(counted);
   return text && findMirroredRecord(text);
 }

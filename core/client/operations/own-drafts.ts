@@ -49,6 +49,7 @@ class DraftLocator {
   async findAbandonment(entry: DraftEntry, draft: Version): Promise<Abandonment | undefined> {
     const { main, current, branches, stashes } = await this.readRefs();
     if (main === undefined || draft.meta?.via === VIA_NO_FILE) return undefined;
+
     const name = draft.meta?.draft === '' ? main.name : draft.meta?.draft;
     // A local branch comes first, so its remote copy doesn't hide a revert that isn't pushed yet.
     const isOpen = (branch: Branch): boolean =>
@@ -57,23 +58,24 @@ class DraftLocator {
     const isOnClosedBranch = own === undefined && name === current;
     const hasDraft = createDraftTest(entry, draft);
     if (own !== undefined && hasDraft(await this.readTip(entry, own.ref))) return undefined;
+
     const { content } = (await this.loaded.findItem(entry.id)) ?? {};
     const fileTexts = content === undefined ? [] : [removeFormatting(content)];
     const text = removeFormatting(draft.content);
-    if (!isOnClosedBranch && (name === current ? hasDraft(fileTexts) : fileTexts.includes(text))) return undefined;
+    const isInFiles = name === current ? hasDraft(fileTexts) : fileTexts.includes(text);
+    if (isInFiles && !isOnClosedBranch) return undefined;
 
     // The commit may have been merged or cherry-picked, or its branch renamed.
     const history = await this.loaded.getHistory().listCommits(entry, entry.versions, ['--branches', '--remotes']);
-    const commits = history.flatMap((commit) => (removeFormatting(commit.content) === text ? commit.commit : []));
+    const commits = history.filter((commit) => removeFormatting(commit.content) === text).map(({ commit }) => commit);
     const holders = commits.length === 0 ? [] : await listBranches(this.loaded.paths.root, commits);
-    for (const ref of [main.ref, ...stashes, ...holders.filter(isOpen).map((branch) => branch.ref)].slice(
-      0,
-      MAX_BRANCHES,
-    )) {
+    const refs = [main.ref, ...stashes, ...holders.filter(isOpen).map((branch) => branch.ref)];
+    for (const ref of refs.slice(0, MAX_BRANCHES)) {
       const texts = await this.readTip(entry, ref);
       if (isRemoval(draft.content) ? texts?.length === 0 : texts?.includes(text) === true) return undefined;
     }
     if (own === undefined) return 'branch_gone';
+
     // Without a commit, the text may be in another checkout of that branch.
     const wasHere =
       name === current && entry.versions.some(({ id, entry: sent }) => id === draft.id && sent !== undefined);
@@ -108,14 +110,17 @@ export async function listOwnDrafts(loaded: LoadedProject): Promise<readonly Own
     getPersonName(client) === getPersonName(connection.client);
   const openMerged = connection.mirrored === true ? () => Promise.resolve(undefined) : undefined;
   const locator = new DraftLocator(loaded);
+
   const ownDrafts: OwnDraft[] = [];
   for (const entry of await listDrafts(loaded.getFolder(), loaded.project, openMerged)) {
     const { id, type, number, received, openDrafts, isIdle, isReworded } = entry;
     const ends = findDraftEnds(received, Date.now());
-    for (const [branch, draft] of new Map(openDrafts.filter(isOwn).map((own) => [own.meta?.draft ?? '', own]))) {
+    const latestByBranch = new Map(openDrafts.filter(isOwn).map((own) => [own.meta?.draft ?? '', own]));
+    for (const [branch, draft] of latestByBranch) {
       const { expired, withdrawn } = ends.get(draft) ?? {};
       const isSettled = withdrawn && (isOwn(withdrawn) || Date.now() - Date.parse(withdrawn.at) > DRAFT_LIFETIME_MS);
       if (isSettled === true || (isIdle && draft === received.at(-1))) continue;
+
       const abandoned = withdrawn !== undefined || isReworded ? undefined : await locator.findAbandonment(entry, draft);
       const { content } = draft;
       ownDrafts.push({

@@ -42,27 +42,29 @@ async function findRivals(loaded: LoadedProject, { id, content = '' }: ProjectIt
   const entries = await loaded.readEntries();
   const index = await loaded.readVersions();
   const entriesById = await loaded.indexEntries();
+
   const toFileId = (versionId: string): string =>
     index.get(versionId)?.find((version) => entriesById.has(version.id))?.id ?? versionId;
   const listReplaced = (text: string): string[] =>
-    findReplacedReferences(text).flatMap(({ origin = loaded.project, id: replacedId }) =>
-      origin === loaded.project ? toFileId(replacedId) : [],
-    );
+    findReplacedReferences(text)
+      .filter(({ origin = loaded.project }) => origin === loaded.project)
+      .map((reference) => toFileId(reference.id));
   const listSuccessors = (predecessorId: string): string[] => {
     const { origin, id: successorId } =
       findSuccessorReference(entriesById.get(predecessorId)?.entry.content ?? '') ?? {};
     const claimants = entries.filter(({ entry }) => listReplaced(entry.content).includes(predecessorId));
-    return [
-      ...(origin === undefined && successorId !== undefined ? [toFileId(successorId)] : []),
-      ...claimants.map((claimant) => claimant.id),
-    ];
+    const claimantIds = claimants.map((claimant) => claimant.id);
+    if (origin !== undefined || successorId === undefined) return claimantIds;
+    return [toFileId(successorId), ...claimantIds];
   };
+
   const isCurrent = getDeclaredStage({ type: 'decision', content }) === 'current';
   const chain = new Set([id, ...listReplaced(content)]);
   // The set grows during this loop. Two entries that are already current may have split a predecessor on purpose.
-  for (const member of chain)
-    if (!isCurrent || !listReplaced(content).includes(member))
-      for (const successor of listSuccessors(member)) chain.add(successor);
+  for (const member of chain) {
+    if (isCurrent && listReplaced(content).includes(member)) continue;
+    for (const successor of listSuccessors(member)) chain.add(successor);
+  }
   return entries.filter(
     (entry) => entry.id !== id && chain.has(entry.id) && getDeclaredStage(entry.entry) === 'current',
   );
@@ -71,9 +73,9 @@ async function findRivals(loaded: LoadedProject, { id, content = '' }: ProjectIt
 async function findReplacedRecords(loaded: LoadedProject, { content = '' }: ProjectItem): Promise<ProjectItem[]> {
   const references = findReplacedReferences(content).filter(({ origin }) => origin === undefined);
   const items = await Promise.all(references.map(({ id }) => loaded.findItem(id)));
-  return items.flatMap((item) =>
-    item?.record && getDeclaredStage({ content: item.content ?? '' }) === 'current' ? item : [],
-  );
+  return items
+    .filter((item) => item !== undefined)
+    .filter((item) => item.record !== undefined && getDeclaredStage({ content: item.content ?? '' }) === 'current');
 }
 
 /** Finds the latest draft since the last version that counts. Among several branches', it prefers that of the file's text. */
@@ -82,7 +84,10 @@ async function findDraft(
   { versions, content = '' }: ProjectItem,
 ): Promise<SharedText | undefined> {
   const texts = await SharedTexts.load(loaded.getFolder(), versions);
-  const all = versions.slice(texts.dropLastDrafts(versions).length).flatMap((version) => texts.get(version) ?? []);
+  const all = versions
+    .slice(texts.dropLastDrafts(versions).length)
+    .map((version) => texts.get(version))
+    .filter((text) => text !== undefined);
   const ends = findDraftEnds(all, Date.now());
   // A draft edit that readers no longer see is meant only if the file has its text.
   const isMeant = (draft: SharedText): boolean =>
@@ -117,23 +122,23 @@ async function planCounting(
 async function planDraft(loaded: LoadedProject, item: ProjectItem, draft: SharedText): Promise<readonly Step[]> {
   const step = await planCounting(loaded, item, draft, () => {
     const status = getDeclaredStage(draft);
-    return status === 'obsolete'
-      ? undefined
-      : status === 'proposed'
-        ? setField(draft.content, 'status', getAcceptedStatus(item))
-        : draft.content;
+    if (status === 'obsolete') return undefined;
+    return status === 'proposed' ? setField(draft.content, 'status', getAcceptedStatus(item)) : draft.content;
   });
   if (step?.version === undefined) return [];
   assertStatus(item.id, step.version.content, 'current');
+
   const ids = [item.id, ...item.versions.map(({ id }) => id)];
   const steps = [step];
   for (const { origin, id } of findReplacedReferences(step.version.content)) {
-    const predecessor = origin === undefined ? await loaded.findItem(id) : undefined;
-    const retirement =
-      predecessor &&
-      (await planCounting(loaded, predecessor, await findDraft(loaded, predecessor), ({ content }) =>
-        isSupersededBy(content, ids) ? content : undefined,
-      ));
+    if (origin !== undefined) continue;
+    const predecessor = await loaded.findItem(id);
+    if (predecessor === undefined) continue;
+
+    const predecessorDraft = await findDraft(loaded, predecessor);
+    const retirement = await planCounting(loaded, predecessor, predecessorDraft, ({ content }) =>
+      isSupersededBy(content, ids) ? content : undefined,
+    );
     if (retirement !== undefined) steps.push({ ...retirement, awaitedId: item.id });
   }
   return steps;
@@ -194,6 +199,7 @@ export async function planAcceptance(
   if (type === 'task')
     throw new HubError('usage', `${name} is a task.`, { advice: `To reopen it: ctx task reopen ${id}` });
   if (item.record === undefined) await assertNotRecord(loaded, item, 'change status');
+
   const isMirrored = await loaded.isMirrored();
   const status = content === undefined ? undefined : getDeclaredStage({ type, content });
   const draft = status === 'proposed' || status === 'obsolete' ? undefined : await findDraft(loaded, item);
@@ -205,10 +211,12 @@ export async function planAcceptance(
   }
   if (draft !== undefined && accepted !== undefined)
     return { steps: draftSteps, was: 'draft', id, title: getTitle(accepted), note: describeDraft(item, draft) };
+
   if (status === undefined) {
     const advice = state === 'deleted' ? 'Restore it with Git first.' : 'Pull, or check out the branch that has it.';
     throw new HubError('bad_data', `${name} isn't in this folder's files.`, { advice });
   }
+
   const isBehind =
     newerVersion !== undefined && newerVersion.draft === undefined && !item.hasUnsharedEdit && state !== 'unmerged';
   // No commit has the text of a proposal that was accepted outside its branch, so only this can bring it to the file.
@@ -216,13 +224,10 @@ export async function planAcceptance(
     newerVersion?.merged !== true &&
     newerVersion?.content === setField(content ?? '', 'status', getAcceptedStatus(item));
   if (isBehind && !lacksOnlyAcceptance && !isMirrored) throw createBehindError(title);
-  if (item.record !== undefined)
-    return {
-      steps: await planRecordSteps(loaded, item, item.record, policy),
-      was: status,
-      id,
-      title,
-    };
+  if (item.record !== undefined) {
+    const steps = await planRecordSteps(loaded, item, item.record, policy);
+    return { steps, was: status, id, title };
+  }
 
   const acceptance: EntryUpdate[] = status === 'current' ? [] : [{ id, fields: { status: getAcceptedStatus(item) } }];
   const rivals = [...(await findRivals(loaded, item)), ...(await findReplacedRecords(loaded, item))];
@@ -236,6 +241,7 @@ export async function planAcceptance(
     { ...policy, sendsEditsWithVerdict: false },
   );
   assertNoRefusal(steps);
+
   const ownStep = steps.find((step) => step.id === id);
   if (ownStep?.contents !== undefined) assertStatus(id, ownStep.contents.after, 'current');
   const isCurrentForReaders = item.versions.length > 0 && (ownStep?.version ?? ownStep?.held) === undefined;

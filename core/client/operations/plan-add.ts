@@ -59,6 +59,7 @@ export async function planAddition(
   checkDraft(draft, formatLabel);
   const { id, type, title } = draft;
   const addition: Step = { id, type, title, edit: { kind: 'add', draft } };
+
   const replacedEntries: EntryReference[] = [];
   // A proposal replaces nothing until it is accepted.
   const isProposal = getDeclaredStage({ type, content: renderDraft(draft) }) === 'proposed';
@@ -72,13 +73,15 @@ export async function planAddition(
       );
     else if (item?.location !== undefined && !isRuleEntryId(item.id)) replacedEntries.push(reference);
   }
+
   // Repeating the command with the same ID has no effect.
   if (replacedEntries.length === 0 || (await loaded.findItem(id))?.location !== undefined) return { steps: [addition] };
   const updates = replacedEntries.map((replaced): EntryUpdate => ({
     id: replaced.id,
     verdict: { kind: 'retire', by: { id, title: getParsedTitle(draft) } },
   }));
-  const { steps } = await (await import('./plan-update')).planUpdates(loaded, { updates }, policy);
+  const { planUpdates } = await import('./plan-update');
+  const { steps } = await planUpdates(loaded, { updates }, policy);
   return { steps: [addition, ...steps] };
 }
 

@@ -16,6 +16,7 @@ import { buildVersion } from '../outbox/build-version';
 import { wasRetracted } from '../outbox/share-ledger';
 import { describeUnreadEntryFiles } from '../project/entry-files';
 import { listForms } from '../project/legacy-text';
+import type { MergedRules } from '../share-states/merged-rules';
 import { describeHiddenEntries } from '../share-states/overshared-text';
 import { getComparedText, type ProjectItem } from '../share-states/project-item';
 import {
@@ -25,7 +26,7 @@ import {
   usesRules,
 } from '../share-states/project-states';
 import { SharedTexts } from '../share-states/shared-texts';
-import { isCommittedAfter } from '../share-states/version-base';
+import { isCommittedAfter, type VersionHistory } from '../share-states/version-base';
 import { toBulkStep } from './bulk-step';
 import type { Change, ImportEvidence, Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
@@ -45,68 +46,94 @@ function buildNextVersion(item: ProjectItem, content = item.content ?? ''): Publ
   return { ...version, meta: { ...version.meta, tool: JOB_TOOL } };
 }
 
-/** Creates a function that returns the version to send for an entry, if any. */
-function createPlanner(loaded: LoadedProject, imports: ImportEvidence | undefined) {
-  const history = loaded.getHistory();
-  const isOldCheckout = lazy(() => isBehindDefaultBranch(loaded.paths.root));
-  const isBranchNewer = async ({ type, versions }: ProjectItem): Promise<boolean> => {
-    const newest = versions.at(-1);
-    const branch = await history.readHistory(type);
-    if (newest === undefined || branch === undefined) return false;
-    return isCommittedAfter(newest, await loaded.askGit(readLastChangeTime, loaded.paths, type));
-  };
-  // The default branch may override a draft from another branch, but an old checkout must not override a correction.
-  const mayOverride = async (item: ProjectItem): Promise<boolean> =>
-    (await isBranchNewer(item)) && !(await isOldCheckout());
+/** Decides which version the job sends for each entry. Use one instance per plan. */
+class MergePlanner {
+  private readonly history: VersionHistory;
 
-  // The default branch's text may always replace a draft.
-  const isBasedOnCounted = async (item: ProjectItem, content: string): Promise<boolean> => {
-    if (item.draft === undefined) return false;
-    const versions = (await SharedTexts.load(loaded.getFolder(), item.versions)).dropLastDrafts(item.versions);
-    return (await history.findBase({ ...item, content }, versions)) === 'newest' && !(await isOldCheckout());
-  };
+  constructor(
+    private readonly loaded: LoadedProject,
+    private readonly imports: ImportEvidence | undefined,
+  ) {
+    this.history = loaded.getHistory();
+  }
 
-  // A text that was never shared may be an edit of retracted text. A later clone knows only that some version is missing.
-  const mayRepeatRetractedText = async ({ versions }: ProjectItem, textHash: string): Promise<boolean> => {
-    if (versions.some(({ sha256 }) => sha256 === textHash)) return false;
-    return versions.some(({ redacted }) => redacted === true) || (await loaded.readUnseenIds()).size > 0;
-  };
+  private readonly isOldCheckout = lazy(() => isBehindDefaultBranch(this.loaded.paths.root));
 
-  const planRemoval = async (item: ProjectItem): Promise<PublishedEntry | undefined> => {
+  /** @returns undefined if there is nothing to send, or sending isn't safe */
+  async planVersion(item: ProjectItem): Promise<PublishedEntry | undefined> {
+    if (item.state === 'deleted') return this.planRemoval(item);
+    return (await this.shouldShare(item)) ? buildNextVersion(item) : undefined;
+  }
+
+  private async shouldShare(item: ProjectItem): Promise<boolean> {
+    if (item.hasUnsharedEdit) return true;
+    if (item.awaitedId !== undefined && item.newerVersion === undefined) return true;
+
+    const isMeantForOthers = item.isLocalGuideline !== true || this.imports?.sharedGuidelineIds.has(item.id) === true;
+    if (isNewAndCurrent(item) && isMeantForOthers) return true;
+    return item.newerVersion !== undefined && this.shouldOverride(item);
+  }
+
+  private async planRemoval(item: ProjectItem): Promise<PublishedEntry | undefined> {
+    const { history } = this;
     const [lastCommit] = await history.listCommits(item, item.versions);
     if (lastCommit === undefined || wasRetracted(item.versions, lastCommit.sha256)) return undefined;
+
     const { content, sendableContent } = lastCommit;
     const isAllowed =
       (await history.findBase({ ...item, content }, item.versions)) !== 'older' ||
-      (await isBasedOnCounted(item, content)) ||
-      (await mayOverride(item));
+      (await this.isBasedOnCounted(item, content)) ||
+      (await this.mayOverride(item));
     if (!isAllowed) return undefined;
-    const isDoubtful = await mayRepeatRetractedText(item, lastCommit.sha256);
+
+    const isDoubtful = await this.mayRepeatRetractedText(item, lastCommit.sha256);
     const text = isDoubtful ? await history.readNewestText(item.versions, item) : sendableContent;
     return text === undefined ? undefined : buildNextVersion(item, setStatusField(text, REMOVED_STATUS));
-  };
+  }
 
-  const shouldOverride = async (item: ProjectItem): Promise<boolean> => {
+  /** Whether the branch's text replaces a newer version that it isn't based on. */
+  private async shouldOverride(item: ProjectItem): Promise<boolean> {
     const { state, content = '', versions } = item;
     if (wasRetracted(versions, sha256Hex(getComparedText(item) ?? ''))) return false;
-    if (state === 'diverged' && ((await isBasedOnCounted(item, content)) || (await mayOverride(item)))) return true;
+
+    if (state === 'diverged') {
+      if (await this.isBasedOnCounted(item, content)) return true;
+      if (await this.mayOverride(item)) return true;
+    }
+
     const wasRestored = listForms({ ...item, content }).some(
       (text) => versions.at(-1)?.sha256 === sha256Hex(setStatusField(text, REMOVED_STATUS)),
     );
-    if (wasRestored && item.draft === undefined && (await isBranchNewer(item))) return true;
-    return (await imports?.isSourceNewer(item)) === true && !(await isOldCheckout());
-  };
+    if (wasRestored && item.draft === undefined && (await this.isBranchNewer(item))) return true;
 
-  return async (item: ProjectItem): Promise<PublishedEntry | undefined> => {
-    if (item.state === 'deleted') return planRemoval(item);
-    const isMeantForOthers = item.isLocalGuideline !== true || imports?.sharedGuidelineIds.has(item.id) === true;
-    const shouldShare =
-      item.hasUnsharedEdit ||
-      (item.awaitedId !== undefined && item.newerVersion === undefined) ||
-      (isNewAndCurrent(item) && isMeantForOthers) ||
-      (item.newerVersion !== undefined && (await shouldOverride(item)));
-    return shouldShare ? buildNextVersion(item) : undefined;
-  };
+    return (await this.imports?.isSourceNewer(item)) === true && !(await this.isOldCheckout());
+  }
+
+  /** The default branch may override a draft from another branch, but an old checkout must not override a correction. */
+  private async mayOverride(item: ProjectItem): Promise<boolean> {
+    return (await this.isBranchNewer(item)) && !(await this.isOldCheckout());
+  }
+
+  private async isBranchNewer({ type, versions }: ProjectItem): Promise<boolean> {
+    const newest = versions.at(-1);
+    const branch = await this.history.readHistory(type);
+    if (newest === undefined || branch === undefined) return false;
+    return isCommittedAfter(newest, await this.loaded.askGit(readLastChangeTime, this.loaded.paths, type));
+  }
+
+  /** The default branch's text may always replace a draft. */
+  private async isBasedOnCounted(item: ProjectItem, content: string): Promise<boolean> {
+    if (item.draft === undefined) return false;
+    const texts = await SharedTexts.load(this.loaded.getFolder(), item.versions);
+    const base = await this.history.findBase({ ...item, content }, texts.dropLastDrafts(item.versions));
+    return base === 'newest' && !(await this.isOldCheckout());
+  }
+
+  /** A text that was never shared may be an edit of retracted text. A later clone knows only that some version is missing. */
+  private async mayRepeatRetractedText({ versions }: ProjectItem, textHash: string): Promise<boolean> {
+    if (versions.some(({ sha256 }) => sha256 === textHash)) return false;
+    return versions.some(({ redacted }) => redacted === true) || (await this.loaded.readUnseenIds()).size > 0;
+  }
 }
 
 const needsAttention = (item: ProjectItem): boolean =>
@@ -121,10 +148,12 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
       'usage',
       `${loaded.project} is mirrored, so the hub publishes what is merged. There is nothing to share.`,
     );
+
   const folder = loaded.getFolder();
   const { signal = new AbortController().signal } = loaded.options;
   const { items, blockedItems, conflicts, overshared } = await loaded.readEntryStates();
-  const planVersion = createPlanner(loaded, imports);
+  const planner = new MergePlanner(loaded, imports);
+
   const steps: Step[] = [];
   const skippedItems: ProjectItem[] = [];
   const leftOutItems: ProjectItem[] = [];
@@ -133,27 +162,26 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
   const promotedIds = new Set(promotions.map(({ id }) => id));
   for (const item of items.filter(({ versions }) => !promotedIds.has(versions.at(-1)?.id ?? ''))) {
     // An open pull request's draft is none of the job's business, and an abandoned one does no harm.
-    if (
-      item.draft !== undefined &&
-      (item.state === 'behind' || item.state === 'unmerged') &&
-      (await imports?.isSourceNewer(item)) !== true
-    )
-      continue;
-    const version = await planVersion(item);
+    const lacksDraft = item.draft !== undefined && (item.state === 'behind' || item.state === 'unmerged');
+    if (lacksDraft && (await imports?.isSourceNewer(item)) !== true) continue;
+
+    const version = await planner.planVersion(item);
     const step = version && toBulkStep(item, version);
     if (step?.held !== undefined) sectionNotices.push(step.held);
     else if (step !== undefined) steps.push(step);
     else if (needsAttention(item)) skippedItems.push(item);
     else if (item.versions.length === 0) leftOutItems.push(item);
   }
-  const rulePlan = (await usesRules(folder))
-    ? await (await import('../share-states/merged-rules')).planMergedRules(folder, signal)
-    : undefined;
+
+  let rulePlan: MergedRules | undefined;
+  if (await usesRules(folder)) {
+    const { planMergedRules } = await import('../share-states/merged-rules');
+    rulePlan = await planMergedRules(folder, signal);
+  }
+  const ruleSteps = (rulePlan?.entries ?? []).map(toVersionStep);
+
   return {
-    steps: [...promotions, ...steps, ...(rulePlan?.entries ?? []).map(toVersionStep)].map((step) => ({
-      ...step,
-      countsNow: true,
-    })),
+    steps: [...promotions, ...steps, ...ruleSteps].map((step) => ({ ...step, countsNow: true })),
     skipped: {
       // The job's log is for the whole team.
       items: [...skippedItems, ...(rulePlan?.skipped.items ?? [])].map((item) => ({ ...item, isColleagues: false })),

@@ -17,11 +17,11 @@ export const buildCountingVersion = (text: Parameters<typeof buildVersion>[0]): 
   ...(findSecret(text.content) !== undefined && { allow_secret: true }),
 });
 
-function toPromotion({ type, title, versions, merged }: DraftEntry, index: VersionIndex): Step | [] {
+function toPromotion({ type, title, versions, merged }: DraftEntry, index: VersionIndex): Step | undefined {
   const id = versions.at(-1)?.id;
-  if (merged === undefined || id === undefined) return [];
+  if (merged === undefined || id === undefined) return undefined;
   const text = { id, type, content: merged.content, versions };
-  if (isWithheldText(text, index)) return [];
+  if (isWithheldText(text, index)) return undefined;
   const version = { ...buildCountingVersion(text), meta: { tool: MERGE_TOOL, via: merged.meta?.via ?? VIA_NO_FILE } };
   return { id, type, title, version, base: { id, isRetracted: false }, countsNow: true };
 }
@@ -41,5 +41,5 @@ export async function planPromotions(loaded: LoadedProject, isMerged = false): P
     return new MergedTexts(folder, loaded.project, 'HEAD', () => Promise.resolve(texts));
   };
   const drafts = await listDrafts(folder, loaded.project, isMerged ? openFiles : undefined);
-  return { steps: drafts.flatMap((draft) => toPromotion(draft, index)) };
+  return { steps: drafts.map((draft) => toPromotion(draft, index)).filter((step) => step !== undefined) };
 }

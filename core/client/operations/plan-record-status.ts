@@ -82,18 +82,13 @@ function toEdit(
   if (record.key !== '') throw createStatusError(record, 'holds several ADRs');
   const previousText = readRecordText(root, record.path);
   if (/^<{7} /m.test(previousText)) throw createStatusError(record, 'has a merge conflict', 'Resolve it first.');
+
   const mention = successor && toMention(successor, record.path);
-  const text = editStatus(
-    mention === undefined ? previousText : removeSupersedes(previousText, mention),
-    { kind, successor: mention, reason: reason && escapeInline(reason.trim().replaceAll(/\s+/g, ' ')) },
-    readNeighbors(
-      root,
-      listNeighbors(
-        records.filter(({ key }) => key === ''),
-        splitRecordPath(record.path)[0],
-      ),
-    ),
-  );
+  const baseText = mention === undefined ? previousText : removeSupersedes(previousText, mention);
+  const status = { kind, successor: mention, reason: reason && escapeInline(reason.trim().replaceAll(/\s+/g, ' ')) };
+  const wholeFileRecords = records.filter(({ key }) => key === '');
+  const neighbors = listNeighbors(wholeFileRecords, splitRecordPath(record.path)[0]);
+  const text = editStatus(baseText, status, readNeighbors(root, neighbors));
   if (text !== undefined) return { kind: 'record', path: record.path, text, previousText };
   throw createStatusError(
     record,
@@ -151,18 +146,23 @@ export async function planStatusChanges(
   const edits = new Map<StatusChange, RecordEdit>();
   const previewEdits = (needed: readonly StatusChange[]): Promise<readonly DecisionRecord[]> => {
     for (const change of needed) edits.set(change, toEdit(root, items.collection.records, change));
-    return previewRecords(loaded, [...edits.values(), ...(addition ? [addition] : [])]);
+    const allEdits = [...edits.values()];
+    if (addition !== undefined) allEdits.push(addition);
+    return previewRecords(loaded, allEdits);
   };
+
   const optional = changes.filter((change) => mayStayUnmarked(root, change));
   let preview = await previewEdits(changes.filter((change) => !optional.includes(change)));
   const unclaimed = optional.filter((change) => !isClaimed(preview, change));
   if (unclaimed.length > 0) preview = await previewEdits(unclaimed);
+
   const steps: Step[] = [];
   for (const change of changes) {
     const { record, kind, successor } = change;
     const after = findAgain(preview, record);
     if (after === undefined || getRecordStage(after) !== (kind === 'accepted' ? 'current' : 'obsolete'))
       throw createStatusError(record, `wouldn't read as ${kind}, because another line or ADR contradicts that`);
+
     const item = await loaded.requireItem(items.getId(record));
     const awaitedId = successor?.id;
     const isWaiting =
@@ -173,6 +173,7 @@ export async function planStatusChanges(
     const step = isWaiting
       ? holdRetirement(item, successor?.label ?? awaitedId)
       : await planStatusShare(loaded, item, after);
+
     const edit = edits.get(change);
     if (edit === undefined) {
       steps.push({ ...step, awaitedId, contents: { before: '', after: '' } });
@@ -217,12 +218,14 @@ export async function planRecordRetirement(
     assertReplaceable(record, successor);
     await assertNotPredecessor(loaded, record, successor);
   }
+
   const status = getRecordStage(record);
-  const kind = successor ? 'superseded' : status === 'proposed' ? 'rejected' : 'deprecated';
-  const [step] = await planStatusChanges(
-    loaded,
-    status === 'obsolete' && !successor ? [] : [{ record, kind, successor, reason }],
-  );
+  const changes: StatusChange[] = [];
+  if (successor !== undefined) changes.push({ record, kind: 'superseded', successor, reason });
+  else if (status === 'proposed') changes.push({ record, kind: 'rejected', successor, reason });
+  else if (status !== 'obsolete') changes.push({ record, kind: 'deprecated', successor, reason });
+
+  const [step] = await planStatusChanges(loaded, changes);
   return (
     step ?? {
       ...toStep(item),
@@ -241,10 +244,11 @@ export async function planRecordAcceptance(
   const items = await loaded.readRecords();
   const status = getDeclaredStage({ content });
   const find = (locations: DecisionRecord['replaces']): DecisionRecord[] =>
-    locations.flatMap((location) => items.find(items.getId(location)) ?? []);
+    locations.map((location) => items.find(items.getId(location))).filter((found) => found !== undefined);
   const rivals = new Set(status === 'current' ? [] : find([...record.replaces, ...record.replacedBy]));
   // The set grows during this loop.
   for (const rival of rivals) for (const next of find(rival.replacedBy)) if (next !== record) rivals.add(next);
+
   const successor = await findTarget(loaded, { id });
   const retirements = [...rivals]
     .filter((rival) => getRecordStage(rival) !== 'obsolete')
@@ -258,9 +262,12 @@ export async function listReplacedEntryIds(loaded: LoadedProject, record: Decisi
     .split('\n')
     .filter((line) => /^\W*supersedes\b/i.test(line))
     .join('\n');
-  return (await loaded.readEntries()).flatMap(({ id, file, entry }) => {
+
+  const ids: string[] = [];
+  for (const { id, file, entry } of await loaded.readEntries()) {
     const { markdown } = toMention({ title: entry.title, path: toRelativePath(loaded.paths.root, file) }, record.path);
     const isNamed = [markdown, JSON.stringify(markdown).slice(1, -1)].some((text) => claims.includes(text));
-    return isNamed && getDeclaredStage(entry) === 'current' ? id : [];
-  });
+    if (isNamed && getDeclaredStage(entry) === 'current') ids.push(id);
+  }
+  return ids;
 }

@@ -51,13 +51,11 @@ async function buildFile(
   const now = new Date();
   const { collection } = await loaded.readRecords();
   const records = collection.records.filter(({ key }) => key === '');
-  const series = chooseSeries(
-    records,
-    folder,
-    targets.flatMap((target) => target.path ?? []),
-  );
+  const targetFiles = targets.map((target) => target.path).filter((file) => file !== undefined);
+  const series = chooseSeries(records, folder, targetFiles);
   const neighbors = findNeighbors(records, series, folder);
   const outlines = readNeighbors(root, neighbors);
+
   const title = input.isDocument ? removeNumber(input.title, outlines) : input.title;
   const templateZero = neighbors.length > 0 ? undefined : findTemplateZero(collection, folder);
   const { name, digits, numbered } = nameRecord(
@@ -72,6 +70,7 @@ async function buildFile(
       'cannot_create',
       `${formatPath(file)} already exists, so nothing was changed. Choose another title.`,
     );
+
   const record = {
     ...input,
     title,
@@ -128,32 +127,30 @@ function listNotes(
     /^(?:readme|index|toc|summary)\.\w+$/i.test(name),
   );
   const unmarked = targets.filter(({ id = '', path: file }) => file === undefined || isRuleEntryId(id));
-  return [
-    ...(empty.length === 0 ? [] : [`Fill in or remove the empty sections: ${formatPath(empty.join(', '))}.`]),
-    ...(emptyFields.length === 0 ? [] : [`Fill in or remove the empty fields: ${formatPath(emptyFields.join(', '))}.`]),
-    ...(index === undefined
-      ? []
-      : [`If ${formatPath(path.posix.join(folder, index))} lists the ADRs, add this one. ctx doesn't edit it.`]),
-    ...(entry.questions?.length ? ['An ADR has no search questions, so those were left out.'] : []),
-    ...unmarked.map(
-      ({ title }) =>
-        `"${formatPath(title)}" can't be marked in this checkout, so it stays current until it is retired.`,
-    ),
-  ];
+
+  const notes: string[] = [];
+  if (empty.length > 0) notes.push(`Fill in or remove the empty sections: ${formatPath(empty.join(', '))}.`);
+  if (emptyFields.length > 0) notes.push(`Fill in or remove the empty fields: ${formatPath(emptyFields.join(', '))}.`);
+  if (index !== undefined)
+    notes.push(`If ${formatPath(path.posix.join(folder, index))} lists the ADRs, add this one. ctx doesn't edit it.`);
+  if (entry.questions?.length) notes.push('An ADR has no search questions, so those were left out.');
+  for (const { title } of unmarked)
+    notes.push(`"${formatPath(title)}" can't be marked in this checkout, so it stays current until it is retired.`);
+  return notes;
 }
 
 function describeUnmarked({ id, edit }: Step, targets: readonly Target[]): string[] {
-  const { label, path: file } = (edit === undefined ? targets.find((target) => target.id === id) : undefined) ?? {};
+  if (edit !== undefined) return [];
+  const { label, path: file } = targets.find((target) => target.id === id) ?? {};
   const name = label ?? file;
   return name === undefined ? [] : [`${formatPath(name)} is now replaced. It has no status, so its file is unchanged.`];
 }
 
-const listFormatNotes = ([latest]: readonly DecisionRecord[]): string[] =>
-  latest === undefined || isMarkdown(latest.path)
-    ? []
-    : [
-        `The latest ADR is a ${formatPath(path.extname(latest.path))} file, but ctx writes only Markdown. Convert this one.`,
-      ];
+function listFormatNotes([latest]: readonly DecisionRecord[]): string[] {
+  if (latest === undefined || isMarkdown(latest.path)) return [];
+  const extension = formatPath(path.extname(latest.path));
+  return [`The latest ADR is a ${extension} file, but ctx writes only Markdown. Convert this one.`];
+}
 
 /** @throws HubError if anything is unclear. Nothing is written then. */
 export async function planRecord(loaded: LoadedProject, change: Addition, policy: Policy): Promise<Plan> {
@@ -162,6 +159,7 @@ export async function planRecord(loaded: LoadedProject, change: Addition, policy
   const folder = toRelativePath(root, resolveInside(root, change.folder)) || '.';
   const allTargets = await Promise.all((change.entry.replaces ?? []).map((reference) => findTarget(loaded, reference)));
   const targets = [...new Map(allTargets.map((target) => [target.id ?? target.title, target])).values()];
+
   const input = readRecordInput(change);
   const { edit, neighbors } = await buildFile(loaded, { ...input, about: change.entry.about ?? [] }, folder, targets);
   const record = (await previewRecords(loaded, [edit])).find((candidate) => candidate.path === edit.path);
@@ -169,6 +167,7 @@ export async function planRecord(loaded: LoadedProject, change: Addition, policy
     throw new HubError('bad_data', `ctx wouldn't read ${formatPath(edit.path)} as an ADR, so nothing was changed.`, {
       advice: 'Choose another title, or name the folder under "records" in .context/project.yml.',
     });
+
   const id = items.getId(record);
   const file = path.join(root, edit.path);
   const { title, label } = record;
@@ -178,11 +177,13 @@ export async function planRecord(loaded: LoadedProject, change: Addition, policy
     classifyStatusText(input.fields['status'] ?? '') !== 'obsolete'
   )
     throw new HubError('invalid', 'The title or text would mark the new ADR itself as retired. Reword it.');
+
   // A proposal replaces nothing until it is accepted.
   const isCurrent = getRecordStage(record) === 'current';
   const retirements = isCurrent
     ? await planRetirements(loaded, targets, { ...toTarget(record, id, edit.text), id }, edit, policy)
     : [];
+
   const notes = [
     ...retirements
       .filter((step) => items.find(step.id) !== undefined)

@@ -79,6 +79,7 @@ export async function planDeletion(loaded: LoadedProject, { id }: Change<'delete
   if (!isInContext) await assertNotRecord(loaded, await loaded.requireItem(id), 'delete');
   const original = await findRecord(loaded, item);
   await assertUnambiguous(loaded, item.id);
+
   const { location, content = '', versions } = item;
   const isQueued = versions.length > 0 && versions.every(({ sequence }) => sequence === undefined);
   const canRetire = original === undefined && !isQueued && (await isCurrentOnHub(loaded, item));
@@ -120,11 +121,10 @@ async function planSharedText(
   const { id, versions } = item;
   const text = { id: isRuleEntryId(id) ? id : (versions.at(-1)?.id ?? id), type: item.type, content, versions };
   if (isWithheldText(text, await loaded.readVersions())) throw new HubError('invalid', 'This text was retracted.');
-  const version = buildVersion(text, new Date(), { restates: true });
-  return {
-    ...toSendingStep(item, { ...version, ...(!hasFile && { meta: { via: VIA_NO_FILE } }) }),
-    location: undefined,
-  };
+
+  const repeatedText = buildVersion(text, new Date(), { restates: true });
+  const version = hasFile ? repeatedText : { ...repeatedText, meta: { via: VIA_NO_FILE } };
+  return { ...toSendingStep(item, version), location: undefined };
 }
 
 /** Plans telling readers that an item no longer applies. Does nothing if they don't see it as current. */
@@ -137,6 +137,7 @@ export async function planRetirement(loaded: LoadedProject, item: ProjectItem, s
     ? formatDeletedRuleEntry(id)
     : setStatusField(await requireNewestText(loaded, { ...item, versions: shownVersions }), status);
   assertStatus(id, content, 'obsolete');
+
   // Only a file can have a draft.
   const hasDraft = shownVersions.length < versions.length;
   const hasFile = location !== undefined || versions.some(isFromOwnFile) || state === 'deleted' || hasDraft;

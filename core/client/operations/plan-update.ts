@@ -48,6 +48,7 @@ async function buildVerdictFields(
   if (verdict === undefined) return {};
   if (verdict.kind === 'retire')
     return buildRetiredFields(getToday(), verdict.reason, verdict.by && (await loaded.addTitle(verdict.by)));
+
   const fields = buildConfirmedFields(getToday());
   if ((state ?? correction) !== undefined || getDeclaredStage({ type, content }) !== 'obsolete') return fields;
   const wasRetired = getField(content, 'status')?.startsWith('Retired on ') === true;
@@ -85,6 +86,7 @@ async function planInFile(
   if (state !== undefined && item.type !== 'task') throw new HubError('bad_data', 'Only tasks have a state.');
   const fields = { ...update.fields, ...(await buildVerdictFields(loaded, item, update)) };
   const edit = { kind: 'update', fields, state, correction } as const;
+
   const original = (await loaded.indexEntries()).get(item.id);
   if (original === undefined) throw new Error('expected an entry in a file');
   const { entry, source } = updateEntry(original, edit);
@@ -100,10 +102,9 @@ async function planInFile(
     const awaitedId = item.versions.length === 0 ? undefined : await findAwaitedId(loaded, verdict);
     if (awaitedId !== undefined && sentIds?.has(awaitedId) !== true && item.state !== 'retracted')
       return holdRetirement(item, awaitedId);
-    const names = [
-      ...(Object.keys(fields) as (keyof MetadataFields)[]),
-      ...(state === undefined ? [] : ['status' as const]),
-    ];
+
+    const names = Object.keys(fields) as (keyof MetadataFields)[];
+    if (state !== undefined) names.push('status');
     return planOwnChange(loaded, {
       item,
       after,
@@ -112,10 +113,14 @@ async function planInFile(
     });
   };
   const step = await planSharing();
+
   // A version with a later date of confirmation clears a flag, but confirming twice in one day doesn't change the date.
   const hasLaterDate = (fields.confirmed ?? '') > (getField(item.content, 'confirmed') ?? '');
   const isClearedByVersion = step.version !== undefined && (verdict?.kind === 'retire' || hasLaterDate);
-  const clearsFlag = isClearedByVersion ? 'version' : verdict?.kind === 'confirm' ? 'request' : undefined;
+  let clearsFlag: Step['clearsFlag'];
+  if (isClearedByVersion) clearsFlag = 'version';
+  else if (verdict?.kind === 'confirm') clearsFlag = 'request';
+
   return {
     ...step,
     title: entry.title,
@@ -144,6 +149,7 @@ async function planWithoutFile(loaded: LoadedProject, item: ProjectItem, verdict
   const { isCurrentOnHub, planKeeping, planRetirement } = await import('./plan-unfiled');
   const isRule = isRuleEntryId(id);
   const hasFlag = verdict !== undefined && (await isFlagged(loaded, item));
+
   if (verdict?.kind === 'confirm') {
     if (location === undefined && !(await isCurrentOnHub(loaded, item)))
       throw new HubError(
@@ -153,6 +159,7 @@ async function planWithoutFile(loaded: LoadedProject, item: ProjectItem, verdict
     const step = state === 'unmerged' && newerVersion === undefined ? await planKeeping(loaded, item) : toStep(item);
     return { ...step, location: undefined, clearsFlag: hasFlag ? 'request' : undefined };
   }
+
   if (isRule) {
     const advice = `Run "ctx edit ${id}" to change it, or "ctx delete ${id}" to retire it.`;
     throw new HubError('usage', 'A rule applies for as long as its file exists.', { advice });
@@ -161,6 +168,7 @@ async function planWithoutFile(loaded: LoadedProject, item: ProjectItem, verdict
     const advice = 'If it is on another branch, merge that first.';
     throw new HubError('usage', "This project shared the entry, but it isn't in this folder's files.", { advice });
   }
+
   if (!(await isCurrentOnHub(loaded, item))) return toStep(item);
   await assertMayRetire(loaded, item);
   // No file could keep the retirement until the replacement is shared.
@@ -182,8 +190,11 @@ async function planInRecord(
 ): Promise<Step> {
   const { verdict, state, correction, fields } = update;
   if ((state ?? correction ?? fields) !== undefined) await assertNotRecord(loaded, item, 'edit');
-  if (verdict?.kind === 'retire')
-    return (await import('./plan-record-status')).planRecordRetirement(loaded, item, record, verdict);
+  if (verdict?.kind === 'retire') {
+    const { planRecordRetirement } = await import('./plan-record-status');
+    return planRecordRetirement(loaded, item, record, verdict);
+  }
+
   if (getDeclaredStage({ content: item.content ?? '' }) === 'obsolete') throw createObsoleteError(item);
   const step = await planWithoutFile(loaded, item, verdict);
   const held = `An ADR has no date of confirmation, so ${toSingleLine(record.path, 300)} is unchanged.`;
@@ -204,6 +215,7 @@ export async function planUpdates(loaded: LoadedProject, options: UpdateOptions,
       stepsById.set(id, await planInRecord(loaded, item, item.record, update));
       continue;
     }
+
     // A change to the copy of a mirrored record would never count.
     const isRecord = update.verdict?.kind === 'confirm' && (await findRecord(loaded, item)) !== undefined;
     const step =
@@ -245,10 +257,12 @@ export async function planWarnings(loaded: LoadedProject, policy: Policy): Promi
   const { reviewProject } = await import('../review/review');
   const findings = await reviewProject(loaded.getCatalog(), new Date());
   const entries = await loaded.indexEntries();
-  const updates = findings.flatMap(({ entry: { id, content, shared_as: numbers }, warning }) =>
-    warning === undefined || getStaleNote(content) !== undefined || numbers === undefined || !entries.has(id)
-      ? []
-      : [{ id, fields: { 'not confirmed': warning } }],
-  );
+
+  const updates: EntryUpdate[] = [];
+  for (const { entry, warning } of findings) {
+    if (warning === undefined || getStaleNote(entry.content) !== undefined) continue;
+    const isSharedFromFile = entry.shared_as !== undefined && entries.has(entry.id);
+    if (isSharedFromFile) updates.push({ id: entry.id, fields: { 'not confirmed': warning } });
+  }
   return planUpdates(loaded, { updates, isLocal: true }, policy);
 }

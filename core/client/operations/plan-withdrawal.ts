@@ -63,6 +63,7 @@ export async function planWithdrawal(
   const name = `"${toSingleLine(item.title)}"`;
   if (item.versions.some(({ sequence }) => sequence === undefined))
     throw new HubError('bad_data', `${name} has text in the outbox.`, { advice: 'Run "ctx sync", then try again.' });
+
   const { client } = await requireConnection(loaded.paths, loaded.options.env);
   const entries = await listDrafts(loaded.getFolder(), loaded.project, () => Promise.resolve(undefined));
   const ids = item.versions.map((version) => version.id);
@@ -73,10 +74,14 @@ export async function planWithdrawal(
     const advice = shellCommand`To see its versions: ctx history ${id}`;
     throw new HubError('bad_data', `${name} has no draft to withdraw${place}.`, { advice });
   }
-  const retirements = entries.flatMap((other) => {
-    const last = other === entry ? undefined : listWithdrawable(other, getBranch(draft)).at(-1);
-    return last !== undefined && isSupersededBy(last.content, ids) ? toWithdrawal(other, last) : [];
-  });
+
+  const retirements: Step[] = [];
+  for (const other of entries) {
+    if (other === entry) continue;
+    const last = listWithdrawable(other, getBranch(draft)).at(-1);
+    if (last !== undefined && isSupersededBy(last.content, ids)) retirements.push(toWithdrawal(other, last));
+  }
+
   return {
     steps: [toWithdrawal(entry, draft), ...retirements],
     draft: {

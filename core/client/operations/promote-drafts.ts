@@ -25,13 +25,15 @@ export async function promoteDrafts(
     const refFiles = listRefFiles(paths.root);
     const connection = refFiles.length === 0 ? undefined : await readConnection(paths, options.env);
     if (connection?.drafts !== true || connection.mirrored === true) return [];
+
     const { dir, ledger } = ensureHubFolder(paths, options.env);
     const stampFile = path.join(dir, '.drafts-checked');
     const stamp = [ledger.file, ...refFiles].map(getFileStamp).join();
     if (!isForced && (await readRegularFile(stampFile))?.bytes.toString() === stamp) return [];
-    const checkout = await (
-      await import('./checkout')
-    ).openCheckout(paths, options, (await import('./change')).PERSON_POLICY);
+
+    const { openCheckout } = await import('./checkout');
+    const { PERSON_POLICY } = await import('./change');
+    const checkout = await openCheckout(paths, options, PERSON_POLICY);
     const { merged, mayRetry } = await checkout.promote();
     // A read-only checkout must stay readable.
     if (!mayRetry) await writeFileAtomic(stampFile, stamp).catch(() => undefined);

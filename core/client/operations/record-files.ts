@@ -36,6 +36,7 @@ export function resolveInside(root: string, file: string): string {
       'cannot_create',
       `${formatPath(file)} is outside the project's files. Choose a folder inside the project.`,
     );
+
   const link = [...walkUp(resolved)].find(
     (place) =>
       place.length > root.length &&
@@ -105,9 +106,11 @@ async function createRecord(root: string, { path: name, text, numbered }: Record
   undos.push(() => {
     for (const newFolder of newFolders) if (listDirectory(newFolder).length === 0) fs.rmdirSync(newFolder);
   });
+
   await writeFileAtomic(file, text, { expected: { stats: undefined } });
   undos.push(() => fs.rmSync(file, { force: true }));
   if (numbered === undefined) return;
+
   // Another process may have taken the same number for another title.
   const parent = path.join(root, path.dirname(numbered));
   const start = path.basename(numbered);
@@ -145,7 +148,10 @@ export async function writeRecords<T>(
   for (const edit of edits) assertWritableFolder(resolveInside(root, edit.path));
   options.signal?.throwIfAborted();
   try {
-    for (const edit of edits) await (edit.previousText === undefined ? createRecord : updateRecord)(root, edit, undos);
+    for (const edit of edits) {
+      if (edit.previousText === undefined) await createRecord(root, edit, undos);
+      else await updateRecord(root, edit, undos);
+    }
     return await finish();
   } catch (error) {
     for (const undo of undos.toReversed())

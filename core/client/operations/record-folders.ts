@@ -65,6 +65,7 @@ function selectTopics(folder: string, records: readonly DecisionRecord[], files:
   const topics = listTopics(inFolder);
   const visited = topics.filter((topic) => isBelow(topic) && files.some((file) => isInFolder(file, topic)));
   if (visited.length > 0) return selectNearest(visited, files);
+
   // The numbers of several series don't say which records are the latest.
   const isOneSeries = listSeries(inFolder).length === 1;
   const recentTopics = isOneSeries ? listTopics(sortNewestFirst(inFolder).slice(0, RECENT_COUNT)) : topics;
@@ -103,9 +104,12 @@ async function listFolders(loaded: LoadedProject): Promise<readonly string[]> {
     const named = await listNamedFolders(await openTree(loaded, []), [], []);
     const templates = skipped.filter(({ isTemplate }) => isTemplate).map((template) => getTopic(template.path));
     const prepared =
-      named.length > 0 ? named.map((folder) => folder.path) : templates.flatMap((topic) => findHome(topic)?.path ?? []);
+      named.length > 0
+        ? named.map((folder) => folder.path)
+        : templates.map((topic) => findHome(topic)?.path).filter((home) => home !== undefined);
     return [...new Set(prepared.map((folder) => folder || '.'))].filter((folder) => !RECORD_EXTENSION.test(folder));
   }
+
   // A lone document in a folder such as `diagrams` only belongs to a record.
   const isStray = (folder: string): boolean =>
     findHome(folder) === undefined && files.filter((file) => isInFolder(file, folder)).length === 1;
@@ -125,11 +129,19 @@ export async function findDecisionPlace(
   const items = await loaded.readRecords();
   const folders = await listFolders(loaded);
   const namedFolder = setting === undefined || isInFolder(setting, CONTEXT_DIR) ? undefined : setting;
-  const usualWithoutSetting = folders.length === 0 ? 'context' : fs.existsSync(contextDir) ? 'undecided' : 'adr';
-  const usual = namedFolder !== undefined ? 'adr' : setting === undefined ? usualWithoutSetting : 'context';
-  const predecessors = replaces.flatMap(({ origin, id }) => (origin === undefined ? (items.find(id)?.path ?? []) : []));
+
+  let usual: DecisionPlace['usual'];
+  if (namedFolder !== undefined) usual = 'adr';
+  else if (setting !== undefined || folders.length === 0) usual = 'context';
+  else usual = fs.existsSync(contextDir) ? 'undecided' : 'adr';
+
+  const predecessors = replaces
+    .filter(({ origin }) => origin === undefined)
+    .map(({ id }) => items.find(id)?.path)
+    .filter((file) => file !== undefined);
   if (folders.length === 0 || (namedFolder !== undefined && predecessors.length === 0))
     return { usual, folders: [namedFolder ?? DEFAULT_FOLDER] };
+
   const files = predecessors.length > 0 ? predecessors : [toRelativePath(root, near ?? root), ...about];
   const records = items.collection.records.filter(({ key }) => key === '');
   const recordFiles = records.map((record) => record.path);

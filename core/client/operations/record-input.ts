@@ -23,6 +23,7 @@ function readDocument(input: Draft, source: NewEntry['source']): Draft | undefin
       fields: { ...input.fields, context },
     };
   }
+
   const { sections } = outlineRecord(`# Title\n\n${input.body ?? ''}`);
   const standsAlone = Object.keys(input.fields).every((name) => name === 'status') && /^\s*#/.test(input.body ?? '');
   return findSection(sections, 'decision') !== undefined || (standsAlone && sections.length > 1) ? input : undefined;
@@ -45,6 +46,7 @@ export function readRecordInput({
       'invalid',
       'The text has an unclosed code block or comment, which would hide the sections after it. Close it.',
     );
+
   if (document !== undefined) return { title, fields, body: text, isDocument: true };
   const { body, status } = takeStatus(text);
   return { title, body, fields: { ...(status && { status }), ...fields } };

@@ -2,7 +2,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { HubError, onHubError } from '../../base/errors';
+import { HubError } from '../../base/errors';
 import { findRepositoryRoot } from '../../git/repository';
 import { withFileErrors } from '../../machine/files/file-errors';
 import { listDirectory } from '../../machine/files/regular-file';
@@ -32,14 +32,18 @@ function readNeighbor(root: string, record: NamedRecord): Neighbor {
   };
 }
 
-export const readNeighbors = (root: string, records: readonly NamedRecord[]): Neighbor[] =>
-  records.slice(0, MAX_NEIGHBORS).flatMap((record) => {
+export function readNeighbors(root: string, records: readonly NamedRecord[]): Neighbor[] {
+  const neighbors: Neighbor[] = [];
+  for (const record of records.slice(0, MAX_NEIGHBORS)) {
     try {
-      return readNeighbor(root, record);
+      neighbors.push(readNeighbor(root, record));
     } catch (error) {
-      return onHubError(() => [])(error); // The others show the style too.
+      // An unreadable record is left out, because the others show the style too.
+      if (!(error instanceof HubError)) throw error;
     }
-  });
+  }
+  return neighbors;
+}
 
 const TEMPLATE_NAME =
   /^(?:[\d._ -]|m?adr|rfc|decision|record|[xnymd])*(?:template|vorlage)(?:[._ -]|adr|full|minimal|short|long)*\.(?:mdx?|markdown)$/i;
@@ -77,6 +81,7 @@ export function readTemplate(root: string, folder: string, home = folder): strin
     ...[posix.dirname(folder), '.'].flatMap((dir) => list(dir)).filter((name) => series.test(posix.basename(name))),
   ];
   if (file === undefined) return undefined;
+
   const text = readLinkedText(root, file);
   if (outlineRecord(text).sections.length > 0 && !/^<{7} /m.test(text)) return text;
   throw new HubError('bad_data', `The template ${formatPath(file)} has no section headings, or has a merge conflict.`, {

@@ -14,11 +14,11 @@ export function listRuleFiles(root: string): ReadonlyMap<string, string> {
   const { rules, files } = loadLocalRules(root);
   const namedFiles = files.map(({ file, pathInFolder }) => ({ file, name: getRuleNameFromPath(pathInFolder) ?? '' }));
   // If two files have the same name, the one that is in effect wins.
-  return new Map(
-    [...namedFiles, ...rules].flatMap(({ name, file }) =>
-      name === '' ? [] : [[toRuleEntryId(name, sha256Hex), file]],
-    ),
-  );
+  const filesById = new Map<string, string>();
+  for (const { name, file } of [...namedFiles, ...rules]) {
+    if (name !== '') filesById.set(toRuleEntryId(name, sha256Hex), file);
+  }
+  return filesById;
 }
 
 /**

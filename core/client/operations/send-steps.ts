@@ -55,7 +55,7 @@ export async function sendSteps(
   if (sendingSteps.length === 0 && options.sendsQueued !== true) return { steps };
 
   const { onNotice } = loaded.options;
-  const warnings = new Set(sendingSteps.flatMap(({ warning }) => warning ?? []));
+  const warnings = new Set(sendingSteps.map(({ warning }) => warning).filter((warning) => warning !== undefined));
   for (const warning of warnings) onNotice?.(warning);
 
   const earlierVersions = await loaded.readVersions();
@@ -71,9 +71,10 @@ export async function sendSteps(
     return addOutcome(step, outcome, earlierVersions);
   });
   // The steps that `decide` has refused never reached the outbox, so the totals lack them.
-  const refusals = steps.flatMap(({ id, outcome }) =>
-    outcome?.kind === 'refused' ? { entry: { id }, error: outcome.error } : [],
-  );
+  const refusals = [];
+  for (const { id, outcome } of steps) {
+    if (outcome?.kind === 'refused') refusals.push({ entry: { id }, error: outcome.error });
+  }
   const rejections = [...refusals, ...totals.rejections].map((rejection) => ({
     ...rejection,
     name: nameVersion(rejection.entry, earlierVersions),
@@ -162,7 +163,7 @@ async function shareVersions(
   options: SendOptions,
 ): Promise<ShareResult> {
   if (isResend && steps.length > 0) await startBackfill(loaded.getFolder());
-  const versions = steps.flatMap(({ version }) => version ?? []);
+  const versions = steps.map(({ version }) => version).filter((version) => version !== undefined);
   const linkFolders = await findLinkFolders(loaded, steps);
   const isArrival = ({ id, supersedes, meta }: PublishedEntry): boolean =>
     supersedes === undefined ? !earlierVersions.has(id) : isMergeTool(meta?.tool);

@@ -261,7 +261,7 @@ export async function planOwnChange(
 async function readTextsSinceCounted(loaded: LoadedProject, { versions }: ProjectItem): Promise<readonly string[]> {
   const texts = await SharedTexts.load(loaded.getFolder(), versions);
   const getContents = (selection: ProjectItem['versions']): string[] =>
-    selection.flatMap((version) => texts.getContent(version) ?? []);
+    selection.map((version) => texts.getContent(version)).filter((text) => text !== undefined);
   // In a mirrored project, an older text holds nothing private, and a draft of it overwrites nothing.
   if (await loaded.isMirrored()) return getContents(versions);
   const finalCount = texts.dropLastDrafts(versions).length;

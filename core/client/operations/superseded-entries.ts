@@ -17,10 +17,12 @@ import type { LoadedProject } from './loaded-project';
 type Text = Pick<PublishedEntry, 'type' | 'content'>;
 
 /** Lists the IDs in this project that a text replaces. A proposal replaces nothing until it is accepted. */
-export const listReplacedIds = (text: Text): string[] =>
-  text.content.includes(REPLACES_MARKER) && getDeclaredStage(text) === 'current'
-    ? findReplacedReferences(text.content).flatMap(({ origin, id }) => (origin === undefined ? id : []))
-    : [];
+export function listReplacedIds(text: Text): string[] {
+  if (!text.content.includes(REPLACES_MARKER) || getDeclaredStage(text) !== 'current') return [];
+  return findReplacedReferences(text.content)
+    .filter(({ origin }) => origin === undefined)
+    .map(({ id }) => id);
+}
 
 export interface Replacement extends Text {
   readonly id: string;
@@ -40,6 +42,7 @@ export async function listRetirements(
       const { id = '', type = replacement.type, content, blocker, record } = (await loaded.findItem(replacedId)) ?? {};
       if (content === undefined || (blocker ?? record) !== undefined || isRuleEntryId(id) || successorIds.has(id))
         continue;
+
       // Entries that replace each other must not all become obsolete.
       let successorId: string | undefined = replacement.id;
       while (successorId !== undefined && successorId !== id) successorId = successorIds.get(successorId);
@@ -70,13 +73,15 @@ export async function findPreviousStatus(
 ): Promise<string> {
   const texts = await SharedTexts.load(folder, versions);
   const activeTexts = versions
-    .flatMap((version) => texts.get(version) ?? [])
+    .map((version) => texts.get(version))
+    .filter((text) => text !== undefined)
     .filter(({ content }) => getDeclaredStage({ type, content }) !== 'obsolete');
   const hasDrafts = activeTexts.some(({ meta }) => meta?.draft !== undefined);
   const branch = (hasDrafts ? await folder.askGit(readCurrentBranch, folder.project.root) : undefined) ?? '';
   // Another branch's draft has no say, unless the entry has never counted.
   const { content: lastCurrentText } =
     activeTexts.findLast(({ meta }) => (meta?.draft ?? branch) === branch) ?? activeTexts.at(-1) ?? {};
+
   const status = lastCurrentText && getField(lastCurrentText, 'status');
   if (status !== undefined && !status.includes('\n')) return status;
   return type === 'decision' ? 'Accepted' : '';

@@ -10,7 +10,7 @@ import { withLock } from '../../machine/files/file-lock';
 import { sha256Hex } from '../../machine/files/sha256';
 import { removeField, setField } from '../../text/edit';
 import { buildVersion } from '../outbox/build-version';
-import { readVersions, type VersionIndex } from '../outbox/entry-versions';
+import { type EntryVersion, readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { Outbox } from '../outbox/outbox';
 import type { HubFolder } from '../state/hub-folder';
 import { findPreviousStatus } from './superseded-entries';
@@ -40,9 +40,9 @@ export async function unqueueVersions(folder: HubFolder, ids: readonly string[])
 export async function dropRejected(folder: HubFolder, id: string): Promise<number> {
   const outbox = new Outbox(folder);
   const knownIds = new Set([id, ...((await readVersions(folder)).get(id) ?? []).map((version) => version.id)]);
-  const ids = (await outbox.listRejected()).flatMap(({ entry }) =>
-    knownIds.has(entry.id) || knownIds.has(entry.supersedes ?? entry.id) ? entry.id : [],
-  );
+  const ids = (await outbox.listRejected())
+    .filter(({ entry }) => knownIds.has(entry.id) || knownIds.has(entry.supersedes ?? entry.id))
+    .map(({ entry }) => entry.id);
   await outbox.forgetRejected(ids);
   return ids.length;
 }
@@ -70,25 +70,32 @@ export async function unqueueDeleted(folder: HubFolder, id: string): Promise<voi
     const isNeeded =
       entries.length < chain.length && newestEntry !== undefined && getDeclaredStage(newestEntry) === 'obsolete';
     if (!isNeeded) await outbox.unqueue(entries);
+
     // If it was replaced in turn, the entries before it stay obsolete.
     if (isSuperseded(newestEntry?.content ?? '')) return;
     const ids = [id, ...chain.map((version) => version.id)];
-    for (const retirement of unsentEntries.filter(({ content }) => isSupersededBy(content, ids))) {
-      const { id: retiredId, type, supersedes, meta } = retirement;
-      const retiredVersions = versions.get(retiredId) ?? [];
-      const status = await findPreviousStatus(folder, type, retiredVersions);
-      const bareContent = removeField(retirement.content, 'status');
-      const content = setField(retirement.content, 'status', status);
-      const baseHash = retiredVersions.find((version) => version.id === supersedes)?.sha256;
-      // The retirement may have taken the place of other queued text, which is still to be sent.
-      if ([content, bareContent].some((text) => sha256Hex(text) === baseHash)) await outbox.unqueue([retirement]);
-      else
-        await outbox.add([
-          {
-            ...(meta && { meta }),
-            ...buildVersion({ id: retiredId, type, content, versions: retiredVersions }, new Date()),
-          },
-        ]);
-    }
+    const retirements = unsentEntries.filter(({ content }) => isSupersededBy(content, ids));
+    for (const retirement of retirements) await undoRetirement(outbox, retirement, versions.get(retirement.id) ?? []);
   });
+}
+
+/** Gives a queued retirement its entry's previous status, or drops it if it then changes nothing. */
+async function undoRetirement(
+  outbox: Outbox,
+  retirement: PublishedEntry,
+  versions: readonly EntryVersion[],
+): Promise<void> {
+  const { id, type, supersedes, meta } = retirement;
+  const status = await findPreviousStatus(outbox.folder, type, versions);
+  const bareContent = removeField(retirement.content, 'status');
+  const content = setField(retirement.content, 'status', status);
+  const baseHash = versions.find((version) => version.id === supersedes)?.sha256;
+  if ([content, bareContent].some((text) => sha256Hex(text) === baseHash)) {
+    await outbox.unqueue([retirement]);
+    return;
+  }
+
+  // The retirement has taken the place of other queued text, which is still to be sent.
+  const version = buildVersion({ id, type, content, versions }, new Date());
+  await outbox.add([meta === undefined ? version : { meta, ...version }]);
 }
