@@ -65,12 +65,15 @@ describe('write downtime of a three-node cluster', function () {
   }
 
   async function allAtWork(lab: Lab): Promise<LabNode> {
-    await until(
-      'all nodes are in contact',
-      async () =>
-        (await Promise.all(lab.nodes.map((node) => lab.status(node)))).every(({ problems }) => problems.length === 0),
-      DEADLINE_MS,
-    );
+    let problems: readonly string[] = [];
+    const areHealthy = async (): Promise<boolean> => {
+      const statuses = await Promise.all(lab.nodes.map((node) => lab.status(node)));
+      problems = statuses.flatMap((status, at) => status.problems.map((problem) => `Node ${at + 1}: ${problem}`));
+      return problems.length === 0;
+    };
+    await until('all nodes are in contact', areHealthy, DEADLINE_MS).catch((error: unknown) => {
+      throw new Error(`the last problems were:\n${problems.join('\n')}`, { cause: error });
+    });
     await lab.writers.more(60);
     return lab.leader();
   }
