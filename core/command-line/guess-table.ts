@@ -340,7 +340,7 @@ export const GUESSES: readonly Guess[] = [
   ['review reject|close|deprecate|archive', 'To retire an entry: ctx retire <id> "<reason>"'],
   [
     'review *',
-    'To list what needs review: ctx review. Then: ctx review confirm, ctx retire or ctx edit',
+    'To list what needs review: ctx review. Then: ctx review confirm <id>, ctx retire <id> or ctx edit <id>',
     /for 'review'/,
   ],
   ['flags|flagged|stale', 'To see what was flagged or may be out of date: ctx review'],
