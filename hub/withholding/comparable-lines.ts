@@ -61,10 +61,12 @@ function startsItem(line: string): boolean {
   return /^(?:(?:[-*+]|\d+[.)])\s|\|)/.test(text) || readLabelKey(text) !== '';
 }
 
+/** Wraps parts in a passage for their whole text, unless that is too short, or says the same as its only part. */
 function enclose(parts: readonly ComparableText[], text: string, lineText: string): readonly ComparableText[] {
   const reduced = reduceLine(text);
   if (Buffer.byteLength(reduced) < MIN_LINE_BYTES) return parts;
-  return parts.length === 1 && parts[0]?.reduced === reduced ? parts : [{ reduced, lineText, parts }];
+  if (parts.length === 1 && parts[0]?.reduced === reduced) return parts;
+  return [{ reduced, lineText, parts }];
 }
 
 /** `reduceLine` keeps the names of HTML tags, so a text that has any also counts without them. */
@@ -80,13 +82,16 @@ const listLinePassages = (lines: readonly string[]): readonly ComparableText[] =
   lines.flatMap((line) => toPassages([line]));
 
 function listItemPassages(lines: readonly string[]): readonly ComparableText[] {
-  const passages = toPassages(lines, lines.length === 1 ? [] : listLinePassages(lines));
+  const linePassages = lines.length === 1 ? [] : listLinePassages(lines);
+  const passages = toPassages(lines, linePassages);
+
   const prose = lines.join('\n').replaceAll(CELL_END, '|').replaceAll(PLAIN_TAG, ' ');
   const sentences = listSentences(prose).map(({ text, lineIndex }) => ({
     reduced: reduceLine(text),
     lineText: lines[lineIndex] ?? '',
     parts: [],
   }));
+
   return passages.map((passage) => {
     const known = new Set(flatten(passage).map(({ reduced }) => reduced));
     return { ...passage, sentences: sentences.filter(({ reduced }) => !known.has(reduced)) };
@@ -95,14 +100,17 @@ function listItemPassages(lines: readonly string[]): readonly ComparableText[] {
 
 function listBlockPassages(lines: readonly string[]): readonly ComparableText[] {
   if (lines.length === 0) return [];
+
   const items: string[][] = [];
   for (const line of lines) {
     if (items.length === 0 || startsItem(line)) items.push([]);
     items.at(-1)?.push(line);
   }
+
   const passages = items.flatMap(listItemPassages);
+  if (items.length === 1 || startsItem(lines[0] ?? '')) return passages;
   // A wrapped sentence can have a line that only looks like an item, such as "2024. Then".
-  return items.length === 1 || startsItem(lines[0] ?? '') ? passages : toPassages(lines, passages);
+  return toPassages(lines, passages);
 }
 
 /** @param content an entry's content, or a document */
@@ -111,19 +119,23 @@ export function listPassages(content: string): readonly ComparableText[] {
   const { frontMatter, body } = splitDocument(record?.document ?? content);
   // In code, `#` starts a comment.
   const proseLines = blankFencedCode(body).split('\n');
+
   const blocks = [listLinePassages(frontMatter.split('\n'))];
   let paragraph: string[] = [];
   for (const [index, line] of body.split('\n').entries()) {
     const prose = proseLines[index] ?? '';
     const isHeading = HEADING.test(prose) || UNDERLINE.test(proseLines[index + 1] ?? '');
     const isSkipped = isHeading || FENCE.test(line) || (record === undefined && isGenerated(prose));
-    if (!isSkipped && /[^\s>]/.test(prose) && !FRAME.test(prose.trimEnd())) {
+    const isProse = /[^\s>]/.test(prose) && !FRAME.test(prose.trimEnd());
+    if (isProse && !isSkipped) {
       paragraph.push(line);
       continue;
     }
-    // Nothing wraps code, so each of its lines is a block.
-    blocks.push(listBlockPassages(paragraph), isSkipped ? [] : toPassages([line]));
+
+    blocks.push(listBlockPassages(paragraph));
     paragraph = [];
+    // Nothing wraps code, so each of its lines is a block.
+    if (!isSkipped) blocks.push(toPassages([line]));
   }
   return [...blocks.flat(), ...listBlockPassages(paragraph)];
 }
@@ -137,7 +149,9 @@ export const listComparableLines = (content: string): string[] =>
 /** Lists the lines that are remembered of a version. Its title is a heading too, unless that is all that it says. */
 export function listErasedLines(content: string): string[] {
   if (parseRecordContent(content) !== undefined) return listComparableLines(content);
+
   const body = content.replace(/^.*\n\n/, '');
   const prose = body.split('\n').filter((line) => !isBookkeepingField(readLabelKey(line)));
-  return listComparableLines(listComparableLines(prose.join('\n')).length > 0 ? body : content);
+  const saysMoreThanTitle = listComparableLines(prose.join('\n')).length > 0;
+  return listComparableLines(saysMoreThanTitle ? body : content);
 }

@@ -13,32 +13,45 @@ const MAX_GAP = 4;
 /** Leaves out no line, because a release covers them all. */
 function formatLines(lines: readonly number[]): string {
   if (lines.length <= MAX_SINGLE_LINES) return formatLineNumbers(lines);
+
   const ranges: { readonly first: number; last: number }[] = [];
   for (const line of lines.toSorted((a, b) => a - b)) {
     const range = ranges.at(-1);
     if (range !== undefined && line - range.last <= MAX_GAP) range.last = line;
     else ranges.push({ first: line, last: line });
   }
+
   const names = ranges.map(({ first, last }) => (first === last ? String(first) : `${first}–${last}`));
   return `${lines.length} lines (within ${names.join(', ')})`;
 }
 
 function formatPlaces(findings: readonly Finding[]): { readonly places: string; readonly count: number } {
-  const lines = [...new Set(findings.flatMap(({ line }) => line ?? []))];
-  const otherCount = findings.filter(({ line }) => line === undefined).length;
-  const parts = [
-    ...(lines.length > 0 ? [formatLines(lines)] : []),
-    ...(otherCount > 0 ? [`${pluralize(otherCount, 'line')} that ctx can't locate`] : []),
-  ];
-  return { places: parts.join(', and '), count: lines.length + otherCount };
+  const lines = new Set<number>();
+  let unlocatedCount = 0;
+  for (const { line } of findings) {
+    if (line === undefined) unlocatedCount++;
+    else lines.add(line);
+  }
+
+  const parts: string[] = [];
+  if (lines.size > 0) parts.push(formatLines([...lines]));
+  if (unlocatedCount > 0) parts.push(`${pluralize(unlocatedCount, 'line')} that ctx can't locate`);
+  return { places: parts.join(', and '), count: lines.size + unlocatedCount };
 }
 
+/** @param findings all with the same cause and detail */
 function describeGroup(findings: readonly Finding[]): string {
   const { cause, detail, isFinal = false } = findings[0] ?? {};
   const { places, count } = formatPlaces(findings);
-  if (cause === 'secret') return `It may contain a secret (${detail}) on ${places}.${isFinal ? ' Remove it.' : ''}`;
-  const verb = `${count === 1 ? 'was' : 'were'} ${cause === 'hidden' ? 'hidden' : 'retracted or redacted'}`;
-  return `${capitalize(places)} ${verb}${detail === undefined ? '' : ` with ${detail}`}.`;
+  if (cause === 'secret') {
+    const problem = `It may contain a secret (${detail}) on ${places}.`;
+    return isFinal ? `${problem} Remove it.` : problem;
+  }
+
+  const verb = count === 1 ? 'was' : 'were';
+  const action = cause === 'hidden' ? 'hidden' : 'retracted or redacted';
+  const source = detail === undefined ? '' : ` with ${detail}`;
+  return `${capitalize(places)} ${verb} ${action}${source}.`;
 }
 
 export const describeFindings = (findings: readonly Finding[]): string =>

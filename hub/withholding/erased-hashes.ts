@@ -37,6 +37,7 @@ export const listHashGroups = ({ erasedLines = [] }: ClientTable, project: strin
 function nameHashes({ key, hashes }: HashGroup, erasures: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const list = splitHashes(hashes);
   const positions = new Map(list.map((hash, position) => [hash, position]));
+
   const names = new Map<string, string>();
   for (const [id, name] of erasures) {
     const start = positions.get(hashWithKey(key, `start ${id}`));
@@ -64,7 +65,10 @@ export class ErasedHashes {
     private readonly listErasures: () => ReadonlyMap<string, string> = () => new Map(),
   ) {}
 
-  /** @param isForRule otherwise, any writer could block a merged rule by sharing and retracting a line of it */
+  /**
+   * @param isForRule counts only what operators have erased. Otherwise, any writer could block a merged rule by sharing
+   * and retracting a line of it.
+   */
   has(text: Remembered, isForRule = false): boolean {
     return this.listSets().some(
       ({ by, key, hashes }) => (by === 'operator' || !isForRule) && hashes.has(hashWithKey(key, text)),
@@ -73,6 +77,10 @@ export class ErasedHashes {
 
   /** @returns the name of an erasure that added the text, if that is known */
   findErasure(text: Remembered): string | undefined {
-    return this.listSets().flatMap(({ key, getNames }) => getNames().get(hashWithKey(key, text)) ?? [])[0];
+    for (const { key, getNames } of this.listSets()) {
+      const name = getNames().get(hashWithKey(key, text));
+      if (name !== undefined) return name;
+    }
+    return undefined;
   }
 }

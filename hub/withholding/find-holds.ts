@@ -1,6 +1,12 @@
 /**
  * Decides whether a text may be published unattended. Entries, rules and guides all pass through here, whether a
  * mirror or the share job sends them.
+ *
+ * Invariants of this folder:
+ * - Erased text is remembered only as keyed hashes. Otherwise, the hub would keep what it was told to forget.
+ * - Lines are compared in their reduced form, so that rewrapping or reformatting doesn't bring one back.
+ * - Every reason for a hold is listed, because an operator's release covers them all.
+ * - No message repeats the text of a finding, because that may be the secret.
  */
 
 import { findSecret, findSecrets } from '../../core/protocol/secret-scanner';
@@ -34,51 +40,73 @@ const KEY_LINES = 8;
 
 type RawFinding = Omit<Finding, 'line'> & { readonly lineText: string };
 
+/** A record's summary repeats a part of its document, but not line by line, so it is left out if possible. */
+function chooseScannedText(content: string): string {
+  const record = parseRecordContent(content);
+  if (record === undefined) return content;
+
+  const [title = ''] = content.split('\n', 1);
+  const withoutSummary = `${title}\n\n${record.document}`;
+  return findSecret(withoutSummary) === undefined ? content : withoutSummary;
+}
+
 function listSecrets(content: string): readonly RawFinding[] {
   if (findSecret(content) === undefined) return [];
-  // A record's summary repeats a part of its document, but not line by line.
-  const record = parseRecordContent(content);
-  const own = record === undefined ? content : `${content.split('\n', 1).join()}\n\n${record.document}`;
-  const text = findSecret(own) === undefined ? content : own;
+
+  const text = chooseScannedText(content);
   const lines = text.split('\n');
-  return findSecrets(text).map(({ kind, line, isCtxToken }) => ({
-    cause: 'secret',
-    detail: kind,
-    lineText: lines[line - 1] ?? '',
-    text: lines.slice(line - 1, line - 1 + (kind.endsWith('private key') ? KEY_LINES : 1)).join('\n'),
-    isFinal: isCtxToken,
-  }));
+  return findSecrets(text).map(({ kind, line, isCtxToken }) => {
+    const lineCount = kind.endsWith('private key') ? KEY_LINES : 1;
+    return {
+      cause: 'secret',
+      detail: kind,
+      lineText: lines[line - 1] ?? '',
+      text: lines.slice(line - 1, line - 1 + lineCount).join('\n'),
+      isFinal: isCtxToken,
+    };
+  });
 }
 
 function listWithheldLines({ kind, text }: Candidate, withheld: WithheldText): readonly RawFinding[] {
   if (withheld.isEmpty) return [];
   const findings: RawFinding[] = [];
-  /** @returns whether the passage has no part that is new to the operator */
-  const visit = (
-    { reduced, lineText, parts, sentences = [] }: ComparableText,
-    enclosing: readonly string[],
-  ): boolean => {
-    const isListed = parts.map((part) => visit(part, [...enclosing, reduced]));
-    if (parts.length > 0 && !isListed.includes(false)) return true;
+
+  /**
+   * Reports the smallest parts that are withheld: lines before their paragraph, and sentences only if that isn't.
+   * @param enclosing the reduced texts of the passages around this one
+   * @returns whether the findings now cover the whole passage
+   */
+  const visit = (passage: ComparableText, enclosing: readonly string[]): boolean => {
+    const { reduced, lineText, parts, sentences = [] } = passage;
+    const arePartsCovered = parts.map((part) => visit(part, [...enclosing, reduced]));
+    if (parts.length > 0 && arePartsCovered.every(Boolean)) return true;
+
     const found = withheld.find(reduced, kind === 'rule');
     if (found === undefined) {
       for (const sentence of sentences) visit(sentence, [...enclosing, reduced]);
       return false;
     }
+
     // Readers may have the same paragraph with other line breaks.
     if ([reduced, ...enclosing].some((line) => withheld.isReadable(line))) return false;
     findings.push({ cause: found.cause, detail: found.source, text: reduced, lineText });
     return true;
   };
+
   for (const passage of listPassages(text)) visit(passage, []);
   return findings;
 }
 
+function addLineNumbers(findings: readonly RawFinding[], candidate: Candidate): readonly Finding[] {
+  if (findings.length === 0) return [];
+  const findLine = createLineFinder(candidate.readFile?.() ?? candidate.text);
+  return findings.map(({ lineText, ...finding }) => ({ ...finding, line: findLine(lineText) }));
+}
+
 /** Lists every reason to hold the text back, so that a release lets nothing through unseen. */
 export function findHolds(candidate: Candidate, withheld: WithheldText): readonly Finding[] {
-  return [listWithheldLines(candidate, withheld), listSecrets(candidate.text)].flatMap((findings) => {
-    if (findings.length === 0) return [];
-    const findLine = createLineFinder(candidate.readFile?.() ?? candidate.text);
-    return findings.map(({ lineText, ...finding }) => ({ ...finding, line: findLine(lineText) }));
-  });
+  const withheldLines = listWithheldLines(candidate, withheld);
+  const secrets = listSecrets(candidate.text);
+  // They are numbered separately, because a line that is in both lists would be taken for its own repeat.
+  return [...addLineNumbers(withheldLines, candidate), ...addLineNumbers(secrets, candidate)];
 }

@@ -5,6 +5,8 @@ import { type Guide, toSearchableText } from '../../core/guides/guide';
 /** Includes the status and the owners, which readers get beside the document. An erased line may have had a label. */
 export function toCheckedText(guide: Guide): string {
   const { status, owner } = guide.facts ?? {};
-  const owners = owner === undefined ? [] : [owner, ...owner.split(', '), `Owner: ${owner}`];
-  return [toSearchableText(guide).content, ...new Set([status ?? [], owners].flat())].join('\n\n');
+  const facts: string[] = [];
+  if (status !== undefined) facts.push(status);
+  if (owner !== undefined) facts.push(owner, ...owner.split(', '), `Owner: ${owner}`);
+  return [toSearchableText(guide).content, ...new Set(facts)].join('\n\n');
 }

@@ -26,11 +26,14 @@ export const readKeptHashes = (kept: KeptLines | undefined): KeptHashes =>
   new Map(kept?.pages.map(({ path, hashes }) => [path, new Set(splitHashes(hashes))]));
 
 /** Sorted, so that the same lines never make a new version of the settings. */
-export const formatKeptHashes = (pages: KeptHashes): KeptLines['pages'] =>
-  [...pages.keys()].sort().flatMap((path) => {
-    const hashes = [...(pages.get(path) ?? [])].sort().join('');
-    return hashes === '' ? [] : { path, hashes };
-  });
+export function formatKeptHashes(hashesByPath: KeptHashes): KeptLines['pages'] {
+  const pages: { path: string; hashes: string }[] = [];
+  for (const path of [...hashesByPath.keys()].sort()) {
+    const hashes = [...(hashesByPath.get(path) ?? [])].sort().join('');
+    if (hashes !== '') pages.push({ path, hashes });
+  }
+  return pages;
+}
 
 /** A guide that is held back gains nothing. */
 export function addKeptLines(
@@ -38,15 +41,21 @@ export function addKeptLines(
   added: readonly { readonly path: string; readonly lines: readonly string[] }[],
 ): KeptLines {
   const pages = new Map(readKeptHashes(kept));
-  for (const { path, lines } of added.filter((page) => !kept.heldPaths.includes(page.path)))
-    pages.set(path, new Set([...(pages.get(path) ?? []), ...lines.map((line) => hashKeptLine(path, line))]));
+  for (const { path, lines } of added) {
+    if (kept.heldPaths.includes(path)) continue;
+    const hashes = new Set(pages.get(path));
+    for (const line of lines) hashes.add(hashKeptLine(path, line));
+    pages.set(path, hashes);
+  }
   return { ...kept, pages: formatKeptHashes(pages) };
 }
 
 export function intersectKeptLines(kept: KeptLines, other: KeptLines | undefined): KeptLines {
   const otherPages = readKeptHashes(other);
-  const pages = [...readKeptHashes(kept)].map(
-    ([path, hashes]) => [path, new Set([...hashes].filter((hash) => otherPages.get(path)?.has(hash)))] as const,
-  );
-  return { ...kept, pages: formatKeptHashes(new Map(pages)) };
+  const pages = new Map<string, ReadonlySet<string>>();
+  for (const [path, hashes] of readKeptHashes(kept)) {
+    const commonHashes = [...hashes].filter((hash) => otherPages.get(path)?.has(hash));
+    pages.set(path, new Set(commonHashes));
+  }
+  return { ...kept, pages: formatKeptHashes(pages) };
 }

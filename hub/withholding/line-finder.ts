@@ -14,18 +14,23 @@ export function createLineFinder(fileText: string): (lineText: string) => number
   const indexesByLine = groupBy([...lines.keys()], (index) => lines[index] ?? '');
   const useCounts = new Map<string, number>();
   let searchCount = 0;
+
   const search = (reduced: string): number | undefined => {
     if (reduced === '' || searchCount++ >= MAX_SEARCHES) return undefined;
-    const prefix = reduced.slice(0, PREFIX_LENGTH);
-    const whole = lines.findIndex((line) => line.includes(reduced));
-    const index = whole === -1 ? lines.findIndex((line) => line.includes(prefix)) : whole;
+    let index = lines.findIndex((line) => line.includes(reduced));
+    if (index === -1) {
+      const prefix = reduced.slice(0, PREFIX_LENGTH);
+      index = lines.findIndex((line) => line.includes(prefix));
+    }
     return index === -1 ? undefined : index;
   };
+
   return (lineText) => {
     const reduced = reduceLine(lineText);
     const indexes = indexesByLine.get(reduced) ?? [];
     const useCount = useCounts.get(reduced) ?? 0;
     useCounts.set(reduced, useCount + 1);
+
     const index = indexes[useCount] ?? indexes.at(-1) ?? search(reduced);
     return index === undefined ? undefined : index + 1;
   };

@@ -28,12 +28,14 @@ export function listSentences(paragraph: string): readonly Sentence[] {
   const sentences: Sentence[] = [];
   let start = 0;
   let breakCount = 0;
+
   for (const end of [...ends, paragraph.length]) {
     const piece = paragraph.slice(start, end);
     const sentence = piece.trimStart();
     const lineIndex = breakCount + countBreaks(piece) - countBreaks(sentence);
     for (const text of new Set([sentence, sentence.replace(LABEL, '')]))
       if (isDistinctive(text)) sentences.push({ text, lineIndex });
+
     start = end;
     breakCount += countBreaks(piece);
   }

@@ -7,7 +7,10 @@ const EMBEDDED_DATA = /(?<=[;,]base64,|data:image\/\w{1,9},)[\w+/=]+/g;
 const BLOCK_END = /^<\/(?:text|title|desc|div|p|li|td|foreignObject)>/i;
 const LINE_END = /^<(?:\/tspan|br)\b/i;
 
-const replaceTag = (tag: string): string => (BLOCK_END.test(tag) ? '\n\n' : LINE_END.test(tag) ? '\n' : '');
+function replaceTag(tag: string): string {
+  if (BLOCK_END.test(tag)) return '\n\n';
+  return LINE_END.test(tag) ? '\n' : '';
+}
 
 /** Has what the image shows, and then its source, which readers get too. */
 export function toSvgText(svg: string): string {

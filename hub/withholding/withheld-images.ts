@@ -13,19 +13,24 @@ export type PageKey = `${'guide' | 'entry'} ${string}`;
 /** The blobs that each page showed when it was withheld. */
 export type PageBlobs = ReadonlyMap<PageKey, readonly string[]>;
 
-export const listImageTexts = (pages: PageBlobs): Remembered[] =>
-  [...pages].flatMap(([page, blobs]) =>
-    blobs.flatMap((blob) => [`image ${page}`, `image ${blob}`, `image ${blob} ${page}`] as const),
-  );
+export function listImageTexts(pages: PageBlobs): Remembered[] {
+  const texts: Remembered[] = [];
+  for (const [page, blobs] of pages) {
+    for (const blob of blobs) texts.push(`image ${page}`, `image ${blob}`, `image ${blob} ${page}`);
+  }
+  return texts;
+}
 
 export const knowsImagesOf = (erased: ErasedHashes, page: PageKey): boolean => erased.has(`image ${page}`);
 
 /** Leaves out what the hashes have already. */
 export function omitRemembered(pages: PageBlobs, erased: ErasedHashes): PageBlobs {
-  const rest = [...pages].map(
-    ([page, blobs]) => [page, blobs.filter((blob) => !erased.has(`image ${blob} ${page}`))] as const,
-  );
-  return new Map(rest.filter(([, blobs]) => blobs.length > 0));
+  const rest = new Map<PageKey, readonly string[]>();
+  for (const [page, blobs] of pages) {
+    const newBlobs = blobs.filter((blob) => !erased.has(`image ${blob} ${page}`));
+    if (newBlobs.length > 0) rest.set(page, newBlobs);
+  }
+  return rest;
 }
 
 /**
@@ -34,9 +39,12 @@ export function omitRemembered(pages: PageBlobs, erased: ErasedHashes): PageBlob
  */
 export function listWithholdingPages(blob: string, pages: PageBlobs, erased: ErasedHashes): readonly PageKey[] {
   const isRemembered = erased.has(`image ${blob}`);
-  return [...pages].flatMap(([page, blobs]) =>
-    blobs.includes(blob) || (isRemembered && erased.has(`image ${blob} ${page}`)) ? page : [],
-  );
+  const withholdingPages: PageKey[] = [];
+  for (const [page, blobs] of pages) {
+    const showedBlob = blobs.includes(blob) || (isRemembered && erased.has(`image ${blob} ${page}`));
+    if (showedBlob) withholdingPages.push(page);
+  }
+  return withholdingPages;
 }
 
 /** Releases a blob for one page, until that is redacted again. */

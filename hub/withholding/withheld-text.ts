@@ -37,16 +37,14 @@ export class WithheldText {
   readonly erased: ErasedHashes;
 
   /** Maps each line of a hidden entry to that entry. */
-  private readonly getHiddenLines = lazy(
-    () =>
-      new Map(
-        this.facts.versions.flatMap((version) =>
-          (version.hiddenContent ? listErasedLines(version.hiddenContent) : []).map(
-            (line) => [line, nameEntry(version)] as const,
-          ),
-        ),
-      ),
-  );
+  private readonly getHiddenLines = lazy(() => {
+    const namesByLine = new Map<string, string>();
+    for (const version of this.facts.versions) {
+      if (!version.hiddenContent) continue;
+      for (const line of listErasedLines(version.hiddenContent)) namesByLine.set(line, nameEntry(version));
+    }
+    return namesByLine;
+  });
 
   /** For each key, maps a hash to the hidden guide that has it. A project's holds usually share one key. */
   private readonly getHiddenHashes = lazy(() => {
@@ -81,9 +79,16 @@ export class WithheldText {
   find(line: string, isForRule: boolean): Withholding | undefined {
     if (this.erased.has(`line ${line}`, isForRule))
       return { cause: 'erased', source: this.erased.findErasure(`line ${line}`) };
-    const [source = this.getHiddenLines().get(line)] = [...this.getHiddenHashes()].flatMap(
-      ([key, names]) => names.get(hashWithKey(key, `line ${line}`)) ?? [],
-    );
+
+    const source = this.findHiddenGuide(line) ?? this.getHiddenLines().get(line);
     return source === undefined ? undefined : { cause: 'hidden', source };
+  }
+
+  private findHiddenGuide(line: string): string | undefined {
+    for (const [key, names] of this.getHiddenHashes()) {
+      const name = names.get(hashWithKey(key, `line ${line}`));
+      if (name !== undefined) return name;
+    }
+    return undefined;
   }
 }
