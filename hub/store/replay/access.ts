@@ -1,10 +1,18 @@
-/** Reconstructs access permissions after a restore, using the backup, the surviving client table and the audit logs. */
+/**
+ * Reconstructs access permissions after a restore, using the backup, the surviving client table and the audit logs.
+ *
+ * Invariants of this folder:
+ * - A change that the audit log records is never undone. Otherwise, a restore would let a revoked token back in.
+ * - If a record is missing or unreadable, or the order of two is unclear, the stricter result applies.
+ * - The audit log has no usable token. One that only the log knows is disabled, and has to be replaced.
+ * - Whatever can't be replayed becomes a `RedoItem`, so that the operator hears of it.
+ */
 
 import { HubError } from '../../../core/base/errors';
 import { tryParseJson } from '../../../core/base/try-parse-json';
 import type { AuditLine } from '../../../core/protocol/responses';
 import { ACCESS_EVENTS, SESSION_STATE } from '../../monitoring/audit-log';
-import { encodeRows, indexDigests, indexRowsById } from '../../state/access-rows';
+import { type AccessRow, encodeRows, indexDigests, indexRowsById } from '../../state/access-rows';
 import { type ClientTable, withEndedSessions } from '../../state/client-table';
 import { type EndedSession, endedSessionSchema, mergeEndedSessions } from '../../state/ended-sessions';
 import { restrictRows } from '../../state/restrict-access';
@@ -38,7 +46,7 @@ const CHANGE_KINDS =
   'revocations, removals, role changes, read limits, replaced tokens, used invitations and redactions';
 
 function isFromOtherHub(lines: readonly AuditLine[], hubId: string): boolean {
-  const hubs = new Set(lines.flatMap(({ hub }) => hub ?? []));
+  const hubs = new Set(lines.map(({ hub }) => hub).filter((hub) => hub !== undefined));
   // Events that have no recovery record don't say which hub they came from.
   const hasLegacyEvents = lines.some(
     ({ hub, recorded: recordedVersion }) => hub === undefined && recordedVersion === undefined,
@@ -56,11 +64,13 @@ function listAuditLogRedoItems(
     subject: location,
     message: `The line at ${location} is unreadable. If it recorded a change, repeat that change.`,
   }));
+
   // A service manager may have started a new hub in the emptied data directory.
   if (lastTime === '' || isFromOtherHub(history.lines, hubId)) {
     const message = `No audit log was found, so access was restored from the backup. Restore again with --audit-file, or repeat all later ${CHANGE_KINDS}.`;
     return [{ code: 'no_audit_log', message }, ...redoItems];
   }
+
   if (firstTime > backupTime && !records.some(({ previous }) => previous === '')) {
     const message = `The audit log starts at ${firstTime} and may not reach back to the backup. Restore again with the older files too, or repeat the ${CHANGE_KINDS} before that time.`;
     redoItems.push({ code: 'audit_log_gap', message });
@@ -70,6 +80,7 @@ function listAuditLogRedoItems(
       'This audit log only contains changes made through the node that wrote it. If the hub had several nodes, restore again with one --audit-file per node.';
     redoItems.push({ code: 'audit_log_legacy', message });
   }
+
   // There is no way to tell whether changes were made after this audit log was copied.
   const message = `The audit log ends at ${lastTime}. Repeat any later ${CHANGE_KINDS}.`;
   return [...redoItems, { code: 'audit_log_ends', message }];
@@ -78,63 +89,76 @@ function listAuditLogRedoItems(
 function replayLog(base: ClientTable, sources: AccessSources, records: readonly StateRecord[]) {
   const { history, backupTime } = sources;
   const { table, time, redoItems } = replayRecords(base, backupTime, records, history);
+
   const needsReplay = ({ event, at, recorded: recordedVersion }: AuditLine): boolean => {
     // Revocations and removals are final, so repeating them is always safe.
     if (event === 'revoke' || (event === 'remove' && recordedVersion === undefined)) return true;
-    return typeof recordedVersion === 'number' ? recordedVersion > table.version && at >= time : at > time;
+    if (typeof recordedVersion === 'number') return recordedVersion > table.version && at >= time;
+    return at > time;
   };
+
   const eventReplay = new EventReplay(table);
-  for (const line of history.lines) if (ACCESS_EVENTS.has(line.event) && needsReplay(line)) eventReplay.apply(line);
+  for (const line of history.lines) {
+    if (ACCESS_EVENTS.has(line.event) && needsReplay(line)) eventReplay.apply(line);
+  }
   return {
     table: eventReplay.table,
     redoItems: [...listAuditLogRedoItems(sources, records), ...redoItems, ...eventReplay.redoItems],
   };
 }
 
+/** Lists the rows that differ in the newer table. A row that it lacks is undefined. */
+function listChangedRows(oldTable: ClientTable, newTable: ClientTable): Map<string, AccessRow | undefined> {
+  const oldRows = encodeRows(oldTable);
+  const newRows = encodeRows(newTable);
+  const changedIds = [...oldRows.keys(), ...newRows.keys()].filter((id) => oldRows.get(id) !== newRows.get(id));
+
+  const rowsById = indexRowsById(newTable);
+  return new Map(changedIds.map((id) => [id, rowsById.get(id)]));
+}
+
 function combineSources(sources: AccessSources, records: readonly StateRecord[]): Omit<RestoredAccess, 'key'> {
   const { backupTable, survivingClients, otherLines } = sources;
   if (survivingClients === undefined) return replayLog(backupTable, sources, records);
-  if (survivingClients.isNode) {
-    return replayLog(
-      survivingClients.table.version < backupTable.version ? backupTable : survivingClients.table,
-      sources,
-      records,
-    );
+
+  const { table: survivingTable, isNode } = survivingClients;
+  if (isNode) {
+    const newerTable = survivingTable.version < backupTable.version ? backupTable : survivingTable;
+    return replayLog(newerTable, sources, records);
   }
-  if (otherLines.length === 0) return { table: survivingClients.table, redoItems: [] };
+  if (otherLines.length === 0) return { table: survivingTable, redoItems: [] };
+
   // Replay the audit logs anyway, because the surviving table may come from an earlier restore that ran without them.
   const { table, redoItems } = replayLog(backupTable, sources, records);
-  const backupRows = encodeRows(backupTable);
-  const replayedRows = encodeRows(table);
-  const rows = indexRowsById(table);
-  const changedIds = [...backupRows.keys(), ...replayedRows.keys()].filter(
-    (id) => backupRows.get(id) !== replayedRows.get(id),
-  );
-  return {
-    table: restrictRows(survivingClients.table, new Map(changedIds.map((id) => [id, rows.get(id)]))),
-    redoItems,
-  };
+  return { table: restrictRows(survivingTable, listChangedRows(backupTable, table)), redoItems };
 }
 
 /** A sign-out is final, so every source counts, whatever its age. */
 function collectEndedSessions({ backupTable, survivingClients, history, now }: AccessSources): readonly EndedSession[] {
-  const stored = [backupTable, survivingClients?.table].flatMap((table) => table?.endedSessions ?? []);
-  const logged = history.lines
-    .filter(({ event }) => event === SESSION_STATE)
-    .flatMap((line) => endedSessionSchema.safeParse(tryParseJson(getTextField(line, 'session') ?? '')).data ?? []);
+  const stored = [...(backupTable.endedSessions ?? []), ...(survivingClients?.table.endedSessions ?? [])];
+
+  const logged: EndedSession[] = [];
+  for (const line of history.lines) {
+    if (line.event !== SESSION_STATE) continue;
+    const session = endedSessionSchema.safeParse(tryParseJson(getTextField(line, 'session') ?? '')).data;
+    if (session !== undefined) logged.push(session);
+  }
   return mergeEndedSessions([...stored, ...logged], now);
 }
 
 /** @throws HubError `config` if the audit log belongs to another hub */
 export function restoreAccess(sources: AccessSources): RestoredAccess {
   const { hubId, backupTable, survivingClients, history, otherLines, now } = sources;
-  const digests = indexDigests(survivingClients === undefined ? [backupTable] : [backupTable, survivingClients.table]);
-  const records = collectRecords(history, digests).filter(({ hub }) => hub === hubId);
   if (isFromOtherHub(otherLines, hubId)) {
     throw new HubError('config', 'The audit log belongs to another hub. Nothing was restored. Check --audit-file.');
   }
+
+  const knownTables = [backupTable];
+  if (survivingClients !== undefined) knownTables.push(survivingClients.table);
+  const records = collectRecords(history, indexDigests(knownTables)).filter(({ hub }) => hub === hubId);
   const mergedAccess = combineSources(sources, records);
   const { table, redoItems } = dropUnusableTokens(mergedAccess.table, now);
+
   // Choose a version that makes future changes sort after every change in the audit log.
   const version = records.reduce((maxVersion, record) => Math.max(maxVersion, record.version), table.version) + 1;
   return {

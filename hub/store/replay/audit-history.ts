@@ -6,6 +6,7 @@ import fs from 'node:fs';
 import readline from 'node:readline';
 import { tryParseJson } from '../../../core/base/try-parse-json';
 import { rethrowFileError } from '../../../core/machine/files/file-errors';
+import { compareStrings } from '../../../core/markdown/fields';
 import type { AuditLine } from '../../../core/protocol/responses';
 import { ACCESS_EVENTS, GUIDE_MARK, RECOVERY_RECORDS } from '../../monitoring/audit-log';
 
@@ -31,8 +32,7 @@ export interface AuditHistory {
 const isRelevant = (event: string): boolean =>
   RECOVERY_RECORDS.has(event) || event === GUIDE_MARK || ACCESS_EVENTS.has(event);
 
-const compareByTime = (a: { readonly at: string }, b: { readonly at: string }): number =>
-  a.at < b.at ? -1 : Number(a.at > b.at);
+const compareByTime = (a: AuditLine, b: AuditLine): number => compareStrings(a.at, b.at);
 
 export function getTextField(line: AuditLine, field: string): string | undefined {
   const value = line[field];
@@ -42,32 +42,57 @@ export function getTextField(line: AuditLine, field: string): string | undefined
 /** Matches the start of an event, which may follow a log collector's prefix or a line truncated by a crash. */
 const LINE_START = /(?=\{"at":")/;
 const HEADER = /^\{"at":"([^"]+)","event":"(\w+)"/;
+/** Matches what may be left of an event after a crash, unlike a container's other output. */
+const EVENT_REMAINS = /^\{|\0|"event":/;
 
-export async function readAuditHistory(files: readonly string[]): Promise<AuditHistory> {
-  const lines = new Map<string, AuditLine>();
-  const corruptLines: CorruptLine[] = [];
-  let firstTime = '';
-  let lastTime = '';
-  const readFile = async (file: string): Promise<void> => {
+function isAuditLine(value: unknown): value is AuditLine {
+  const line = value as Partial<AuditLine> | null | undefined;
+  return typeof line?.at === 'string' && typeof line.event === 'string';
+}
+
+class HistoryReader {
+  /** By their text, because several files may have the same line. */
+  private readonly lines = new Map<string, AuditLine>();
+  private readonly corruptLines: CorruptLine[] = [];
+  private firstTime = '';
+  private lastTime = '';
+
+  async readFile(file: string): Promise<void> {
     let lineNumber = 0;
     let previousTime = '';
     for await (const rawLine of readline.createInterface({ input: fs.createReadStream(file), crlfDelay: Infinity })) {
       lineNumber++;
       for (const text of rawLine.split(LINE_START)) {
-        const value = tryParseJson(text) as Partial<AuditLine> | null | undefined;
-        if (typeof value?.at === 'string' && typeof value.event === 'string') {
+        const value = tryParseJson(text);
+        if (isAuditLine(value)) {
           previousTime = value.at;
-          if (firstTime === '' || value.at < firstTime) firstTime = value.at;
-          if (value.at > lastTime) lastTime = value.at;
-          if (isRelevant(value.event)) lines.set(text, value as AuditLine);
-        } else if (value === undefined && /^\{|\0|"event":/.test(text)) {
-          const [, at = previousTime, event] = HEADER.exec(text) ?? [];
-          if (event === undefined || isRelevant(event))
-            corruptLines.push({ location: `${file}:${lineNumber}`, at, event });
+          this.addLine(text, value);
+        } else if (value === undefined && EVENT_REMAINS.test(text)) {
+          this.addCorruptLine(text, `${file}:${lineNumber}`, previousTime);
         }
       }
     }
-  };
-  for (const file of files) await readFile(file).catch(rethrowFileError('read', file));
-  return { lines: [...lines.values()].sort(compareByTime), corruptLines, firstTime, lastTime };
+  }
+
+  toHistory(): AuditHistory {
+    const { lines, corruptLines, firstTime, lastTime } = this;
+    return { lines: [...lines.values()].sort(compareByTime), corruptLines, firstTime, lastTime };
+  }
+
+  private addLine(text: string, line: AuditLine): void {
+    if (this.firstTime === '' || line.at < this.firstTime) this.firstTime = line.at;
+    if (line.at > this.lastTime) this.lastTime = line.at;
+    if (isRelevant(line.event)) this.lines.set(text, line);
+  }
+
+  private addCorruptLine(text: string, location: string, previousTime: string): void {
+    const [, at = previousTime, event] = HEADER.exec(text) ?? [];
+    if (event === undefined || isRelevant(event)) this.corruptLines.push({ location, at, event });
+  }
+}
+
+export async function readAuditHistory(files: readonly string[]): Promise<AuditHistory> {
+  const reader = new HistoryReader();
+  for (const file of files) await reader.readFile(file).catch(rethrowFileError('read', file));
+  return reader.toHistory();
 }

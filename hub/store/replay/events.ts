@@ -45,10 +45,12 @@ export class EventReplay {
 
   apply(line: AuditLine): void {
     const [id = '', name = '', role = ''] = ['client_id', 'person', 'role'].map((field) => getTextField(line, field));
+
     if (line.event === 'revoke' || line.event === 'unmirror') this.applyChange(withRevoked(this.table, id, line.at));
     if (line.event === 'role' && isRole(role)) this.applyChange(withRole(this.table, name, role));
     if (line.event === 'remove') this.remove(name, getTextField(line, 'machine'), line.at);
-    if (line.event === 'grant' || line.event === 'approve') this.grant(id, line);
+    if (line.event === 'grant') this.grant(id, line);
+    if (line.event === 'approve') this.applyGrant(id, { approve: true });
     if (line.event === 'register') this.register(id, line);
     if (line.event === 'mirror') this.mirror(id, line);
     if (line.event === 'archive') this.table = withArchived(this.table, { clientId: id, at: line.at });
@@ -77,6 +79,7 @@ export class EventReplay {
     // The name may have been reused by a newer user or machine.
     if (person !== undefined && person.created_at > time) return;
     if (person?.machines.some((candidate) => candidate.name === machine && candidate.joined_at > time) === true) return;
+
     this.applyChange(withoutPerson(this.table, { name, machine, at: time }));
     for (const { id, client, created_at } of this.table.records) {
       const isRemoved = machine === undefined ? getPersonName(client) === name : client === `${name}@${machine}`;
@@ -86,14 +89,22 @@ export class EventReplay {
 
   private grant(id: string, line: AuditLine): void {
     const text = getTextField(line, 'limits') ?? '';
-    const limits = limitsSchema.safeParse({ ...parseLimits(text), all: line['all'] === 'true' || undefined }).data;
-    const change = line.event === 'approve' ? ({ approve: true } as const) : limits && { limits };
-    const grantResult = change && withGranted(this.table, id, change);
-    const isApplied = grantResult !== undefined && !(grantResult instanceof HubError);
-    if (isApplied) this.table = grantResult.table;
-    if (line.event === 'approve' || (isApplied && text.length < MAX_VALUE_LENGTH)) return;
+    const all = line['all'] === 'true' || undefined;
+    const limits = limitsSchema.safeParse({ ...parseLimits(text), all }).data;
+    const isApplied = limits !== undefined && this.applyGrant(id, { limits });
+
+    const mayBeTruncated = text.length >= MAX_VALUE_LENGTH;
+    if (isApplied && !mayBeTruncated) return;
     const message = `Set the read limits of ${id} again (the audit log has "${text}"): ctx hub client grant ${id}`;
     this.redoItems.push({ code: 'read_limits', subject: id, message });
+  }
+
+  /** @returns whether the table accepted the change */
+  private applyGrant(id: string, change: Parameters<typeof withGranted>[2]): boolean {
+    const result = withGranted(this.table, id, change);
+    if (result instanceof HubError) return false;
+    this.table = result.table;
+    return true;
   }
 
   /**
@@ -104,10 +115,12 @@ export class EventReplay {
     const { by, project = '', client, at } = line;
     const existingRecord = this.table.records.find((record) => record.id === id);
     const isRepository = client === repositoryClientName(String(project));
+    // The event doesn't record whether the user may read this project.
+    const owner = by === 'admin' || isRepository ? {} : { person: by, is_guest: true };
+
     const record = recordSchema.safeParse({
-      // The event doesn't record whether the user may read this project.
-      ...(existingRecord ?? (by === 'admin' || isRepository ? {} : { person: by, is_guest: true })),
-      ...(isRepository ? { access: { origins: [project] } } : {}),
+      ...(existingRecord ?? owner),
+      ...(isRepository && { access: { origins: [project] } }),
       id,
       project,
       client,
@@ -133,10 +146,12 @@ export class EventReplay {
     const invitation = invitationSchema.safeParse(token).data;
     const role = personSchema.shape.role.safeParse(line['role']).data;
     if (invitation === undefined || !personSchema.shape.name.safeParse(name).success) return;
+
     if (this.findPerson(name) !== undefined) {
       this.updatePerson(name, (person) => ({ ...person, invitations: [...person.invitations, invitation] }));
       return;
     }
+
     this.applyChange(withInvited(this.table, { name, role, invitation }));
     // A new user inherits the read limits of the operator who invited them.
     const limits = this.findPerson(getTextField(line, 'by'))?.access;
@@ -156,10 +171,12 @@ export class EventReplay {
     const account = accountSchema.safeParse(line).data;
     const expires_at = getTextField(line, 'expires_at');
     if (name === undefined || account === undefined || expires_at === undefined) return;
+
     if (findAccountOwner(this.table, account)?.name !== name) {
       const { role = 'writer' } = this.findPerson(name) ?? {};
       this.applyChange(withIdentity(this.table, { name, role, account, expires_at, at: line.at }));
     }
+
     // This also covers the sign-in's nonce, which the event doesn't record.
     this.updatePerson(name, withUnconfirmedIdentity);
   }
@@ -169,8 +186,10 @@ export class EventReplay {
     const { at } = line;
     const name = getTextField(line, 'machine') ?? '';
     const earliestRequestTime = new Date(Date.parse(at) - MAX_REQUEST_MS).toJSON();
+
     this.updatePerson(getTextField(line, 'by'), (person) => {
       if (person.removed_at !== undefined || person.machines.some((machine) => machine.name === name)) return person;
+
       const openInvitations = person.invitations.filter(
         ({ used: redemption, expires_at }) => redemption === undefined && expires_at > earliestRequestTime,
       );

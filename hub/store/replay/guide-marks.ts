@@ -16,12 +16,16 @@ export function replayGuideMarks(
     if (![GUIDE_MARK, GUIDE_STATE].includes(line.event) || line.at < backupTime) continue;
     const mark = guideMarkSchema.safeParse(line).data;
     if (mark === undefined) continue;
+
     const guide = `${mark.project}/${mark.path}`;
     if (line.event === GUIDE_MARK && mark.mark === 'hidden') hideTimes.set(guide, line.at);
-    // Each start logs old unhides again. Nodes don't share a hide during a rollback, so that may be the newer one.
+
+    // A node logs old unhides again at each start, so an unhide may come after a hide that is newer. That happens during
+    // a rollback, when nodes don't share hides. Without this check, the restore would show the hidden guide.
     const revision = line['revision'];
-    const isOutdated = typeof revision === 'number' && revision < Date.parse(hideTimes.get(guide) ?? backupTime);
-    if (mark.mark !== 'shown' || !isOutdated) holds = applyGuideMark(holds, mark);
+    const lastHideMs = Date.parse(hideTimes.get(guide) ?? backupTime);
+    const isOutdatedUnhide = mark.mark === 'shown' && typeof revision === 'number' && revision < lastHideMs;
+    if (!isOutdatedUnhide) holds = applyGuideMark(holds, mark);
   }
   return holds;
 }

@@ -52,29 +52,50 @@ function getClientRedoItem({ id, client, project, person, link }: ClientRecord):
   return { code: 'client_token', subject: id, message };
 }
 
-function listPersonRedoItems(
-  { name, machines, invitations, identity }: PersonRecord,
-  now: string,
-): readonly RedoItem[] {
-  const redoItems = machines.filter(isPlaceholderDigest).map(({ name: machine, is_agent, is_browser }): RedoItem => {
-    const subject = `${name}@${machine}`;
-    const advice =
-      identity === undefined
-        ? `Invite ${subject} again: ctx hub invite ${name}${is_browser === true ? ' --browser' : ''}`
-        : `Ask ${name} to sign in again ${is_browser === true ? 'in the web UI.' : `on ${machine}: ctx join`}`;
-    return is_agent === true
-      ? { code: 'agent_token', subject, message: `Create a new agent token: ctx hub invite ${name} --agent` }
-      : { code: 'machine_token', subject, message: advice };
-  });
+function getMachineRedoItem({ name, identity }: PersonRecord, machine: PersonRecord['machines'][number]): RedoItem {
+  const subject = `${name}@${machine.name}`;
+  if (machine.is_agent === true)
+    return { code: 'agent_token', subject, message: `Create a new agent token: ctx hub invite ${name} --agent` };
+
+  const isBrowser = machine.is_browser === true;
+  if (identity === undefined) {
+    const option = isBrowser ? ' --browser' : '';
+    return { code: 'machine_token', subject, message: `Invite ${subject} again: ctx hub invite ${name}${option}` };
+  }
+  const place = isBrowser ? 'in the web UI.' : `on ${machine.name}: ctx join`;
+  return { code: 'machine_token', subject, message: `Ask ${name} to sign in again ${place}` };
+}
+
+function listPersonRedoItems(person: PersonRecord, now: string): readonly RedoItem[] {
+  const { name, machines, invitations, identity } = person;
+  const redoItems = machines.filter(isPlaceholderDigest).map((machine) => getMachineRedoItem(person, machine));
+
   if (identity?.is_unconfirmed === true) {
     const message = `Let ${name} sign in again, if they should still have access: ctx hub identity ${name} <subject>`;
     redoItems.push({ code: 'identity', subject: name, message });
   }
+
   const hasOpenInvitation = invitations
     .filter(isPlaceholderDigest)
     .some(({ used: redemption, expires_at }) => redemption === undefined && expires_at > now);
-  const message = `Replace the open invitation for ${name}, if it is still needed: ctx hub invite ${name}`;
-  return hasOpenInvitation ? [...redoItems, { code: 'invitation', subject: name, message }] : redoItems;
+  if (hasOpenInvitation) {
+    const message = `Replace the open invitation for ${name}, if it is still needed: ctx hub invite ${name}`;
+    redoItems.push({ code: 'invitation', subject: name, message });
+  }
+  return redoItems;
+}
+
+const needsNewToken = (record: ClientRecord): boolean =>
+  isPlaceholderDigest(record) && record.revoked_at === undefined && record.mirror === undefined;
+
+function toRestoredRecord(record: ClientRecord, now: string): ClientRecord {
+  let restored = record;
+  if (isPlaceholderDigest(record)) restored = { ...restored, token_digest: DISABLED_DIGEST };
+  // The audit log has no jobs, so there is no telling which ID tokens were used since the backup.
+  if (record.link !== undefined) restored = { ...restored, jobs: [], jobs_after: now };
+  // The restored log may lack what the last pass published.
+  if (record.mirror !== undefined) restored = { ...restored, last_pass: { has_failed: true } };
+  return restored;
 }
 
 /**
@@ -85,24 +106,15 @@ export function dropUnusableTokens(
   { version, records, people }: ClientTable,
   now: string,
 ): { readonly table: ClientTable; readonly redoItems: readonly RedoItem[] } {
+  const activePeople = people.filter(({ removed_at }) => removed_at === undefined);
   const redoItems = [
-    ...people
-      .filter(({ removed_at }) => removed_at === undefined)
-      .flatMap((person) => listPersonRedoItems(person, now)),
-    ...records
-      .filter((record) => isPlaceholderDigest(record) && record.revoked_at === undefined && record.mirror === undefined)
-      .map(getClientRedoItem),
+    ...activePeople.flatMap((person) => listPersonRedoItems(person, now)),
+    ...records.filter(needsNewToken).map(getClientRedoItem),
   ];
+
   const table = {
     version,
-    records: records
-      .map((record) => (isPlaceholderDigest(record) ? { ...record, token_digest: DISABLED_DIGEST } : record))
-      // The audit log has no jobs, so there is no telling which ID tokens were used since the backup.
-      .map((record) => (record.link === undefined ? record : { ...record, jobs: [], jobs_after: now }))
-      // The restored log may lack what the last pass published.
-      .map((record) =>
-        record.mirror === undefined ? record : { ...record, last_pass: { has_failed: true as const } },
-      ),
+    records: records.map((record) => toRestoredRecord(record, now)),
     people: people.map((person) => ({
       ...person,
       machines: person.machines.filter((machine) => !isPlaceholderDigest(machine)),

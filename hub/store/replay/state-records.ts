@@ -33,23 +33,38 @@ export function collectRecords(history: AuditHistory, digests: ReadonlyMap<strin
   for (const line of history.lines) {
     const fields = lineSchema.safeParse(line).data;
     if (fields === undefined) continue;
+
     const { id, row: text, ...header } = fields;
     const recordKey = [header.hub, header.key, header.version, header.previous, header.state].join(' ');
     const record = records.get(recordKey) ?? { ...header, changes: new Map<string, AccessRow | undefined>() };
     records.set(recordKey, record);
+
     if (id === undefined || text === undefined) continue;
     const row = decodeRow(text, digests);
-    if (row !== undefined || text === '') record.changes.set(id, row);
+    const isDeletion = text === '';
+    if (row !== undefined || isDeletion) record.changes.set(id, row);
   }
   return [...records.values()];
 }
 
 const isComplete = ({ rows: rowCount, changes }: StateRecord): boolean => changes.size === rowCount;
 
+const isCompleteSnapshot = (record: StateRecord): boolean => record.previous === '' && isComplete(record);
+
+const mergeChanges = (records: readonly StateRecord[]): StateRecord['changes'] =>
+  new Map(records.flatMap((record) => [...record.changes]));
+
 function applyRecords(table: ClientTable, records: readonly StateRecord[]): ClientTable {
-  const snapshotIndex = records.findLastIndex((record) => record.previous === '' && isComplete(record));
-  const changes = new Map(records.slice(Math.max(snapshotIndex, 0)).flatMap((record) => [...record.changes]));
-  return applyRows(snapshotIndex === -1 ? table : { ...table, records: [], people: [] }, changes);
+  const snapshotIndex = records.findLastIndex(isCompleteSnapshot);
+  if (snapshotIndex === -1) return applyRows(table, mergeChanges(records));
+  // A snapshot replaces everything before it.
+  return applyRows({ ...table, records: [], people: [] }, mergeChanges(records.slice(snapshotIndex)));
+}
+
+/** Of several records that lead to one state, a snapshot is the most useful, and an incomplete one the least. */
+function rankRecord(record: StateRecord): number {
+  if (isCompleteSnapshot(record)) return 2;
+  return isComplete(record) ? 1 : 0;
 }
 
 /**
@@ -58,11 +73,12 @@ function applyRecords(table: ClientTable, records: readonly StateRecord[]): Clie
  */
 function traceBack(newestHash: string, baseHash: string, records: readonly StateRecord[]) {
   const recordsByHash = new Map<string, StateRecord>();
-  const getRank = (record: StateRecord): number => (isComplete(record) ? 1 + Number(record.previous === '') : 0);
   for (const record of records) {
     const bestRecord = recordsByHash.get(record.state);
-    if (bestRecord === undefined || getRank(record) > getRank(bestRecord)) recordsByHash.set(record.state, record);
+    if (bestRecord === undefined || rankRecord(record) > rankRecord(bestRecord))
+      recordsByHash.set(record.state, record);
   }
+
   const chain: StateRecord[] = [];
   let stateHash = newestHash;
   while (stateHash !== baseHash) {
@@ -94,18 +110,21 @@ function failClosed(table: ClientTable, verifiedIds: ReadonlySet<string>, reason
 function replayUpTo(base: ClientTable, newerRecords: readonly StateRecord[], allRecords: readonly StateRecord[]) {
   const newestRecord = newerRecords.at(-1);
   if (newestRecord === undefined) return { table: base, redoItems: [] };
+
   const { chain, reachesBase } = traceBack(newestRecord.state, hashAccess(base), allRecords);
-  const replayedTable = applyRecords(reachesBase ? base : applyRecords(base, newerRecords), chain);
-  const table = { ...replayedTable, version: newestRecord.version };
+  const startTable = reachesBase ? base : applyRecords(base, newerRecords);
+  const table = { ...applyRecords(startTable, chain), version: newestRecord.version };
   if (hashAccess(table) === newestRecord.state) return { table, redoItems: [] };
+
   // Only rows written after the gap are known to be current. If the chain has no gap, the hash mismatch means that a
   // row was altered.
   const [oldestRecord] = chain;
-  const hasGap =
-    !reachesBase && oldestRecord !== undefined && (oldestRecord.previous !== '' || !isComplete(oldestRecord));
-  const verifiedIds = new Set(hasGap ? chain.flatMap(({ changes }) => [...changes.keys()]) : []);
+  const hasGap = !reachesBase && oldestRecord !== undefined && !isCompleteSnapshot(oldestRecord);
+  const verifiedIds = new Set(hasGap ? mergeChanges(chain).keys() : []);
   return failClosed(table, verifiedIds, 'An access change is missing from the audit log');
 }
+
+const findLatest = (times: readonly string[]): string => times.toSorted().at(-1) ?? '';
 
 /** @param baseTime a time such that `base` includes all earlier changes */
 export function replayRecords(
@@ -116,13 +135,14 @@ export function replayRecords(
 ): StateReplay {
   const baseHash = hashAccess(base);
   const baseRecords = records.filter(({ state, version }) => state === baseHash && version <= base.version);
+
   // Order the changes by version rather than by time. Clocks differ between nodes, and a node that was offline records
   // changes late.
   const newerRecords = records
     .filter(({ version, at }) => version > base.version && at >= (baseRecords[0]?.at ?? ''))
     .sort((a, b) => a.version - b.version);
   const replay = replayUpTo(base, newerRecords, records);
-  const time = [baseTime, baseRecords.at(-1)?.at ?? '', newerRecords.at(-1)?.at ?? ''].sort().at(-1) ?? '';
+  const time = findLatest([baseTime, baseRecords.at(-1)?.at ?? '', newerRecords.at(-1)?.at ?? '']);
 
   const corruptLine = corruptLines.find(({ event, at }) => event === ACCESS_STATE && at > time);
   if (corruptLine !== undefined) {
@@ -131,6 +151,7 @@ export function replayRecords(
       time,
     };
   }
+
   // A later record with a lower version comes from a hub that was rolled back, or from a node that was behind.
   const stateHash = hashAccess(replay.table);
   const seenStates = new Set(
@@ -140,10 +161,9 @@ export function replayRecords(
     (record) => record.state !== stateHash && !seenStates.has(`${record.version} ${record.state}`),
   );
   if (conflicts.length === 0) return { ...replay, time };
-  const table = conflicts.reduce(
-    (restrictedTable, { changes }) => restrictRows(restrictedTable, changes),
-    replay.table,
-  );
+
+  let { table } = replay;
+  for (const { changes } of conflicts) table = restrictRows(table, changes);
   const message =
     'The audit log has changes whose order is unclear, so the stricter setting applies. Check roles and read limits: ' +
     'ctx hub people';
