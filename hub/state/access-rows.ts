@@ -30,7 +30,8 @@ export function indexRowsById({ records, people }: ClientTable): ReadonlyMap<str
 }
 
 export function applyRows(table: ClientTable, changes: RowChanges): ClientTable {
-  const rows = [...new Map([...indexRowsById(table), ...changes]).values()].filter((row) => row !== undefined);
+  const rowsById = new Map([...indexRowsById(table), ...changes]);
+  const rows = [...rowsById.values()].filter((row) => row !== undefined);
   return {
     version: table.version,
     records: rows.filter((row): row is ClientRecord => !isPersonRow(row)),

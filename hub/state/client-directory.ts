@@ -13,6 +13,25 @@ export type ProjectNote = ReaderNote & { readonly origin: string };
 type Owned<T> = T & { readonly person: PersonRecord };
 type LinkedJob = JobRecord & { readonly linkRecord: ClientRecord };
 
+function indexOwnedRecords<T extends { readonly id: string }>(
+  { people }: ClientTable,
+  getRecords: (person: PersonRecord) => readonly T[],
+): ReadonlyMap<string, Owned<T>> {
+  const recordsById = new Map<string, Owned<T>>();
+  for (const person of people) {
+    for (const record of getRecords(person)) recordsById.set(record.id, { ...record, person });
+  }
+  return recordsById;
+}
+
+function indexJobs(linkRecords: readonly ClientRecord[]): ReadonlyMap<string, LinkedJob> {
+  const jobsById = new Map<string, LinkedJob>();
+  for (const linkRecord of linkRecords) {
+    for (const job of linkRecord.jobs ?? []) jobsById.set(job.id, { ...job, linkRecord });
+  }
+  return jobsById;
+}
+
 export class ClientDirectory {
   private clients: ReadonlyMap<string, ClientRecord> = new Map();
   private people: ReadonlyMap<string, PersonRecord> = new Map();
@@ -34,33 +53,44 @@ export class ClientDirectory {
     this.table = table;
     this.clients = new Map(table.records.map((record) => [record.id, record]));
     this.people = new Map(table.people.map((person) => [person.name, person]));
-    const indexOwnedRecords = <T extends { readonly id: string }>(
-      getRecords: (person: PersonRecord) => readonly T[],
-    ): Map<string, Owned<T>> =>
-      new Map(table.people.flatMap((person) => getRecords(person).map((record) => [record.id, { ...record, person }])));
-    this.machines = indexOwnedRecords(({ machines }) => machines);
-    this.invitations = indexOwnedRecords(({ invitations }) => invitations);
+    this.machines = indexOwnedRecords(table, ({ machines }) => machines);
+    this.invitations = indexOwnedRecords(table, ({ invitations }) => invitations);
     this.endedSessions = groupBy(table.endedSessions ?? [], ({ owner }) => owner);
+
     const workingLinks = table.records.filter((record) => isActiveLink(record) && record.token_digest === LINK_DIGEST);
-    this.jobs = new Map(
-      workingLinks.flatMap((linkRecord) => (linkRecord.jobs ?? []).map((job) => [job.id, { ...job, linkRecord }])),
-    );
+    this.jobs = indexJobs(workingLinks);
+
     this.mirrors = new Map(table.records.filter(isActiveMirror).map((record) => [record.project, record]));
-    const archivedProjects = [...this.mirrors.values()]
-      .flatMap(({ project, archived_at }) => (archived_at === undefined ? [] : project))
-      .sort();
-    if (archivedProjects.join() !== this.archivedProjects.join()) this.archivedProjects = archivedProjects;
-    const notes = this.listMirrors().flatMap(({ project, last_pass }) =>
-      (last_pass?.held ?? []).map((note) => ({ ...note, origin: project })),
-    );
+    this.updateArchivedProjects();
+    this.updateReaderNotes();
+    this.usersByProject = this.indexUsersByProject();
+  }
+
+  private updateArchivedProjects(): void {
+    const archivedMirrors = this.listMirrors().filter(({ archived_at }) => archived_at !== undefined);
+    const projects = archivedMirrors.map(({ project }) => project).sort();
+    if (projects.join() !== this.archivedProjects.join()) this.archivedProjects = projects;
+  }
+
+  private updateReaderNotes(): void {
+    const notes: ProjectNote[] = [];
+    for (const { project, last_pass } of this.listMirrors()) {
+      for (const note of last_pass?.held ?? []) notes.push({ ...note, origin: project });
+    }
     if (JSON.stringify(notes) !== JSON.stringify(this.readerNotes)) this.readerNotes = notes;
-    const usersByProject = new Map<string, Set<string>>();
-    for (const { id, project, person, client } of table.records) {
+  }
+
+  private indexUsersByProject(): ReadonlyMap<string, readonly string[]> {
+    const namesByProject = new Map<string, Set<string>>();
+    for (const { id, project, person, client } of this.table.records) {
       const isReader = person !== undefined && this.people.get(person)?.role === 'reader';
       if (isReader || this.findActive(id) === undefined) continue;
-      usersByProject.set(project, (usersByProject.get(project) ?? new Set()).add(person ?? client));
+
+      const names = namesByProject.get(project) ?? new Set();
+      names.add(person ?? client);
+      namesByProject.set(project, names);
     }
-    this.usersByProject = new Map([...usersByProject].map(([project, names]) => [project, [...names].sort()]));
+    return new Map([...namesByProject].map(([project, names]) => [project, [...names].sort()]));
   }
 
   readonly find = (id: string): ClientRecord | undefined => this.clients.get(id);

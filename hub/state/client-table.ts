@@ -26,7 +26,7 @@ export const NO_CLIENTS: ClientTable = { version: 0, records: [], people: [] };
 
 /** Gives a table the hashes of these lists. Omits the field if there are none. */
 export function withErasedLines(table: ClientTable, ...lists: readonly ClientTable['erasedLines'][]): ClientTable {
-  const erasedLines = mergeHashGroups(lists.flatMap((list) => list ?? []));
+  const erasedLines = mergeHashGroups(lists.filter((list) => list !== undefined).flat());
   return erasedLines.length === 0 ? table : { ...table, erasedLines };
 }
 
@@ -48,8 +48,11 @@ export function withSignedOut(table: ClientTable, { session, at }: CommandFields
   const isBrowser = ({ id, is_browser }: MachineRecord): boolean =>
     is_browser === true && formatSessionOwner({ kind: 'machine', id }) === session.owner;
   const owner = table.people.find(({ machines }) => machines.some(isBrowser));
-  if (owner === undefined)
-    return { ...table, version, endedSessions: mergeEndedSessions([...(table.endedSessions ?? []), session], at) };
+  if (owner === undefined) {
+    const endedSessions = mergeEndedSessions([...(table.endedSessions ?? []), session], at);
+    return { ...table, version, endedSessions };
+  }
+
   const machines = owner.machines.filter((machine) => !isBrowser(machine));
   return {
     ...table,
@@ -69,23 +72,34 @@ function withAccess<T extends { readonly access?: ClientAccess }>(record: T, acc
 /** The maximum number of checkouts per project and machine. Above this limit, the oldest client is removed. */
 const MAX_CHECKOUTS = 20;
 
+/** Finds the oldest active clients with the new one's project and name, as many as must go to make room for it. */
+function findEvictedRecords(
+  { records }: ClientTable,
+  { id, project, client, person }: ClientRecord,
+): Set<ClientRecord> {
+  const namesakes = records.filter(
+    (other) =>
+      other.id !== id && other.revoked_at === undefined && other.project === project && other.client === client,
+  );
+  const limit = person === undefined ? 1 : MAX_CHECKOUTS;
+  const excessCount = Math.max(0, namesakes.length + 1 - limit);
+  return new Set(namesakes.slice(0, excessCount));
+}
+
 /**
  * Adds a client, replacing any record with the same ID. A client registered with the admin token also replaces an
  * active client with the same project and name. Read limits carry over, because only an operator can remove them.
  * See ADR-4.
  */
 export function withRegistered(table: ClientTable, record: ClientRecord): ClientTable {
-  const isSameClient = (oldRecord: ClientRecord): boolean =>
-    oldRecord.revoked_at === undefined && oldRecord.project === record.project && oldRecord.client === record.client;
-  const limit = record.person === undefined ? 1 : MAX_CHECKOUTS;
-  const duplicates = table.records.filter((oldRecord) => oldRecord.id !== record.id && isSameClient(oldRecord));
-  const evictedRecords = new Set(duplicates.slice(0, Math.max(0, duplicates.length - limit + 1)));
+  const evictedRecords = findEvictedRecords(table, record);
   const isReplaced = (oldRecord: ClientRecord): boolean => oldRecord.id === record.id || evictedRecords.has(oldRecord);
-  const clientAccess = table.records.find(
-    (oldRecord) => isReplaced(oldRecord) && oldRecord.access !== undefined,
-  )?.access;
-  const previousAccess = record.person === undefined ? clientAccess : findActivePerson(table, record.person)?.access;
+
+  const limitedRecord = table.records.find((oldRecord) => isReplaced(oldRecord) && oldRecord.access !== undefined);
+  const previousAccess =
+    record.person === undefined ? limitedRecord?.access : findActivePerson(table, record.person)?.access;
   const newRecord = withAccess(record, { ...previousAccess, ...record.access });
+
   return {
     version: table.version + 1,
     records: [...table.records.filter((oldRecord) => !isReplaced(oldRecord)), newRecord],
@@ -114,11 +128,13 @@ export function withRevoked(table: ClientTable, clientId: string, revokedAt: str
 
 function applyAccessChange(previousAccess: ClientAccess, change: AccessChange): ClientAccess {
   if ('approve' in change) return { ...previousAccess, pending: undefined };
+
   const { types, origins, all } = change.limits;
+  const keptLimits = all === true ? undefined : previousAccess;
   return {
     pending: previousAccess.pending,
-    types: types ?? (all === true ? undefined : previousAccess.types),
-    origins: origins ?? (all === true ? undefined : previousAccess.origins),
+    types: types ?? keptLimits?.types,
+    origins: origins ?? keptLimits?.origins,
   };
 }
 
@@ -133,6 +149,7 @@ export function withGranted(table: ClientTable, id: string, change: AccessChange
   if (client?.revoked_at !== undefined) {
     return new HubError('invalid', `Client ${id} is revoked. To register it again, run: ctx connection register`);
   }
+
   const access = normalizeAccess(applyAccessChange((person ?? client)?.access ?? {}, change));
   const isAffected = (record: ClientRecord): boolean =>
     record === client || (person !== undefined && record.person === person.name && record.revoked_at === undefined);
@@ -143,6 +160,7 @@ export function withGranted(table: ClientTable, id: string, change: AccessChange
     ...access,
     pending: isApproved(record) ? undefined : record.access?.pending,
   });
+
   const records = table.records.map((record) =>
     isAffected(record) ? withAccess(record, getNewAccess(record)) : record,
   );

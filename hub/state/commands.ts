@@ -203,9 +203,8 @@ const NOTES_VERSION = 10;
 export function describeRestrictions(version: number): string {
   if (version >= ARCHIVE_VERSION) return 'archived projects, which need ctx 0.8.0';
   if (version >= MIRROR_VERSION) return 'mirrored projects, which need ctx 0.7.0';
-  return version >= SIGN_IN_VERSION
-    ? 'linked repositories or company sign-in, which need ctx 0.3.0'
-    : 'agent, repository or guest tokens';
+  if (version >= SIGN_IN_VERSION) return 'linked repositories or company sign-in, which need ctx 0.3.0';
+  return 'agent, repository or guest tokens';
 }
 
 function getClientMinVersion(record: ClientRecord): number {
@@ -283,12 +282,16 @@ const requiredVersions = new WeakMap<TokenOwners, number>();
 export function getMinNodeVersion(table: TokenOwners): number {
   const cachedVersion = requiredVersions.get(table);
   if (cachedVersion !== undefined) return cachedVersion;
-  const clients = table.records.filter(({ revoked_at }) => revoked_at === undefined);
-  const machines = table.people.flatMap((person) => person.machines);
-  const version = [...clients.map(getClientMinVersion), ...machines.map(getMachineMinVersion)].reduce(
-    (a, b) => Math.max(a, b),
-    table.people.some(({ identity }) => identity !== undefined) ? SIGN_IN_VERSION : 1,
-  );
+
+  let version = 1;
+  for (const record of table.records) {
+    if (record.revoked_at === undefined) version = Math.max(version, getClientMinVersion(record));
+  }
+  for (const { identity, machines } of table.people) {
+    if (identity !== undefined) version = Math.max(version, SIGN_IN_VERSION);
+    for (const machine of machines) version = Math.max(version, getMachineMinVersion(machine));
+  }
+
   requiredVersions.set(table, version);
   return version;
 }

@@ -39,8 +39,9 @@ function compact(sessions: readonly EndedSession[]): EndedSession[] {
   for (const session of sessions.toSorted((a, b) => b.signed_in - a.signed_in)) {
     const last = newestFirst.at(-1);
     const isFull = newestFirst.length === MAX_ENDED_SESSIONS_PER_OWNER;
-    if (last === undefined || !(isFull || coversSession(last, session.signed_in))) newestFirst.push(session);
-    else newestFirst[newestFirst.length - 1] = combine(last, session);
+    const mustCombine = last !== undefined && (isFull || coversSession(last, session.signed_in));
+    if (mustCombine) newestFirst[newestFirst.length - 1] = combine(last, session);
+    else newestFirst.push(session);
   }
   return newestFirst;
 }

@@ -29,8 +29,12 @@ export function mergeHashGroups(list: readonly HashGroup[]): readonly HashGroup[
   const groups = new Map<string, HashGroup>();
   for (const group of list) {
     const earlier = groups.get(group.key);
-    const hashes = earlier && [...new Set(splitHashes(earlier.hashes + group.hashes))].join('');
-    groups.set(group.key, hashes === undefined ? group : { ...group, hashes });
+    if (earlier === undefined) {
+      groups.set(group.key, group);
+      continue;
+    }
+    const hashes = new Set(splitHashes(earlier.hashes + group.hashes));
+    groups.set(group.key, { ...group, hashes: [...hashes].join('') });
   }
   return [...groups.values()];
 }

@@ -39,8 +39,8 @@ export const HOLD_PREFIX = 'hold';
 export function toGuideMark({ key, value }: SharedItem): GuideMark | undefined {
   if (!key.startsWith(`${HOLD_PREFIX} `)) return undefined;
   const [project, path, cause] = JSON.parse(key.slice(HOLD_PREFIX.length)) as unknown[];
-  return guideMarkSchema.safeParse({ project, path, mark: value === undefined && cause === 'hidden' ? 'shown' : cause })
-    .data;
+  const isUnhide = value === undefined && cause === 'hidden';
+  return guideMarkSchema.safeParse({ project, path, mark: isUnhide ? 'shown' : cause }).data;
 }
 
 export const addHolds = (holds: readonly GuideHold[], added: readonly GuideHold[]): readonly GuideHold[] => [

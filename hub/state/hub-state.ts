@@ -1,4 +1,13 @@
-/** The hub's state machine. `plan` computes a batch's effects, and `commit` applies them once they are durable. */
+/**
+ * The hub's state machine. `plan` computes a batch's effects, and `commit` applies them once they are durable.
+ *
+ * Invariants of this folder:
+ * - A command's effect depends only on the state and on the command, which carries its own times and IDs. Otherwise,
+ *   the nodes of a cluster would write different logs.
+ * - Planning changes nothing. If the write then fails, a retry is stored, instead of being reported as a duplicate.
+ * - A command may be delivered twice after a leader change, and the second one must add no entry or token.
+ * - The client table is immutable, and has only digests of tokens. Each change makes a table with a higher version.
+ */
 
 import { HubError } from '../../core/base/errors';
 import { entryKey, type LineType } from '../../core/entry/entry';
@@ -106,6 +115,7 @@ export class HubState {
     const results = commands.map((command) => planner.apply(command));
     const { head, lines, redactedSequences } = planner;
     const clients = planner.clients === this.clients ? undefined : planner.clients;
+
     const commit = (): void => {
       if (this.head !== previousHead) throw new Error('a plan was committed out of order');
       this.head = head;
@@ -226,6 +236,7 @@ class BatchPlanner {
       const sequence = this.append(entry);
       return { kind: 'stored', id, sequence };
     }
+
     const hasSameMetadata = existingEntry.type === entry.type && existingEntry.supersedes === entry.supersedes;
     const isDuplicate = hasSameMetadata && existingEntry.contentHash === hashContent(sha256, entry.content);
     if (isDuplicate) {
@@ -234,6 +245,7 @@ class BatchPlanner {
       if (existingEntry.isBlank === true) this.redactedSequences.push(existingEntry.sequence);
       return { kind: 'duplicate', id, sequence: existingEntry.sequence };
     }
+
     const message = `Another entry already has the ID ${id}. To share a change, use a new ID that supersedes the old one.`;
     return { kind: 'refused', id, error: new HubError('id_conflict', message) };
   }
@@ -293,6 +305,7 @@ class BatchPlanner {
     error ??= validateNotLinked(clients, record);
     if (isRepositoryClient(record)) error ??= validateNotMirrored(clients, record.project);
     if (error !== undefined) return { kind: 'refused', error };
+
     const newTable = withRegistered(clients, record);
     return this.applyChange(newTable, () => ({ kind: 'registered', record }));
   }
@@ -303,6 +316,7 @@ class BatchPlanner {
     const mirror = clients.records.filter(isActiveMirror).find(({ id }) => id === clientId);
     const error = validateNotMirrored(clients, mirror?.project);
     if (error !== undefined) return { kind: 'refused', error };
+
     const newTable = withRevoked(clients, clientId, command.at);
     return this.applyChange(newTable, () => ({ kind: 'revoked', clientId }));
   }

@@ -43,6 +43,7 @@ function validateCanSignIn(person: PersonRecord, account: Account): HubError | u
     const problem = `${person.name} was removed from this hub on ${person.removed_at.slice(0, 10)}.`;
     return new HubError('forbidden', `${problem} To let you back in, an operator can run: ${command}`);
   }
+
   if (person.identity?.is_unconfirmed !== true) return undefined;
   const command = formatIdentityCommand(person.name, account);
   const problem = `The hub was restored, and can't tell whether ${person.name} still has access.`;
@@ -57,6 +58,7 @@ function chooseUserName(table: ClientTable, preferredName: string, account: Acco
   const isTaken = (name: string): boolean =>
     table.people.some((person) => person.name === name) ||
     table.records.some(({ client }) => getPersonName(client) === name);
+
   const namesake = table.people.find(({ name }) => name === preferredName);
   if (isTaken(preferredName) && namesake?.identity?.issuer !== account.issuer) {
     return new HubError(
@@ -65,6 +67,7 @@ function chooseUserName(table: ClientTable, preferredName: string, account: Acco
         `${formatIdentityCommand(preferredName, account)} (otherwise, the same command with a new name).`,
     );
   }
+
   for (let suffix = 1; ; suffix++) {
     const name = suffix === 1 ? preferredName : `${preferredName}${suffix}`;
     if (!isTaken(name) && !RESERVED_NAMES.has(name)) return name;
@@ -74,10 +77,13 @@ function chooseUserName(table: ClientTable, preferredName: string, account: Acco
 function withoutStaleMachines(table: ClientTable, { name, machines }: PersonRecord, timestamp: string): ClientTable {
   const isStale = ({ expires_at }: MachineRecord): boolean =>
     expires_at !== undefined && Date.parse(expires_at) + EXPIRED_MACHINE_RETENTION_MS < Date.parse(timestamp);
-  return machines.filter(isStale).reduce((currentTable, machine) => {
-    const prunedTable = withoutPerson(currentTable, { name, machine: machine.name, at: timestamp });
-    return prunedTable instanceof HubError ? currentTable : prunedTable;
-  }, table);
+
+  let prunedTable = table;
+  for (const machine of machines.filter(isStale)) {
+    const result = withoutPerson(prunedTable, { name, machine: machine.name, at: timestamp });
+    if (!(result instanceof HubError)) prunedTable = result;
+  }
+  return prunedTable;
 }
 
 /** Each sign-in of a browser adds a machine. Dropping the expired and the oldest ones keeps the user under the limit. */
@@ -87,7 +93,7 @@ function makeRoomForBrowser(machines: readonly MachineRecord[], timestamp: strin
   const keptBrowsers = machines
     .filter(isSsoBrowser)
     .filter(({ expires_at = '' }) => expires_at > timestamp)
-    .slice(1 - MAX_BROWSERS);
+    .slice(-(MAX_BROWSERS - 1));
   return machines.filter((machine) => !isSsoBrowser(machine) || keptBrowsers.includes(machine));
 }
 
@@ -103,10 +109,13 @@ export function withEnrolled(table: ClientTable, command: CommandFields<'enroll'
     const person = { name, role: 'writer', created_at: timestamp, identity, machines: [], invitations: [] } as const;
     return withEnrolled(withPerson(table, person), command);
   }
+
   const rejection = validateCanSignIn(owner, account);
   if (rejection !== undefined) return rejection;
-  if (owner.machines.some(({ id, token_digest }) => id === machine.id && token_digest === machine.token_digest))
-    return table;
+  const isRetry = owner.machines.some(
+    ({ id, token_digest }) => id === machine.id && token_digest === machine.token_digest,
+  );
+  if (isRetry) return table;
   // A refreshed ID token can repeat the first one's nonce. It must not bring back a machine that was removed.
   if (table.people.some(({ identity }) => identity?.nonces.some(({ value }) => value === nonce) === true))
     return new HubError('forbidden', 'This sign-in was already used. Sign in again.');
@@ -123,6 +132,7 @@ export function withEnrolled(table: ClientTable, command: CommandFields<'enroll'
       `You have ${MAX_MACHINES} machines. Ask an operator to remove some: ${removeCommand}`,
     );
   }
+
   const recentNonces = (identity?.nonces ?? []).filter(
     ({ used_at }) => Date.parse(used_at) + NONCE_RETENTION_MS > Date.parse(timestamp),
   );
@@ -140,6 +150,7 @@ export function withRenewed(table: ClientTable, command: CommandFields<'renew'>)
   const machine = person?.machines.find(({ id }) => id === machineId);
   if (person === undefined || machine === undefined)
     return new HubError('forbidden', 'This machine was removed from the hub. Sign in again.');
+
   if (!hasAccount(person, account)) {
     return new HubError(
       'forbidden',
@@ -149,6 +160,7 @@ export function withRenewed(table: ClientTable, command: CommandFields<'renew'>)
   }
   const rejection = validateCanSignIn(person, account);
   if (rejection !== undefined) return rejection;
+
   if (machine.expires_at !== undefined && machine.expires_at >= expires_at) return table;
   const machines = person.machines.map((candidate) => (candidate === machine ? { ...machine, expires_at } : candidate));
   return withPerson(table, { ...person, machines });
@@ -162,23 +174,25 @@ export function withIdentity(table: ClientTable, command: CommandFields<'identit
     const advice = `To move it, first run: ctx hub remove ${owner.name}`;
     return new HubError('invalid', `This account already belongs to ${owner.name}. ${advice}`);
   }
+
   const person = table.people.find((candidate) => candidate.name === name);
   if (person === undefined) {
     const identity = { ...account, expires_at, nonces: [] };
-    const inviterFields = by === undefined ? {} : { invited_by: by };
     return withAdopted(table, {
       name,
       role: 'writer',
       created_at: timestamp,
-      ...inviterFields,
+      ...(by !== undefined && { invited_by: by }),
       identity,
       machines: [],
       invitations: [],
     });
   }
+
   if (person.removed_at !== undefined)
     return new HubError('forbidden', `${name} was removed, and names cannot be reused. Choose another name.`);
   if (person.role !== role) return new HubError('forbidden', `${name}'s role has just changed. Try again.`);
+
   const capExpiry = (currentExpiry = expires_at): string => (currentExpiry < expires_at ? currentExpiry : expires_at);
   return withPerson(table, {
     ...person,

@@ -41,6 +41,7 @@ export function withLinked(table: ClientTable, command: CommandFields<'link'>): 
   if (table.records.some((record) => record.id === id)) return table;
   const previousLink = findLink(table, project);
   if (previousLink?.token_digest === LINK_DIGEST && isSameLink(previousLink.link, link)) return table;
+
   const conflictingLink = table.records
     .filter(isActiveLink)
     .find((record) => record !== previousLink && isSameTarget(record.link, link));
@@ -50,13 +51,10 @@ export function withLinked(table: ClientTable, command: CommandFields<'link'>): 
       `This repository is already linked to ${conflictingLink.project}. For a second project in it, add --folder. Otherwise, run: ctx hub unlink ${conflictingLink.project}`,
     );
   }
-  const isReplaced = (record: ClientRecord): boolean =>
-    record.project === project && isRepositoryClient(record) && record.revoked_at === undefined;
+
   // The last restore's cutoff applies to a new link too, even if the project was unlinked in between.
-  const jobs_after = table.records
-    .flatMap((record) => record.jobs_after ?? [])
-    .sort()
-    .at(-1);
+  const cutoffs = table.records.map((record) => record.jobs_after).filter((cutoff) => cutoff !== undefined);
+  const jobs_after = cutoffs.sort().at(-1);
   const linkRecord: ClientRecord = {
     id,
     project,
@@ -64,10 +62,13 @@ export function withLinked(table: ClientTable, command: CommandFields<'link'>): 
     token_digest: LINK_DIGEST,
     created_at: timestamp,
     link,
-    ...(previousLink?.access === undefined ? {} : { access: previousLink.access }),
-    ...(by === undefined ? {} : { linked_by: by }),
-    ...(jobs_after === undefined ? {} : { jobs_after }),
+    ...(previousLink?.access !== undefined && { access: previousLink.access }),
+    ...(by !== undefined && { linked_by: by }),
+    ...(jobs_after !== undefined && { jobs_after }),
   };
+
+  const isReplaced = (record: ClientRecord): boolean =>
+    record.project === project && isRepositoryClient(record) && record.revoked_at === undefined;
   const records = table.records.map((record) => (isReplaced(record) ? { ...record, revoked_at: timestamp } : record));
   return { version: table.version + 1, records: [...records, linkRecord], people: table.people };
 }
@@ -84,9 +85,8 @@ export function validateNotLinked(table: ClientTable, record: ClientRecord): Hub
 function withoutOldJobs(record: ClientRecord, timestamp: string): ClientRecord {
   const isRetained = ({ expires_at }: JobRecord): boolean =>
     Date.parse(expires_at) + JOB_RETENTION_MS > Date.parse(timestamp);
-  return record.jobs === undefined || record.jobs.every(isRetained)
-    ? record
-    : { ...record, jobs: record.jobs.filter(isRetained) };
+  if (record.jobs === undefined || record.jobs.every(isRetained)) return record;
+  return { ...record, jobs: record.jobs.filter(isRetained) };
 }
 
 /** Records a job's token. Each ID token starts one job. The job itself may repeat the request. */
@@ -96,6 +96,7 @@ export function withJob(table: ClientTable, command: CommandFields<'job'>): Clie
   const linkRecord = records.filter(isActiveLink).find(({ id }) => id === linkId);
   if (linkRecord?.token_digest !== LINK_DIGEST)
     return new HubError('forbidden', 'The link no longer works. Ask a hub operator to link the repository again.');
+
   // Revoked links count too, so that linking again doesn't make a used ID token work.
   const allJobs = records.flatMap(({ jobs = [] }) => jobs);
   const earlierJob = allJobs.find(({ jti_digest }) => jti_digest === job.jti_digest);
@@ -104,15 +105,18 @@ export function withJob(table: ClientTable, command: CommandFields<'job'>): Clie
   if (earlierJob !== undefined) return new HubError('forbidden', 'This ID token was already used. Run the job again.');
   if (issued_at < (linkRecord.jobs_after ?? ''))
     return new HubError('forbidden', 'This ID token was issued before the hub was restored. Run the job again.');
+
   // Each job chooses its own ID, so make sure that no other token has it.
   const tokens = [...allJobs, ...records, ...table.people.flatMap(({ machines }) => machines)];
   if (tokens.some(({ id }) => id === job.id))
     return new HubError('forbidden', 'Another token already has this ID. Run the job again.');
+
   const { jobs = [] } = linkRecord;
   if (jobs.filter(({ purpose }) => purpose === job.purpose).length >= MAX_JOBS) {
     const message = `${MAX_JOBS} jobs of ${linkRecord.project} have signed in within 20 minutes. Try again later.`;
     return new HubError('rate_limited', message, { retryAfterMs: JOB_RETENTION_MS });
   }
+
   return {
     version: table.version + 1,
     records: records.map((record) => (record === linkRecord ? { ...record, jobs: [...jobs, job] } : record)),

@@ -28,9 +28,11 @@ const findMirror = ({ records }: ClientTable, project: string): MirrorRecord | u
 export function describeMirror(record: MirrorRecord, nowMs: number): MirrorInfo {
   const { project, mirror, last_pass, created_at, archived_at } = record;
   const { commit, succeeded_at, has_failed } = last_pass ?? {};
-  const stale = has_failed === true || nowMs - Date.parse(succeeded_at ?? created_at) > STALE_AFTER_MS;
-  const state = archived_at === undefined ? { stale } : ({ stale: false, archived: true } as const);
-  return { project, ...mirror, commit, checked_at: succeeded_at, ...state };
+  const info = { project, ...mirror, commit, checked_at: succeeded_at };
+  if (archived_at !== undefined) return { ...info, stale: false, archived: true };
+
+  const silentMs = nowMs - Date.parse(succeeded_at ?? created_at);
+  return { ...info, stale: has_failed === true || silentMs > STALE_AFTER_MS };
 }
 
 /** Mirrors a project, and revokes its repository token, link or previous mirror. A mirror has no token. */
@@ -38,6 +40,7 @@ export function withMirror(table: ClientTable, command: CommandFields<'mirror'>)
   const { id, project, source, at: timestamp } = command;
   // A command may be delivered twice after a leader change.
   if (table.records.some((record) => record.id === id)) return table;
+
   const mirrorRecord: ClientRecord = {
     id,
     project,
@@ -47,6 +50,7 @@ export function withMirror(table: ClientTable, command: CommandFields<'mirror'>)
     access: { origins: [project] },
     mirror: source,
   };
+
   const isReplaced = (record: ClientRecord): boolean =>
     record.project === project && isRepositoryClient(record) && record.revoked_at === undefined;
   const records = table.records.map((record) => (isReplaced(record) ? { ...record, revoked_at: timestamp } : record));
@@ -71,10 +75,11 @@ export function withClaim(table: ClientTable, command: CommandFields<'mirror_cla
   if (mirror?.id === id) return table;
   if (mirror?.id !== epoch)
     return new HubError('id_conflict', `Another node has just taken over ${project}. Try again.`);
-  const moveItem = (item: SharedItem): SharedItem =>
-    item.key === `${MIRROR_PREFIX} ${project}` && typeof item.value === 'object'
-      ? { ...item, revision: item.revision + 1, by: node, value: { ...item.value, publisher: id, runner: node } }
-      : item;
+
+  const moveItem = (item: SharedItem): SharedItem => {
+    if (item.key !== `${MIRROR_PREFIX} ${project}` || typeof item.value !== 'object') return item;
+    return { ...item, revision: item.revision + 1, by: node, value: { ...item.value, publisher: id, runner: node } };
+  };
   return {
     ...table,
     version: table.version + 1,
@@ -104,6 +109,7 @@ export function withPass(table: ClientTable, command: CommandFields<'mirror_pass
   const mirror = findMirror(table, command.project);
   if (mirror === undefined) return table;
   if (command.epoch !== undefined && command.epoch !== mirror.id) return createOldEpochError();
+
   const commit = command.commit ?? mirror.last_pass?.commit;
   const { held = [] } = command;
   const { has_guides: _guides, held: _held, shared: _shared, ...previous } = mirror.last_pass ?? {};
@@ -115,6 +121,7 @@ export function withPass(table: ClientTable, command: CommandFields<'mirror_pass
     ...(held.length > 0 && { held }),
     ...(command.shared && { shared: command.shared }),
   };
+
   const records = table.records.map((record) => (record === mirror ? { ...record, last_pass } : record));
   return { version: table.version + 1, records, people: table.people };
 }

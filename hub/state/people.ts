@@ -44,7 +44,9 @@ export function withAdopted(table: ClientTable, person: PersonRecord): ClientTab
   const belongsToUser = (record: ClientRecord): boolean =>
     record.person === undefined && getPersonName(record.client) === person.name;
   const adoptedClients = table.records.filter((record) => belongsToUser(record) && record.revoked_at === undefined);
-  const access = intersectLimits(adoptedClients.flatMap((record) => record.access ?? []));
+  const limits = adoptedClients.map((record) => record.access).filter((access) => access !== undefined);
+  const access = intersectLimits(limits);
+
   const records = table.records.map((record) => (belongsToUser(record) ? { ...record, person: person.name } : record));
   return withPerson(table, access === undefined ? person : { ...person, access }, records);
 }
@@ -68,19 +70,20 @@ export function withInvited(
   const { created_at, by } = invitation;
   if (by !== undefined && !isOperator(table, by))
     return createForbiddenError(`${by} is no longer an operator of this hub.`);
+
   const existingPerson = table.people.find((user) => user.name === name);
   if (existingPerson === undefined) {
-    const inviterFields = by === undefined ? {} : { invited_by: getPersonName(by) };
     const person = {
       name,
       role: role ?? 'writer',
       created_at,
-      ...inviterFields,
+      ...(by !== undefined && { invited_by: getPersonName(by) }),
       machines: [],
       invitations: [invitation],
     };
     return withAdopted(table, person);
   }
+
   if (existingPerson.removed_at !== undefined) {
     const removalDate = existingPerson.removed_at.slice(0, 10);
     return createForbiddenError(
@@ -94,6 +97,7 @@ export function withInvited(
       `${name} already has the ${existingPerson.role} role. To change it, run: ctx hub role ${name} ${role}`,
     );
   }
+
   const shouldRetain = ({ expires_at }: InvitationRecord): boolean =>
     Date.parse(expires_at) + INVITATION_RETENTION_MS > Date.parse(created_at);
   return withPerson(table, {
@@ -125,6 +129,7 @@ export function withJoined(
   if (person === undefined || invitation === undefined || person.removed_at !== undefined) {
     return createForbiddenError('This invitation is no longer valid. Ask the user who invited you for a new one.');
   }
+
   const { used: previousRedemption, expires_at } = invitation;
   const noun = invitation.is_browser === true ? 'link' : 'invitation';
   if (previousRedemption !== undefined) {
@@ -141,13 +146,15 @@ export function withJoined(
       `This ${noun} expired on ${formatUtcTime(expires_at)}. Ask the user who invited you for a new one.`,
     );
   }
+
   // Each machine chooses its own ID, so make sure that the ID doesn't already belong to another machine.
   if (table.people.some(({ machines }) => machines.some(({ id }) => id === machine.id))) {
     return createForbiddenError('Another machine already has this ID. Ask for a new invitation and join again.');
   }
+
   const { by } = invitation;
   const name = findFreeMachineName(machine.name, person.machines);
-  const newMachine = { ...machine, name, ...(by === undefined ? {} : { invited_by: by }) };
+  const newMachine = { ...machine, name, ...(by !== undefined && { invited_by: by }) };
   const redemption = { at: machine.joined_at, from: remoteAddress, machine: machine.id };
   return withPerson(table, {
     ...person,
@@ -182,12 +189,14 @@ export function findInvitees({ people }: ClientTable, inviter: RemovalTarget): r
   const targets: RemovalTarget[] = [inviter];
   const isNew = ({ name, machine }: RemovalTarget): boolean =>
     !targets.some((target) => target.name === name && (target.machine === undefined || target.machine === machine));
+
   // The list grows during this loop.
   for (const target of targets) {
     const invitedPeople = people.filter(
       ({ invited_by, removed_at }) => removed_at === undefined && matchesTarget(target, invited_by),
     );
     targets.push(...invitedPeople.map(({ name }) => ({ name })).filter(isNew));
+
     const invitedMachines = people.flatMap(({ name, machines }) =>
       machines
         .filter(({ invited_by }) => matchesTarget(target, invited_by))
@@ -195,6 +204,7 @@ export function findInvitees({ people }: ClientTable, inviter: RemovalTarget): r
     );
     targets.push(...invitedMachines.filter(isNew));
   }
+
   const userNames = new Set(targets.filter(({ machine }) => machine === undefined).map(({ name }) => name));
   return targets.slice(1).filter(({ name, machine }) => machine === undefined || !userNames.has(name));
 }
@@ -209,6 +219,7 @@ export function withoutPerson(
 ): ClientTable | HubError {
   const isAlreadyRemoved = table.people.some((user) => user.name === name && user.removed_at === removedAt);
   if (isAlreadyRemoved && machine === undefined) return table;
+
   const person = findActivePerson(table, name);
   if (person instanceof HubError) return person;
   if (machine !== undefined && person.machines.every((candidate) => candidate.name !== machine)) {
@@ -218,16 +229,19 @@ export function withoutPerson(
     const names = person.machines.map((candidate) => `${name}@${candidate.name}`).join(', ') || 'none';
     return new HubError('invalid', `${name} has no machine named ${machine}. Known machines: ${names}.`);
   }
+
   const isOnTargetMachine = ({ client }: ClientRecord): boolean =>
     machine === undefined || client === `${name}@${machine}`;
   const shouldRevoke = (record: ClientRecord): boolean =>
     record.person === name && record.revoked_at === undefined && isOnTargetMachine(record);
   const records = table.records.map((record) => (shouldRevoke(record) ? { ...record, revoked_at: removedAt } : record));
+
   const changes =
     machine === undefined
       ? { machines: [], invitations: [], removed_at: removedAt }
       : { machines: person.machines.filter((candidate) => candidate.name !== machine) };
   const newTable = withPerson(table, { ...person, ...changes }, records);
+
   const shouldRetain = ({ by, used }: InvitationRecord): boolean =>
     !matchesTarget({ name, machine }, by) || used !== undefined;
   const people = newTable.people.map((user) =>
@@ -242,6 +256,7 @@ export function withSeen(table: ClientTable, ids: readonly string[], day: string
     ids.includes(record.id) && (record.last_seen ?? '') < day;
   if (!table.records.some(needsUpdate) && !table.people.some(({ machines }) => machines.some(needsUpdate)))
     return table;
+
   const records = table.records.map((record) => (needsUpdate(record) ? { ...record, last_seen: day } : record));
   const people = table.people.map((person) => ({
     ...person,
@@ -280,9 +295,11 @@ export function validateRegistration(
       `${userName} is a user on this hub, so the admin token cannot register ${record.client}. ${joinAdvice} another --client name.`,
     );
   }
+
   if (person === undefined || !isMachineOf(person, record.client)) {
     return createForbiddenError(`${record.client} can no longer register projects. Ask for a new invitation.`);
   }
+
   const isExistingProject = table.records.some(({ project }) => project === record.project);
   if (isExistingProject || countNewProjects(table, record.person, record.created_at) < maxNewProjects) return undefined;
   return new HubError(

@@ -7,18 +7,19 @@ import { type ClientAccess, normalizeAccess } from '../../core/protocol/read-acc
 import { includesRole } from '../../core/protocol/roles';
 import { type AccessRow, applyRows, DISABLED_DIGEST, isPersonRow, type RowChanges, indexRowsById } from './access-rows';
 import type { ClientTable } from './client-table';
-import type { ClientRecord, MachineRecord, PersonRecord } from './records';
+import type { ClientRecord, InvitationRecord, MachineRecord, PersonRecord } from './records';
 
 function intersect<T>(first: readonly T[] | undefined, second: readonly T[] | undefined): readonly T[] | undefined {
-  return first === undefined || second === undefined
-    ? (first ?? second)
-    : first.filter((item) => second.includes(item));
+  if (first === undefined) return second;
+  if (second === undefined) return first;
+  return first.filter((item) => second.includes(item));
 }
 
 export function restrictReads<T extends AccessRow>(row: T, otherAccess: ClientAccess = {}): T {
   const rowAccess = row.access ?? {};
   const types = intersect(rowAccess.types, otherAccess.types);
   const origins = intersect(rowAccess.origins, otherAccess.origins);
+
   // A read limit can't be an empty list. To deny all reads, mark the client as awaiting approval instead.
   const isEmpty = types?.length === 0 || origins?.length === 0;
   const pending = rowAccess.pending ?? otherAccess.pending;
@@ -30,22 +31,23 @@ function restrictClient(client: ClientRecord, otherClient: ClientRecord): Client
   const { revoked_at, is_guest } = otherClient;
   const isSameToken = client.token_digest === otherClient.token_digest && client.person === otherClient.person;
   return {
-    ...(revoked_at === undefined ? {} : { revoked_at }),
-    ...(is_guest === undefined ? {} : { is_guest }),
+    ...(revoked_at !== undefined && { revoked_at }),
+    ...(is_guest !== undefined && { is_guest }),
     ...restrictReads(client, otherClient.access),
     token_digest: isSameToken ? client.token_digest : DISABLED_DIGEST,
   };
 }
 
 function withEarlierExpiry<T extends { readonly expires_at?: string }>(record: T, expiry: string | undefined): T {
-  return expiry !== undefined && expiry < (record.expires_at ?? '~') ? { ...record, expires_at: expiry } : record;
+  if (expiry === undefined) return record;
+  const isEarlier = record.expires_at === undefined || expiry < record.expires_at;
+  return isEarlier ? { ...record, expires_at: expiry } : record;
 }
 
 function restrictMachine(machine: MachineRecord, { machines }: PersonRecord): MachineRecord {
   const otherMachine = machines.find(({ id }) => id === machine.id);
-  return otherMachine === undefined
-    ? { ...machine, token_digest: DISABLED_DIGEST }
-    : withEarlierExpiry(machine, otherMachine.expires_at);
+  if (otherMachine === undefined) return { ...machine, token_digest: DISABLED_DIGEST };
+  return withEarlierExpiry(machine, otherMachine.expires_at);
 }
 
 /** If the two versions name different accounts, neither account can sign in. */
@@ -54,10 +56,12 @@ function restrictIdentity(person: PersonRecord, otherPerson: PersonRecord): Pick
   const secondIdentity = otherPerson.identity;
   const identity = firstIdentity ?? secondIdentity;
   if (identity === undefined) return {};
+
   const isConfirmed =
     firstIdentity?.issuer === secondIdentity?.issuer &&
     firstIdentity?.subject === secondIdentity?.subject &&
     secondIdentity?.is_unconfirmed !== true;
+
   const nonces = new Map([...identity.nonces, ...(secondIdentity?.nonces ?? [])].map((nonce) => [nonce.value, nonce]));
   const restrictedIdentity = {
     ...withEarlierExpiry(identity, secondIdentity?.expires_at),
@@ -70,18 +74,25 @@ function restrictIdentity(person: PersonRecord, otherPerson: PersonRecord): Pick
 export const withUnconfirmedIdentity = (person: PersonRecord): PersonRecord =>
   person.identity === undefined ? person : { ...person, identity: { ...person.identity, is_unconfirmed: true } };
 
+/** Keeps the invitations that both versions have. One that was used in either stays used. */
+function restrictInvitations(person: PersonRecord, otherPerson: PersonRecord): readonly InvitationRecord[] {
+  const invitations: InvitationRecord[] = [];
+  for (const invitation of person.invitations) {
+    const otherInvitation = otherPerson.invitations.find(({ id }) => id === invitation.id);
+    if (otherInvitation !== undefined) invitations.push({ ...otherInvitation, ...invitation });
+  }
+  return invitations;
+}
+
 function restrictPerson(person: PersonRecord, otherPerson: PersonRecord): PersonRecord {
   const { removed_at } = otherPerson;
   return {
-    ...(removed_at === undefined ? {} : { removed_at }),
+    ...(removed_at !== undefined && { removed_at }),
     ...restrictReads(person, otherPerson.access),
     role: includesRole(person.role, otherPerson.role) ? otherPerson.role : person.role,
     ...restrictIdentity(person, otherPerson),
     machines: person.machines.map((machine) => restrictMachine(machine, otherPerson)),
-    invitations: person.invitations.flatMap((invitation) => {
-      const otherInvitation = otherPerson.invitations.find(({ id }) => id === invitation.id);
-      return otherInvitation === undefined ? [] : [{ ...otherInvitation, ...invitation }];
-    }),
+    invitations: restrictInvitations(person, otherPerson),
   };
 }
 
@@ -98,9 +109,16 @@ export function restrictRows(table: ClientTable, changes: RowChanges): ClientTab
   return applyRows(table, restrictedRows);
 }
 
+const disable = <T>(token: T): T => ({ ...token, token_digest: DISABLED_DIGEST });
+
+const disablePerson = (person: PersonRecord): PersonRecord => ({
+  ...withUnconfirmedIdentity(person),
+  machines: person.machines.map(disable),
+  invitations: person.invitations.map(disable),
+});
+
 /** Disables every token that depends on a row whose current state is unknown. */
 export function disableUnverified(table: ClientTable, verifiedIds: ReadonlySet<string>): ClientTable {
-  const disable = <T>(token: T): T => ({ ...token, token_digest: DISABLED_DIGEST });
   const isVerified = (person: string | undefined): boolean =>
     person === undefined || verifiedIds.has(`person:${person}`);
   return {
@@ -108,14 +126,6 @@ export function disableUnverified(table: ClientTable, verifiedIds: ReadonlySet<s
     records: table.records.map((record) =>
       verifiedIds.has(record.id) && isVerified(record.person) ? record : disable(record),
     ),
-    people: table.people.map((person) =>
-      isVerified(person.name)
-        ? person
-        : {
-            ...withUnconfirmedIdentity(person),
-            machines: person.machines.map(disable),
-            invitations: person.invitations.map(disable),
-          },
-    ),
+    people: table.people.map((person) => (isVerified(person.name) ? person : disablePerson(person))),
   };
 }

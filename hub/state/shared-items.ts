@@ -40,6 +40,7 @@ export function withSharedItem<T extends ItemTable>(table: T, item: SharedItem, 
   // A command may be delivered twice after a leader change. Two writes in the same millisecond differ only in value.
   const isSameWrite = existing?.revision === item.revision && existing.by === item.by;
   if (isSameWrite && JSON.stringify(existing.value) === JSON.stringify(item.value)) return table;
+
   if (existing !== undefined && (existing.revision > base || existing.revision >= item.revision))
     return new HubError('id_conflict', 'Another node changed this at the same time. Try again.');
   const others = (table.sharedItems ?? []).filter((other) => other !== existing);
@@ -49,6 +50,9 @@ export function withSharedItem<T extends ItemTable>(table: T, item: SharedItem, 
 /** Keeps each key's highest revision. */
 export function mergeSharedItems(...lists: readonly (readonly SharedItem[])[]): Map<string, SharedItem> {
   const items = new Map<string, SharedItem>();
-  for (const item of lists.flat()) if (item.revision > (items.get(item.key)?.revision ?? 0)) items.set(item.key, item);
+  for (const item of lists.flat()) {
+    const knownRevision = items.get(item.key)?.revision ?? 0;
+    if (item.revision > knownRevision) items.set(item.key, item);
+  }
   return items;
 }
