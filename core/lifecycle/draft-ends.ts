@@ -28,20 +28,24 @@ const getDraftKey = ({ meta, client = '' }: DraftVersion): string =>
  */
 export function findDraftEnds<V extends DraftVersion>(versions: readonly V[], nowMs: number): Map<V, DraftEnd> {
   const ends = new Map<V, DraftEnd>();
+  // The loop goes back in time, so these hold what came after the version at hand.
   const withdrawalsByText = new Map<string, DraftEnd>();
   const withdrawalsByKey = new Map<string, DraftEnd>();
   let deletion: DraftEnd | undefined;
+
   for (const version of versions.toReversed()) {
     const { meta, content, client = '', received_at: at = '' } = version;
     if (meta?.draft === undefined) {
       if (endsDraft(version)) deletion = { withdrawn: { client, at } };
       continue;
     }
+
     const text = `${meta.draft}\n${content}`;
     if (isWithdrawal(version)) withdrawalsByText.set(text, { withdrawn: { client, at } });
     const withdrawal = withdrawalsByText.get(text) ?? withdrawalsByKey.get(getDraftKey(version)) ?? deletion;
     // The branch's earlier drafts must not take the withdrawn one's place.
     if (withdrawal !== undefined && !isWithdrawal(version)) withdrawalsByKey.set(getDraftKey(version), withdrawal);
+
     if (withdrawal !== undefined) ends.set(version, withdrawal);
     else if (nowMs - Date.parse(at) > DRAFT_LIFETIME_MS) ends.set(version, { expired: true });
   }

@@ -16,6 +16,25 @@ export interface FlagMark {
 
 type FlaggedVersion = Pick<StoredEntry, 'id' | 'type' | 'content' | 'sequence'> & Pick<Version, 'meta'>;
 
+const getConfirmedDate = (version: FlaggedVersion | undefined): string =>
+  getField(version?.content ?? '', 'confirmed') ?? '';
+
+const isObsolete = (version: FlaggedVersion | undefined): boolean =>
+  version !== undefined && getDeclaredStage(version) === 'obsolete';
+
+function findRuleFlag(
+  versions: readonly FlaggedVersion[],
+  shown: FlaggedVersion,
+  marksNewestFirst: readonly FlagMark[],
+): Flag | undefined {
+  // A reader who flags the rule marks its newest version, which may be a draft.
+  const relevantVersions = versions.filter(
+    ({ content, sequence }) => content === shown.content || sequence > shown.sequence,
+  );
+  const ids = new Set(relevantVersions.map(({ id }) => id));
+  return marksNewestFirst.find(({ id }) => ids.has(id))?.flag;
+}
+
 /**
  * Returns an entry's current flag. The last mark on any version counts, and an edit doesn't clear it unless the edit
  * confirms the entry or makes it obsolete. A rule can't be confirmed, so its flag applies only to the flagged text. A
@@ -28,27 +47,24 @@ export function resolveFlag<V extends FlaggedVersion>(
   marks: readonly FlagMark[],
   isPremature: (version: V) => boolean = () => false,
 ): Flag | undefined {
-  const marksNewestFirst = marks.toSorted((a, b) => b.sequence - a.sequence);
   const finalVersions = versions.filter((version) => !isDraft(version) && !isPremature(version));
   // If no version counts, readers get the newest draft.
   const countedVersions = finalVersions.length > 0 ? finalVersions : versions;
   const shown = countedVersions.at(-1);
   if (shown === undefined) return undefined;
-  if (versions.some((version) => getEntryKind(version) === 'rule')) {
-    // A reader who flags the rule marks its newest version, which may be a draft.
-    const isAboutText = ({ content, sequence }: V): boolean => content === shown.content || sequence > shown.sequence;
-    const ids = new Set(versions.filter(isAboutText).map(({ id }) => id));
-    return marksNewestFirst.find(({ id }) => ids.has(id))?.flag;
-  }
+
+  const marksNewestFirst = marks.toSorted((a, b) => b.sequence - a.sequence);
+  const isRule = versions.some((version) => getEntryKind(version) === 'rule');
+  if (isRule) return findRuleFlag(versions, shown, marksNewestFirst);
+
   const [mark] = marksNewestFirst;
   if (mark?.flag === undefined) return undefined;
   const isBeforeMark = ({ sequence }: V): boolean => sequence <= mark.sequence;
   const flaggedVersion = countedVersions.findLast(isBeforeMark) ?? versions.findLast(isBeforeMark);
-  const getConfirmedDate = (version: V | undefined): string => getField(version?.content ?? '', 'confirmed') ?? '';
-  const isObsolete = (version: V | undefined): boolean =>
-    version !== undefined && getDeclaredStage(version) === 'obsolete';
-  const isConfirmed = countedVersions.some(
+
+  const wasConfirmedSince = countedVersions.some(
     (version) => !isBeforeMark(version) && getConfirmedDate(version) > getConfirmedDate(flaggedVersion),
   );
-  return isConfirmed || (isObsolete(shown) && !isObsolete(flaggedVersion)) ? undefined : mark.flag;
+  const wasRetiredSince = isObsolete(shown) && !isObsolete(flaggedVersion);
+  return wasConfirmedSince || wasRetiredSince ? undefined : mark.flag;
 }

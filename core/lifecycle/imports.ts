@@ -22,7 +22,9 @@ export function markImport(
   const isPart = (version: PublishedEntry): boolean =>
     isArrival(version) && isImported({ ...version, id: version.supersedes ?? version.id });
   const parts = new Set(versions.filter(isPart));
-  if (parts.size <= (isFirstShare ? 1 : MAX_LISTED_BACKLOG)) return versions;
+
+  const maxUnmarkedCount = isFirstShare ? 1 : MAX_LISTED_BACKLOG;
+  if (parts.size <= maxUnmarkedCount) return versions;
   return versions.map((version) => (parts.has(version) ? addBacklogMark(version) : version));
 }
 

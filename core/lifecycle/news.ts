@@ -29,6 +29,7 @@ const isNewsVersion = (version: Version | undefined): version is Version =>
 
 function findOwnNews({ versions, shown, pending }: NewsFacts): Version | undefined {
   if (isNewsVersion(pending)) return pending;
+
   const original = versions.findLast(
     (version) => version.sequence <= shown.sequence && version.meta?.draft === undefined && !isRepeat(version),
   );
@@ -54,6 +55,7 @@ export function findNews(facts: NewsFacts): News | undefined {
   const start = (own ?? shown).sequence;
   const ids = versions.filter(({ sequence }) => sequence >= start).map(({ id }) => id);
   if (!isNewsVersion(claim)) return own && toNews(own, ids);
+
   const successor = { origin: claim.origin, id: claim.id };
   if (claim.sequence > start) return { ...toNews(claim, ids), successor };
   if (own === undefined) return undefined;

@@ -90,10 +90,12 @@ export class NoteThread<V extends NotedVersion> {
       if (isSamePerson(last.client, note.client)) notes.pop();
     }
 
+    // A writer's new note replaces their own flag, if that is still open.
     const ownIndex = notes.findLastIndex((other) => isClearing(other) || isSamePerson(other.client, note.client));
     const own = notes[ownIndex];
-    if (own !== undefined && !isClearing(own) && !this.isAnsweredBy(this.listVersionsUpTo(note.sequence), own))
-      notes.splice(ownIndex, 1);
+    const hasOpenFlag =
+      own !== undefined && !isClearing(own) && !this.isAnsweredBy(this.listVersionsUpTo(note.sequence), own);
+    if (hasOpenFlag) notes.splice(ownIndex, 1);
     notes.push(note);
   }
 
@@ -128,6 +130,7 @@ export class NoteThread<V extends NotedVersion> {
     const { versions } = this;
     const flagged = versions.find(({ id }) => id === flag.versionId);
     const counted = versions.findLast((version) => !isDraft(version)) ?? versions.at(-1);
+
     if (counted === undefined) return 'cleared';
     if (getDeclaredStage(counted) === 'obsolete') return 'retired';
     if (flagged !== undefined && getWording(counted) !== getWording(flagged)) return 'corrected';

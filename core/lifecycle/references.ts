@@ -1,7 +1,7 @@
 /**
  * References from one entry to another: `**Replaces**: (shop/0198a2)` and `**Status**: Superseded by (0198a2) on …`.
  * In an entry's content, they have no title, because a copied title would remain visible after a retraction and would
- * reach users who aren't allowed to read the referenced project. Only files have one (`text/reference-titles.ts`).
+ * reach users who aren't allowed to read the referenced project. Only files have one (`reference-titles.ts`).
  * Version 0.1 wrote the title before the parentheses, and that form can still be parsed.
  */
 
@@ -56,7 +56,8 @@ export function formatReference({ origin, id, title }: EntryReference): string {
 export function formatSupersededStatus(successor: EntryReference): string {
   const status = SUPERSEDED_BY + formatReference(successor);
   const hasDate = /\d{4}[-‑/.年]\d|\d[./-]\d{4}/.test(successor.title ?? '');
-  return !hasDate && classifyStatusText(status) === 'obsolete' ? status : status.replace(/".*"/, '<!-- $& -->');
+  const isTitleHarmless = !hasDate && classifyStatusText(status) === 'obsolete';
+  return isTitleHarmless ? status : status.replace(/".*"/, '<!-- $& -->');
 }
 
 const parseReferences = (text: string, pattern: RegExp): EntryReference[] =>
@@ -82,6 +83,21 @@ export function isSupersededBy(content: string, ids: readonly string[]): boolean
 
 /** Shown in place of a reference. The text is the same whether the entry is missing or the reader may not see it. */
 const UNAVAILABLE_ENTRY = 'an unavailable entry';
+/** Parentheses after any other text may be part of a copied title. */
+const REFERENCE_PREFIXES = ['', '; ', SUPERSEDED_BY];
+
+/** Removes the title that version 0.1 wrote before a reference. */
+function removeCopiedTitle(textBefore: string, title: string): string {
+  const copy = `${title} `;
+  return textBefore.endsWith(copy) ? textBefore.slice(0, -copy.length) : textBefore;
+}
+
+/** Version 0.6.0 shares the title after a reference. Any other quotation stays, because agents may get it. */
+function skipSharedTitle(value: string, offset: number, title: string): number {
+  const quoted = quoteTitle(title);
+  const sharedTitle = [` ${quoted}`, ` <!-- ${quoted} -->`].find((form) => value.startsWith(form, offset));
+  return offset + (sharedTitle?.length ?? 0);
+}
 
 /**
  * Splits the value of a `Replaces` or `Status` field into text and referenced entries, so that a UI can show links.
@@ -94,26 +110,26 @@ export function splitAtReferences<T extends { readonly title: string }>(
   resolve: (reference: EntryReference) => T | undefined,
 ): readonly (string | T)[] | undefined {
   if (fieldName !== 'Replaces' && (fieldName !== 'Status' || !value.startsWith(SUPERSEDED_BY))) return undefined;
+
   const parts: (string | T)[] = [];
   let consumedOffset = 0;
-  for (const { 0: referenceText, 1: origin, 2: id = '', index } of [...value.matchAll(ANY_REFERENCE)].slice(
-    0,
-    MAX_RESOLVED_REFERENCES,
-  )) {
+  const matches = [...value.matchAll(ANY_REFERENCE)].slice(0, MAX_RESOLVED_REFERENCES);
+  for (const { 0: referenceText, 1: origin, 2: id = '', index } of matches) {
     const textBefore = value.slice(consumedOffset, index);
+    const endOffset = index + referenceText.length;
     const target = resolve({ origin, id });
-    // Parentheses after other text may be part of a copied title.
-    if (target === undefined && !['', '; ', SUPERSEDED_BY].includes(textBefore)) continue;
-    const copiedTitleLength =
-      target !== undefined && textBefore.endsWith(`${target.title} `) ? target.title.length + 1 : 0;
-    parts.push(textBefore.slice(0, textBefore.length - copiedTitleLength), target ?? UNAVAILABLE_ENTRY);
-    consumedOffset = index + referenceText.length;
-    // Version 0.6.0 shares a file's titles. Any other quotation stays, because agents may get it.
-    const quoted = target && quoteTitle(target.title);
-    const sharedTitles = quoted === undefined ? [] : [` ${quoted}`, ` <!-- ${quoted} -->`];
-    consumedOffset += sharedTitles.find((title) => value.startsWith(title, consumedOffset))?.length ?? 0;
+    if (target !== undefined) {
+      parts.push(removeCopiedTitle(textBefore, target.title), target);
+      consumedOffset = skipSharedTitle(value, endOffset, target.title);
+    } else if (REFERENCE_PREFIXES.includes(textBefore)) {
+      parts.push(textBefore, UNAVAILABLE_ENTRY);
+      consumedOffset = endOffset;
+    }
   }
-  return consumedOffset === 0 ? undefined : [...parts, value.slice(consumedOffset)].filter((part) => part !== '');
+  if (consumedOffset === 0) return undefined;
+
+  parts.push(value.slice(consumedOffset));
+  return parts.filter((part) => part !== '');
 }
 
 /** An entry can have an earlier status line below the current one. In a record, such a line is only prose. */
@@ -157,12 +173,14 @@ export function insertReferenceTitles(
     findUntitledReferences(content).map((reference) => [formatReference(reference), findTitle(reference)]),
   );
   if (titlesByReference.size === 0) return content;
+
   const addTitles = (text: string): string =>
     text.replaceAll(BARE_REFERENCE, (reference) => {
       const { title, name } = titlesByReference.get(reference) ?? {};
       if (title === undefined) return reference;
       return `${toSingleLine(title)} ${name === undefined ? reference : `(${name})`}`;
     });
+
   const values = new RegExp(
     String.raw`(?<=^[ \t]*${buildLabelPattern('Replaces')} |${getStatusPrefix(content)}).+`,
     'gm',
@@ -174,14 +192,15 @@ export function insertReferenceTitles(
 export const QUOTE_MARKERS: readonly string[] = [REPLACES_MARKER, SUPERSEDED_BY, COPY_MARKER];
 
 /** Returns the keys that {@link findQuotedKeys} uses to identify an entry. */
-export const getQuoteKeys = ({
-  origin,
+export function getQuoteKeys({
+  origin = '',
   id,
   sequence,
-}: EntryReference & { readonly sequence?: number | undefined }): string[] => [
-  `${origin ?? ''}/${id}`,
-  ...(sequence === undefined ? [] : [`${origin ?? ''} #${sequence}`]),
-];
+}: EntryReference & { readonly sequence?: number | undefined }): string[] {
+  const keys = [`${origin}/${id}`];
+  if (sequence !== undefined) keys.push(`${origin} #${sequence}`);
+  return keys;
+}
 
 /**
  * Finds the entries whose text ctx copied into this content. The copied text is either a title in a reference or a

@@ -2,7 +2,7 @@
 
 import type { RelatedEntry, Stage } from '../entry/stage';
 import { parseRecordContent } from '../text/record-content';
-import type { Lifecycle, Lifecycles } from './lifecycle';
+import type { Lifecycle, Lifecycles, VersionName } from './lifecycle';
 import { findSuccessorReference } from './references';
 
 export interface ChainLink extends RelatedEntry {
@@ -42,13 +42,17 @@ export function listReplacementChain(lifecycles: Lifecycles, self: Lifecycle): r
   const { origin } = self.shown;
   const isInProject = (other: Lifecycle | undefined): other is Lifecycle => other?.shown.origin === origin;
   const listSuccessors = ({ replacements, fields, shown }: Lifecycle): Lifecycle[] => {
-    const named = fields.successor && findSuccessorReference(shown.content);
-    const names = [...replacements, ...(named ? [{ project: named.origin ?? origin, id: named.id }] : [])];
-    return [...new Set(names.map(({ project, id }) => lifecycles.find({ origin: project, id })))].filter(isInProject);
+    const names: VersionName[] = replacements.map(({ project, id }) => ({ origin: project, id }));
+    const reference = fields.successor && findSuccessorReference(shown.content);
+    if (reference !== undefined) names.push({ origin: reference.origin ?? origin, id: reference.id });
+    return [...new Set(names.map((name) => lifecycles.find(name)))].filter(isInProject);
   };
+
   const earlier = listInPostOrder(self, (entry) => lifecycles.listPredecessors(entry).filter(isInProject).reverse());
-  const members = new Set([...earlier, ...listInPostOrder(self, listSuccessors).reverse()]);
+  const later = listInPostOrder(self, listSuccessors).reverse();
+  const members = new Set([...earlier, ...later]);
   if (members.size === 1) return [];
+
   return [...members].map((member) => ({
     ...lifecycles.toRelated(member.versions),
     stage: member.fields.stage,
