@@ -3,7 +3,10 @@
  * Answers are remembered for one command at most: in an editor or an MCP server, the branch changes between commands.
  */
 
-/** Calls a function that reads from Git, or returns what it returned for the same arguments, which must be JSON. */
+/**
+ * Calls a function that reads from Git, or returns what it returned for the same arguments. They are compared as JSON, so
+ * don't pass a `Set`, a `Map` or a function, which would all look alike.
+ */
 export type AskGit = <Args extends readonly unknown[], Answer>(
   question: (...args: Args) => Promise<Answer>,
   ...args: Args

@@ -1,7 +1,7 @@
 /** Reads and updates `.context` files. An update takes a lock, rereads the file and writes it atomically. */
 
 import { isUtf8 } from 'node:buffer';
-import type { Stats } from 'node:fs';
+import fs, { type Stats } from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -199,10 +199,10 @@ export async function addEntries(
 export async function addEntry(
   paths: ProjectPaths,
   draft: Draft,
-  options: AddEntriesOptions = {},
+  options: Omit<AddEntriesOptions, 'onlyId'> = {},
 ): Promise<AddedEntry> {
-  const needsOtherEntries = options.matchContent === true || !usesOneFilePerEntry(paths);
-  const onlyId = needsOtherEntries ? undefined : draft.id;
+  const getsNewFile = usesOneFilePerEntry(paths) && !fs.existsSync(getNewEntryFile(paths, draft));
+  const onlyId = getsNewFile && options.matchContent !== true ? draft.id : undefined;
   const [outcome] = await addEntries(paths, draft.type, [draft], { ...options, onlyId });
   if (outcome === undefined) throw new Error('expected one outcome per draft');
   if (outcome instanceof HubError) throw outcome;

@@ -64,6 +64,18 @@ describe('context file', () => {
     }
   });
 
+  it("is read before it is written, even if it has lost its entry's ID", async () => {
+    const paths = project();
+    await enableOneFilePerEntry(paths);
+    const entry = draft('decision', { id: '0190f3c2-7b1e-7c3a-9d4f-2a6b8c0d1e2f' });
+    const { file } = await addEntry(paths, entry);
+    fs.writeFileSync(file, '## [2026-06-01-120000] Written by hand\n');
+
+    await addEntry(paths, entry);
+    const titles = (await readContextFile(file, 'decision'))?.document.entries.map(({ title }) => title);
+    assert.deepEqual(titles?.toSorted(), ['A title', 'Written by hand']);
+  });
+
   it('is created from its template with the first entry, whose location is returned', async () => {
     const paths = project();
     const added = await addEntry(paths, draft('learning', { id: 'l1' }));
