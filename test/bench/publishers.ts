@@ -6,7 +6,7 @@
 import { listRunningPids } from './children';
 import { publishLoop, type PublishOne } from './loops';
 import { cpuSeconds, hasProc } from './machine';
-import { comparisonRow, type ComparisonSpec, type Row } from './report';
+import { comparisonRow, type ComparisonSpec, missingRow, type Row } from './report';
 import type { Contender, Finished, Sample } from './rounds';
 
 export interface Publisher {
@@ -53,8 +53,12 @@ export function cpuRows(finished: Finished, wanted: number, spec: ComparisonSpec
   for (const side of ['server', 'client'] as const) {
     const cpuSpec = { group, name: `… ${side} CPU per entry`, ours, other, unit: 'µs', durability: '' };
     const row = comparisonRow(toCpuRounds(finished, side), wanted, { ...cpuSpec, measure: 'time' });
-    if (row.ours === undefined || row.other === undefined) continue;
-    rows.push({ ...row, ours: 1e6 / row.ours, other: 1e6 / row.other });
+    if (row.ours !== undefined && row.other !== undefined)
+      rows.push({ ...row, ours: 1e6 / row.ours, other: 1e6 / row.other });
+    else
+      rows.push(
+        missingRow({ group, name: cpuSpec.name, against: other, note: 'it needs /proc, and a server process' }),
+      );
   }
   return rows;
 }

@@ -29,11 +29,12 @@ const COMMANDS = [
   [['review'], 45],
 ] as const;
 
-/** The number of decisions in a project, and the goal for a share there as a multiple of an empty process. */
+/** A project's decisions, and the goal for a share there as a multiple of an empty process. */
 const SHARE_GOALS = [
-  [0, 11],
-  [300, 15],
-  [3_000, 30],
+  [0, 'one file', 11],
+  [300, 'one file', 15],
+  [3_000, 'one file', 30],
+  [3_000, 'one file per entry', 30],
 ] as const;
 const SHARE = ['add', 'decision', 'Renew certificates early', '-m', 'One expired on a weekend.', '--share'];
 
@@ -73,21 +74,40 @@ async function startProject({ place }: Bench, closer: Closer, count: number): Pr
   return { hub, tree };
 }
 
-function formatDecisions(count: number): string {
+function formatDecisions(count: number): string[] {
   const { entryAt } = loadTexts();
-  const entries = Array.from({ length: count }, (_, index) => {
+  return Array.from({ length: count }, (_, index) => {
     const [title, ...lines] = entryAt(OTHER_ENTRIES + index).content.split('\n');
     // The text must not start another entry, or hide the next one.
     const body = lines.join('\n').replaceAll(/^[ \t#]*#|```|~~~|<!--|-->|^(?:-{3,}|={3,})$/gm, '');
     return `## [2024-01-31-093000] ${title} (${index})\n\n<!-- ctx:id=own-${index} -->\n${body}\n\n---\n\n`;
   });
-  return `# Decisions\n\n${entries.join('')}`;
+}
+
+type Layout = 'one file' | 'one file per entry';
+
+function writeDecisions(tree: string, count: number, layout: Layout): void {
+  const decisions = formatDecisions(count);
+  if (layout === 'one file') {
+    fs.writeFileSync(path.join(tree, '.context/DECISIONS.md'), `# Decisions\n\n${decisions.join('')}`);
+    return;
+  }
+
+  runCtx(tree, 'init', '--one-file-per-entry');
+  const folder = path.join(tree, '.context/entries/decisions');
+  fs.mkdirSync(folder, { recursive: true });
+  for (const [index, text] of decisions.entries()) fs.writeFileSync(path.join(folder, `${index}.md`), text);
 }
 
 /** Starts a project whose decisions are committed and shared. */
-async function startFilledProject(bench: Bench, closer: Closer, decisionCount: number): Promise<string> {
+async function startFilledProject(
+  bench: Bench,
+  closer: Closer,
+  decisionCount: number,
+  layout: Layout,
+): Promise<string> {
   const { tree } = await startProject(bench, closer, OTHER_ENTRIES);
-  fs.writeFileSync(path.join(tree, '.context/DECISIONS.md'), formatDecisions(decisionCount));
+  writeDecisions(tree, decisionCount, layout);
   runIn(tree, ['git', 'add', '-A']);
   runIn(tree, ['git', 'commit', '-qm', 'Add decisions']);
   if (decisionCount > 0) runCtx(tree, 'share', '--type', 'decision');
@@ -96,7 +116,7 @@ async function startFilledProject(bench: Bench, closer: Closer, decisionCount: n
 }
 
 async function measureLargeProject(bench: Bench, closer: Closer): Promise<Row[]> {
-  const tree = await startFilledProject(bench, closer, OWN_ENTRIES);
+  const tree = await startFilledProject(bench, closer, OWN_ENTRIES, 'one file');
   return COMMANDS.flatMap(([args, goal]) => {
     const [emptyMs = NaN, ms = NaN] = measureInTurns(bench, [
       () => timeNode(tree, ['-e', '0']),
@@ -150,14 +170,14 @@ export const shareGroup: Group = async (bench) => {
   const closer = new Closer();
   try {
     const rows: Row[] = [];
-    for (const [decisionCount, goal] of SHARE_GOALS) {
-      const tree = await startFilledProject(bench, closer, decisionCount);
+    for (const [decisionCount, layout, goal] of SHARE_GOALS) {
+      const tree = await startFilledProject(bench, closer, decisionCount, layout);
       const [emptyMs = NaN, ms = NaN] = measureInTurns(bench, [
         () => timeNode(tree, ['-e', '0']),
         () => timeNode(tree, [CTX, ...SHARE]),
       ]);
       rows.push(
-        row(`ctx add --share, ${decisionCount} decisions`, ms, 'ms'),
+        row(`ctx add --share, ${decisionCount} decisions, ${layout}`, ms, 'ms'),
         row('… / node -e 0', ms / emptyMs, '', goal),
       );
     }
