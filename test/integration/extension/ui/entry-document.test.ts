@@ -13,7 +13,7 @@ import { connect, logOf, newProject, projectAt } from '../../../support/projects
 import { story } from '../../../support/story';
 import { createTwoClones, output } from '../../../support/two-clones';
 import { Driver } from '../support/driver';
-import { continueInEditor, lastPrompt, shareEntry, typeEntry } from '../support/new-decision';
+import { continueInEditor, draftDecision, lastPrompt, shareEntry, typeEntry } from '../support/new-decision';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
 
@@ -355,5 +355,13 @@ story("Share and an entry's own document", function () {
       /^Short names are easier to read\n\n\S+ Nobody finds the long ones\./,
     );
     assert.equal(fs.readFileSync(path.join(team.ada.dir, 'mail.go'), 'utf8'), 'package mail\n');
+  });
+
+  it('says that it has removed the color codes from a pasted log', async () => {
+    await ada.palette('Close All Editors', 'View');
+    await draftDecision(ada, 'Retry failed builds', 'The log said \u001B[31mFAILED\u001B[0m twice.');
+    await ada.page.keyboard.press('Shift+Alt+S');
+    await ada.toasts('Color codes were removed').waitFor();
+    await until('it is shared', () => logOf(hub).at(-1)?.content.includes('The log said FAILED twice.'), 60_000);
   });
 });
