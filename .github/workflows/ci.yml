@@ -61,6 +61,9 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v6
+        with:
+          # The test of an update reads a released extension from the history.
+          fetch-depth: 0
       - uses: actions/setup-node@v6
         with:
           node-version: 24

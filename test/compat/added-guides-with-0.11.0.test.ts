@@ -7,7 +7,7 @@ import { MirrorNodes } from '../support/mirror-nodes';
 import { freePort } from '../support/ports';
 import { removeTempDirs, tempDir } from '../support/processes';
 import { succeeded } from '../support/projects';
-import { lacksReleasedProgram, unpackReleasedProgram } from '../support/released';
+import { unpackReleasedProgram } from '../support/released';
 import { runCommand } from '../support/run-command';
 import { formatGuide, listServedGuides } from '../support/served-guides';
 import { newUpstream } from '../support/upstream';
@@ -26,7 +26,6 @@ describe('added guides and 0.11.0 (needs Git history)', () => {
 
   it('are dropped by a rollback, and the next upgrade publishes nothing new', async function () {
     this.timeout(300_000);
-    if (lacksReleasedProgram(RELEASE)) this.skip();
     const program = unpackReleasedProgram(RELEASE);
     const args = ['--port', String(await freePort())];
     const shop = newUpstream('shop', {
@@ -53,7 +52,6 @@ describe('added guides and 0.11.0 (needs Git history)', () => {
 
   it("are dropped by a cluster's rollback too", async function () {
     this.timeout(600_000);
-    if (lacksReleasedProgram(RELEASE)) this.skip();
     const shop = newUpstream('shop', {
       'docs/start.md': formatGuide('Start'),
       'docs/contracts/basket.md': formatGuide('Basket'),

@@ -6,15 +6,14 @@ import path from 'node:path';
 import { startHub } from '../support/hub-process';
 import { removeTempDirs, tempDir, userEnv, type RunOptions } from '../support/processes';
 import { DECISION_FIELDS, logOf } from '../support/projects';
-import { lacksReleasedProgram, MIXED_RELEASES, unpackReleasedProgram } from '../support/released';
+import { MIXED_RELEASES, unpackReleasedProgram } from '../support/released';
 import { runCommand } from '../support/run-command';
 
 for (const release of MIXED_RELEASES)
   describe(`release ${release} and this version in the same projects (needs Git history)`, () => {
     after(removeTempDirs);
 
-    it('loses and duplicates nothing when the two versions alternate', async function () {
-      if (lacksReleasedProgram(release)) this.skip();
+    it('loses and duplicates nothing when the two versions alternate', async () => {
       const program = unpackReleasedProgram(release);
       const programs = {
         released: (args: readonly string[], options: RunOptions) => runCommand(args, { ...options, program }),

@@ -6,15 +6,14 @@ import path from 'node:path';
 import { startHub } from '../support/hub-process';
 import { CTX, removeTempDirs, tempDir, userEnv } from '../support/processes';
 import { DECISION_FIELDS } from '../support/projects';
-import { lacksReleasedProgram, MIXED_RELEASES, unpackReleasedProgram } from '../support/released';
+import { MIXED_RELEASES, unpackReleasedProgram } from '../support/released';
 import { runCommand } from '../support/run-command';
 
 for (const release of MIXED_RELEASES)
   describe(`release ${release} and this version in one network (needs Git history)`, () => {
     let programs: { readonly released: string; readonly current: string };
 
-    before(function () {
-      if (lacksReleasedProgram(release)) this.skip();
+    before(() => {
       programs = { released: unpackReleasedProgram(release), current: CTX };
     });
     after(removeTempDirs);

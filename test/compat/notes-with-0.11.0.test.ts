@@ -13,7 +13,7 @@ import { operate } from '../support/people';
 import { isPostgresHere } from '../support/postgres-server';
 import { removeTempDirs, until } from '../support/processes';
 import { succeeded } from '../support/projects';
-import { lacksReleasedProgram, unpackReleasedProgram } from '../support/released';
+import { unpackReleasedProgram } from '../support/released';
 import { story } from '../support/story';
 import { type Folder, joinTeam, openFolder, startProject } from '../support/team';
 import { visitPage } from '../support/web-ui-client';
@@ -49,8 +49,7 @@ story('notes next to a client and a hub of 0.11.0 (needs Git history)', function
     hub = await startHub({ dataDir, args: ['--port', address.split(':').at(-1) ?? ''], ...options });
   }
 
-  before(async function () {
-    if (lacksReleasedProgram(RELEASE)) this.skip();
+  before(async () => {
     program = unpackReleasedProgram(RELEASE);
     hub = await startHub({ program });
     ada = await startProject(await joinTeam(hub, 'ada'), 'shop');
@@ -127,7 +126,7 @@ for (const engine of ENGINES)
     }
 
     before(async function () {
-      if (lacksReleasedProgram(RELEASE) || (engine === 'PostgreSQL' && !isPostgresHere)) this.skip();
+      if (engine === 'PostgreSQL' && !isPostgresHere) this.skip();
       program = unpackReleasedProgram(RELEASE);
       nodes = await MirrorNodes.start(engine, { program });
       [first] = nodes.all;

@@ -1,4 +1,4 @@
-/** Builds a released version from its commit, so that the repository doesn't grow by a program with each release. */
+/** Gets released programs from the Git history, so that the tree doesn't grow by a program with each release. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -12,10 +12,20 @@ const SOURCES = ['.', ':!test'];
 
 const getProgramFolder = (commit: string): string => path.join(CACHE_FOLDER, commit);
 
-/** Whether the release is built already, or this clone has its commit. A shallow clone or a source archive doesn't. */
-export function canBuildRelease(commit: string): boolean {
-  if (fs.existsSync(getProgramFolder(commit))) return true;
-  return spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`]).status === 0;
+/** The last release whose tree has the earlier releases' programs. */
+const ARCHIVE_COMMIT = 'be4bf72c048b361d34d0098885ccd72a6758307a';
+
+/** A shallow clone or a source archive lacks the commit. */
+function requireCommit(commit: string): void {
+  if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`]).status === 0) return;
+  throw new Error(`This test needs a released program from commit ${commit}. Run "git fetch --unshallow".`);
+}
+
+/** Reads the packaged program of a release before 0.11.0, such as `43802b8.vsix`. */
+export function readArchivedProgram(name: string): Buffer {
+  requireCommit(ARCHIVE_COMMIT);
+  const blob = `${ARCHIVE_COMMIT}:test/support/fixtures/released/${name}`;
+  return execFileSync('git', ['cat-file', 'blob', blob], { maxBuffer: Infinity });
 }
 
 /** Returns a folder's locked dependencies, without the version of ctx itself. */
@@ -43,8 +53,7 @@ function buildCommit(commit: string, source: string): void {
 export function buildRelease(commit: string): string {
   const folder = getProgramFolder(commit);
   if (fs.existsSync(folder)) return folder;
-  if (!canBuildRelease(commit))
-    throw new Error(`Can't build release ${commit}, because its commit is missing. Run "git fetch --unshallow".`);
+  requireCommit(commit);
 
   fs.mkdirSync(CACHE_FOLDER, { recursive: true });
   const source = fs.mkdtempSync(`${folder}-`);

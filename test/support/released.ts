@@ -7,7 +7,7 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
-import { buildRelease, canBuildRelease } from './build-release';
+import { buildRelease, readArchivedProgram } from './build-release';
 import { startHub, type HubProcess, type HubProcessOptions } from './hub-process';
 import { tempDir, until, userEnv, type Finished } from './processes';
 import { runCommand } from './run-command';
@@ -36,7 +36,7 @@ const RELEASES = [
   '4a09717',
   'be4bf72',
 ] as const;
-/** The full commits of the releases whose programs the tests build. The earlier programs are among the fixtures. */
+/** The full commits of the releases whose programs the tests build. The earlier programs are archived. */
 const BUILT_RELEASES: Partial<Record<Release, string>> = { be4bf72: 'be4bf72c048b361d34d0098885ccd72a6758307a' };
 /** The releases to run beside this version. The oldest needs a process for each command, so only the campaign runs it. */
 export const MIXED_RELEASES = RELEASES.slice(scaled(1, 0));
@@ -58,19 +58,9 @@ export interface Released {
   readonly startHub: (dataDir: string, port: number, options?: HubProcessOptions) => Promise<HubProcess>;
 }
 
-function unpack(name: string, folder = tempDir('ctx-released')): string {
-  const archive = fs.readFileSync(path.resolve(`test/support/fixtures/released/${name}.tar.gz`));
+function unpack(archive: Buffer, folder = tempDir('ctx-released')): string {
   execFileSync('tar', ['-xz', '--no-same-owner'], { cwd: folder, input: archive });
   return folder;
-}
-
-/**
- * Whether tests with a release's program should be skipped, because this clone lacks the Git history to build it. In
- * the GitHub workflows, they fail instead.
- */
-export function lacksReleasedProgram(release: Release): boolean {
-  const commit = BUILT_RELEASES[release];
-  return commit !== undefined && process.env['CTX_TEST_STRICT'] !== '1' && !canBuildRelease(commit);
 }
 
 /**
@@ -83,7 +73,7 @@ export function unpackReleasedProgram(commit: Release = '21d5981'): string {
 
   const folder = path.resolve('dist-test', `released-${commit}`);
   if (!fs.existsSync(folder)) {
-    const partial = unpack(`${commit}-program`, fs.mkdtempSync(`${folder}-`));
+    const partial = unpack(readArchivedProgram(`${commit}-program.tar.gz`), fs.mkdtempSync(`${folder}-`));
     try {
       fs.renameSync(partial, folder);
     } catch (error) {
@@ -97,7 +87,8 @@ export function unpackReleasedProgram(commit: Release = '21d5981'): string {
 /** Unpacks a release's data into a new folder. */
 export function unpackReleased(commit: Release = '21d5981'): Released {
   const isFirst = commit === '21d5981';
-  const folder = path.join(unpack(commit), isFirst ? 'released' : `released-${commit}`);
+  const archive = fs.readFileSync(path.resolve(`test/support/fixtures/released/${commit}.tar.gz`));
+  const folder = path.join(unpack(archive), isFirst ? 'released' : `released-${commit}`);
   const own = (name: string): string => path.join(folder, name);
   const home = own('home-none');
   fs.mkdirSync(home, { recursive: true });

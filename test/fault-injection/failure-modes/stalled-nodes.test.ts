@@ -19,7 +19,7 @@ import { type HubProcess, type RegisteredClient, registerClient } from '../../su
 import { isPostgresHere } from '../../support/postgres-server';
 import { type Finished, removeTempDirs, type Running, start, until } from '../../support/processes';
 import { type CliProject, connect, newProject, succeeded } from '../../support/projects';
-import { lacksReleasedProgram, MIXED_RELEASES, unpackReleasedProgram } from '../../support/released';
+import { MIXED_RELEASES, unpackReleasedProgram } from '../../support/released';
 import { runCommand } from '../../support/run-command';
 import { fullScale, scaled } from '../../support/scale';
 import {
@@ -36,9 +36,7 @@ import { type PageVisitor, requestPage, signOut, visitPage } from '../../support
 const PAST_MAX_AUTH_AGE_MS = 11 * MINUTE_MS;
 const DEADLINE_MS = 60_000;
 /** Version 0.5.0 is the first that leaves a node without a leader. */
-const OLD_CLIENTS = MIXED_RELEASES.slice(MIXED_RELEASES.indexOf('529f3d2'))
-  .slice(0, scaled(1, Infinity))
-  .filter((release) => !lacksReleasedProgram(release));
+const OLD_CLIENTS = MIXED_RELEASES.slice(MIXED_RELEASES.indexOf('529f3d2')).slice(0, scaled(1, Infinity));
 
 interface Way<Node, Nodes> {
   readonly title: string;

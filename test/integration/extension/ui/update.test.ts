@@ -5,8 +5,9 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { startAgent } from '../../../support/agent-client';
+import { readArchivedProgram } from '../../../support/build-release';
 import { commit, git } from '../../../support/git';
-import { until, userEnv } from '../../../support/processes';
+import { removeTempDirs, tempDir, until, userEnv } from '../../../support/processes';
 import { story } from '../../../support/story';
 import { Driver } from '../support/driver';
 import { freePort, readHub } from '../support/hub';
@@ -14,7 +15,7 @@ import { CURRENT_VERSION } from '../support/old-hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
 
-const RELEASED_VSIX = path.resolve('test/support/fixtures/released/43802b8.vsix');
+const RELEASED_VSIX = '43802b8.vsix';
 const DEADLINE_MS = 60_000;
 
 story('updating the extension from 0.4.0', function () {
@@ -43,13 +44,18 @@ story('updating the extension from 0.4.0', function () {
 
   before(async () => {
     const machineSettings = { 'ctxHub.localHub.port': await freePort() };
-    bench = await openWorkbench({ ...setup, vsix: RELEASED_VSIX, machineSettings });
+    const vsix = path.join(tempDir(), RELEASED_VSIX);
+    fs.writeFileSync(vsix, readArchivedProgram(RELEASED_VSIX));
+    bench = await openWorkbench({ ...setup, vsix, machineSettings });
     git({ ...getProject(), dir: bench.dir }, 'init', '-q', 'shop');
   });
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await window.saveScreenshot('update-failed');
   });
-  after(() => bench.close());
+  after(async () => {
+    await bench.close();
+    removeTempDirs();
+  });
 
   it('sets up a hub, agents and the merge driver with 0.4.0', async () => {
     await open();
