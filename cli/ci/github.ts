@@ -40,6 +40,11 @@ const PERMISSION_ADVICE =
 const CREATE_ADVICE =
   'In the repository settings, turn on "Allow GitHub Actions to create and approve pull requests", or pass another token.';
 
+function chooseMergeMethod(allowsSquash: boolean, allowsMergeCommit: boolean): 'squash' | 'merge' | 'rebase' {
+  if (allowsSquash) return 'squash';
+  return allowsMergeCommit ? 'merge' : 'rebase';
+}
+
 export function createGitHubHost({ env, signal }: Pick<ProgramIo, 'env' | 'signal'>): CodeHost {
   const run = readActionsRun(env);
   const baseUrl = `${run.apiUrl}/repos/${run.repository}`;
@@ -78,7 +83,7 @@ export function createGitHubHost({ env, signal }: Pick<ProgramIo, 'env' | 'signa
     async enableAutoMerge(pullNumber, commit) {
       const repository = await api.request('GET', '', repositorySchema);
       const { allow_squash_merge: allowsSquash = true, allow_merge_commit: allowsMergeCommit = true } = repository;
-      const mergeMethod = allowsSquash ? 'squash' : allowsMergeCommit ? 'merge' : 'rebase';
+      const mergeMethod = chooseMergeMethod(allowsSquash, allowsMergeCommit);
       const input = {
         pullRequestId: await readNodeId(pullNumber),
         mergeMethod: mergeMethod.toUpperCase(),

@@ -36,9 +36,14 @@ export interface SetupOptions extends JsonFlag {
 /** Decodes file contents for display. Config files are edited as Latin-1, which preserves every byte. */
 const decodeForDisplay = (text = ''): string => Buffer.from(text, 'latin1').toString('utf8');
 
+function chooseVerb(oldText: string | undefined, newText: string | undefined): 'create' | 'remove' | 'change' {
+  if (oldText === undefined) return 'create';
+  return newText === undefined ? 'remove' : 'change';
+}
+
 async function describeChange(change: ConfigChange, dryRun: boolean, cwd: string): Promise<string> {
   const { target, oldText, newText } = change;
-  const verb = oldText === undefined ? 'create' : newText === undefined ? 'remove' : 'change';
+  const verb = chooseVerb(oldText, newText);
   const pastTense = `${verb.charAt(0).toUpperCase()}${verb.slice(1)}d`;
   const file = sanitizeLine(target.inProject ? path.relative(cwd, target.file) : target.file);
   const agentTitles = target.readers.length === 0 ? 'all agents' : target.readers.map(({ title }) => title).join(', ');

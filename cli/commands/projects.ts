@@ -17,6 +17,12 @@ import type { CommandContext } from './command-context';
 
 type ListedProject = ProjectTotals & { readonly guides: number | undefined; readonly mirror: MirrorInfo | undefined };
 
+function formatLastActivity(time: ListedProject['last_activity'], guideCount: number): string {
+  if (time !== null) return formatLocalDate(new Date(time)).slice(0, 'YYYY-MM-DD'.length);
+  // The hub doesn't report when guides last changed.
+  return guideCount > 0 ? '-' : 'none';
+}
+
 function formatTable(projects: readonly ListedProject[], currentName: string): string {
   const rows = [
     ['Project', 'Entries', 'Rules', 'Guides', 'Last activity', ''] as const,
@@ -27,8 +33,7 @@ function formatTable(projects: readonly ListedProject[], currentName: string): s
           String(entries),
           String(rules),
           String(guides),
-          // The hub doesn't report when guides last changed.
-          time === null ? (guides > 0 ? '-' : 'none') : formatLocalDate(new Date(time)).slice(0, 'YYYY-MM-DD'.length),
+          formatLastActivity(time, guides),
           mirror === undefined ? ((archived && 'archived') ?? '') : describeMirrorState(mirror),
         ] as const,
     ),

@@ -76,15 +76,12 @@ const INCOMPLETE_NOTE = "This review is incomplete, because the hub's entries co
 
 type EntryLocation = Pick<EntryView, 'file' | 'line' | 'sequence' | 'number' | 'isRecord' | 'path'>;
 
-const formatLocation = (
-  { file, line, sequence, number = sequence, isRecord, path: record }: EntryLocation,
-  { io }: CommandContext,
-): string =>
-  isRecord === true && record !== undefined
-    ? sanitizeLine(record)
-    : sequence === undefined
-      ? sanitizeLine(`${path.relative(io.cwd, file)}:${line}`)
-      : `ctx show ${number}`;
+function formatLocation(location: EntryLocation, { io }: CommandContext): string {
+  const { file, line, sequence, number = sequence, isRecord, path: record } = location;
+  if (isRecord === true && record !== undefined) return sanitizeLine(record);
+  if (sequence === undefined) return sanitizeLine(`${path.relative(io.cwd, file)}:${line}`);
+  return `ctx show ${number}`;
+}
 
 export async function runReview(options: ReviewOptions, context: CommandContext): Promise<void> {
   const { io } = context;

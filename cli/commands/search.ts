@@ -50,7 +50,8 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
   if (text.trim() === '*' && isGuidesOnly)
     throw new HubError('usage', 'Search guides for at least one word. To count them by folder, run "ctx doctor".');
   if (text.trim() === '*') return (await import('./list-and-show')).runList(kind, options, context);
-  const defaultLimit = options.allWords === true ? Infinity : options.json === true ? JSON_LIMIT : undefined;
+  const rankedLimit = options.json === true ? JSON_LIMIT : undefined;
+  const defaultLimit = options.allWords === true ? Infinity : rankedLimit;
   const { limit = defaultLimit, ...filters } = parseEntryQuery(kind, options);
   const query = { ...filters, kind: toKindFilter(kind, options), limit, isGuidesOnly, includesRecords: true };
   const { project: projectFilter, source } = query;

@@ -92,11 +92,16 @@ export const addFilterOptions = (command: Command, limitHelp = 'Maximum number o
     .option('--since <date>', 'Only entries since this date or period, such as 2026-01-31, monday or 30d')
     .option('--limit <count>', limitHelp);
 
+function toSource(isLocalOnly: boolean, isHubOnly: boolean): 'local' | 'hub' | undefined {
+  if (isLocalOnly) return 'local';
+  return isHubOnly ? 'hub' : undefined;
+}
+
 /** @throws HubError `usage` */
 export function parseEntryQuery(kind: EntryKind | undefined, options: BrowseOptions & FilterOptions): EntryQuery {
   const { local, hub, all, project, since, limit, status, author } = options;
   return {
-    source: local === true ? 'local' : hub === true ? 'hub' : undefined,
+    source: toSource(local === true, hub === true),
     types: kind && [toEntryType(kind)],
     kind,
     project: parseProjectFilter(project),

@@ -234,7 +234,8 @@ async function runFlagTool(
       id,
       verdict: args.flag === 'none' ? { kind: 'confirm' } : { kind: 'retire', reason },
     });
-  const kind = args.flag === 'none' ? 'unflagged' : args.flag === 'harmful' ? 'wrong' : args.flag;
+  const flag = args.flag === 'harmful' ? 'wrong' : args.flag;
+  const kind = flag === 'none' ? 'unflagged' : flag;
   await checkout.flag({ origin, type, id }, kind, reason);
   if (args.flag === 'none') return 'Flag cleared for all readers.';
   return `Marked as ${kind} for all readers.`;

@@ -148,12 +148,11 @@ function scoreMatches<E extends PromptCandidate>(
   const findTerms = createTermFinder(terms);
   const parsedEntries = entries.map((entry) => {
     const [headlineTerms, bodyTerms] = splitSearchFields(entry.content).map((text) => new Set(findTerms(text)));
-    return {
-      entry,
-      termFactors: terms.map((term) =>
-        headlineTerms?.has(term) === true ? 1 : bodyTerms?.has(term) === true ? BODY_WEIGHT : 0,
-      ),
-    };
+    const termFactors = terms.map((term) => {
+      if (headlineTerms?.has(term) === true) return 1;
+      return bodyTerms?.has(term) === true ? BODY_WEIGHT : 0;
+    });
+    return { entry, termFactors };
   });
   const termWeights = terms.map((_, index) => {
     const documentFrequency = parsedEntries.filter(

@@ -210,8 +210,9 @@ export function formatSearchAnswer<E extends ResultEntry>(
     ),
   ];
   const isReordered = results.some(({ relevance }, index) => relevance > (results[index - 1]?.relevance ?? Infinity));
-  const first =
-    fileHits.length > 0 ? 'those about this file first, then ' : isReordered ? "this project's first, then " : '';
+  let first = '';
+  if (fileHits.length > 0) first = 'those about this file first, then ';
+  else if (isReordered) first = "this project's first, then ";
   const weakNote = fileHits.length === 0 ? describeWeakMatch(notices.missingWords) : undefined;
   return formatList(items, {
     order: `${first}most relevant first`,

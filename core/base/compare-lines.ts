@@ -20,7 +20,8 @@ export function compareLines(oldLines: string[], newLines: string[]): DiffLine[]
   const maxEditLength = oldLines.length * newLines.length > MAX_LINE_PAIRS ? MAX_CHANGED_LINES : Infinity;
   const changes = diffArrays(oldLines, newLines, { maxEditLength });
   if (changes === undefined) return [...markLines('removed', oldLines), ...markLines('added', newLines)];
-  return changes.flatMap(({ added, removed, value }) =>
-    markLines(added ? 'added' : removed ? 'removed' : 'unchanged', value),
-  );
+  return changes.flatMap(({ added, removed, value }) => {
+    if (added) return markLines('added', value);
+    return markLines(removed ? 'removed' : 'unchanged', value);
+  });
 }

@@ -58,7 +58,8 @@ export function removeGitLabInclude(pipelineText: string, file: string, name: st
   const hasLineLike = (offset: number, pattern: RegExp): boolean => pattern.test(lines[index + offset] ?? '');
   const nextLine = lines.slice(index + 1).find((line) => !/^\s*(?:#|$)/.test(line)) ?? '';
   const isOnlyItem = hasLineLike(-1, /^include:\s*$/) && !nextLine.trimStart().startsWith('- ');
-  const precedingCount = isOnlyItem ? (hasLineLike(-2, /^\s+$/) ? 2 : 1) : 0;
+  let precedingCount = 0;
+  if (isOnlyItem) precedingCount = hasLineLike(-2, /^\s+$/) ? 2 : 1;
   const newText =
     index === -1
       ? pipelineText.replace(`{ ${item} }, `, '')

@@ -24,8 +24,12 @@ export function findFutureSkew(entry: Times): { readonly clock_skew_ms?: number 
 
 export const CLOCK_SKEW_LABEL = 'clock skew';
 
+function formatSkew(skewMs: number): string {
+  if (skewMs >= 2 * DAY_MS) return pluralize(Math.round(skewMs / DAY_MS), 'day');
+  if (skewMs >= 2 * HOUR_MS) return pluralize(Math.round(skewMs / HOUR_MS), 'hour');
+  return pluralize(Math.round(skewMs / MINUTE_MS), 'minute');
+}
+
 export function describeFutureSkew(skewMs: number): string {
-  const [unitMs, unit] =
-    skewMs >= 2 * DAY_MS ? [DAY_MS, 'day'] : skewMs >= 2 * HOUR_MS ? [HOUR_MS, 'hour'] : [MINUTE_MS, 'minute'];
-  return `Its timestamp is ${pluralize(Math.round(skewMs / unitMs), unit)} ahead of the hub's clock`;
+  return `Its timestamp is ${formatSkew(skewMs)} ahead of the hub's clock`;
 }

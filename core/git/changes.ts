@@ -151,6 +151,11 @@ async function diffWithUntracked(
   });
 }
 
+function classifyChange(file: string, previousPath: string | undefined): 'added' | 'edited' | 'renamed' {
+  if (previousPath === undefined) return 'added';
+  return previousPath === file ? 'edited' : 'renamed';
+}
+
 /** Adds the untracked files to a diff of the working tree. */
 async function addUntrackedFiles(
   repository: string,
@@ -174,8 +179,7 @@ async function addUntrackedFiles(
   const editedMovePaths = new Set(moves.filter(({ isEdited }) => isEdited === true).map((move) => move.path));
   const addedFiles = untrackedFiles.map((file): ChangedFile => {
     const previousVersions = previousVersionsByPath.get(file) ?? [];
-    const status =
-      previousVersions[0] === undefined ? 'added' : previousVersions[0].path === file ? 'edited' : 'renamed';
+    const status = classifyChange(file, previousVersions[0]?.path);
     return {
       path: file,
       status,

@@ -68,7 +68,9 @@ function readMarks(page: string, bytes: Uint8Array): PageMarks {
   const edges = [text.slice(0, SIGNATURE_LENGTH), body.slice(0, SIGNATURE_LENGTH), body.slice(-SIGNATURE_LENGTH)];
   const isGenerated = edges.some((edge) => SIGNATURE.test(edge));
   const isData = fields.size >= MIN_DATA_FIELDS && 2 * body.length < text.length;
-  const folderReason = isGenerated ? 'generated' : isData ? 'data' : undefined;
+  let folderReason: 'generated' | 'data' | undefined;
+  if (isGenerated) folderReason = 'generated';
+  else if (isData) folderReason = 'data';
   return {
     isUnpublished: () => isUnpublished(page, text),
     isIncidentReport: isIncidentReport(fields.get('title'), body),

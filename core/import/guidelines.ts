@@ -130,7 +130,8 @@ function extractRuleLists(text: string, headingPath: string) {
     const openPassage = isPassageOpen ? passages.at(-1) : undefined;
     // A paragraph can be a list's lead-in only if no code, table or steps are attached to it.
     const isPlainParagraph = openPassage?.paragraph.length === (openPassage?.end ?? 0) - (openPassage?.start ?? 0);
-    const textAbove = openPassage === undefined ? '' : isPlainParagraph ? openPassage.paragraph : '…';
+    let textAbove = '';
+    if (openPassage !== undefined) textAbove = isPlainParagraph ? openPassage.paragraph : '…';
     const itemTexts = items.map((item) => text.slice(item.contentStart, item.end).replace(/^\[[ xX]\][ \t]+/, ''));
     const itemPrefix = items[0] && findItemPrefix(itemTexts, items[0].isOrdered, textAbove, headingPath);
     if (itemPrefix !== undefined) {
@@ -188,6 +189,12 @@ const CONTENTS_LINK = /^(?:[-*+]|\d+[.)])\s+\[[^\]]*\]\(#[^)]*\)$/;
 const isTableOfContents = (text: string): boolean =>
   text.split('\n').every((line) => line.trim() === '' || CONTENTS_LINK.test(line.trim()));
 
+function nameSection(title: string, parentTitle: string | undefined, isRepeatedTitle: boolean): string | undefined {
+  if (title === '') return parentTitle;
+  if (isRepeatedTitle && parentTitle !== undefined) return `${parentTitle}: ${title}`;
+  return isIndexSection(title) ? `${title} rules` : title;
+}
+
 /**
  * Parses an instruction file into conventions.
  * @param text with LF line endings, and without front matter or comments
@@ -236,11 +243,8 @@ export function readGuidelines(
       const fullText = passages.map((passage) => passage.fullText).join('\n\n');
       const paragraphLine = paragraph.replaceAll(/\s+/g, ' ').trim();
       const isShortRule = paragraph !== '' && paragraph.length <= MAX_RULE_LENGTH && !LEAD_IN_END.test(paragraph);
-      const summary = TOPIC_HEADING.test(title)
-        ? isShortRule
-          ? paragraphLine
-          : extractLeadingPhrase(paragraphLine)
-        : undefined;
+      let summary: string | undefined;
+      if (TOPIC_HEADING.test(title)) summary = isShortRule ? paragraphLine : extractLeadingPhrase(paragraphLine);
       const remainingText =
         isShortRule && summary !== undefined ? fullText.slice(paragraph.length).replace(/^\s*\n/, '') : fullText;
       const entryTitle = summary === undefined ? title : `${title}: ${summary}`;
@@ -252,13 +256,7 @@ export function readGuidelines(
       });
     }
     // Some section names are reserved in CONVENTIONS.md.
-    const sectionName = isIndexSection(title) ? `${title} rules` : title;
-    const section =
-      title === ''
-        ? parentTitle
-        : isRepeatedTitle && parentTitle !== undefined
-          ? `${parentTitle}: ${title}`
-          : sectionName;
+    const section = nameSection(title, parentTitle, isRepeatedTitle);
     for (const { ownContent, id } of parseContext('convention', `${ruleListText ?? ''}${listText}`).entries) {
       const { title: itemTitle, body } = splitContent(ownContent);
       addEntry(`${title}\n${itemTitle}`, {

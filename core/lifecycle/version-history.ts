@@ -95,6 +95,12 @@ export function listBaseVersions(versions: readonly Version[]): (Version | undef
   });
 }
 
+/** Classifies a version that counts, and has the text of an earlier one. */
+function classifyRepeat(versions: readonly Version[], version: Version): Change {
+  if (version.meta?.tool === ACCEPT_TOOL) return 'accepted';
+  return isMerge(versions, version) ? 'merged' : 'repeated';
+}
+
 function listChanges({ versions, fields }: Lifecycle): VersionChange[] {
   const bases = listBaseVersions(versions);
   return versions.map((version, index) => {
@@ -102,15 +108,16 @@ function listChanges({ versions, fields }: Lifecycle): VersionChange[] {
     const base = bases[index];
     const header = { sequence, id, client, received_at, branch: meta?.draft };
     if (isWithdrawal(version)) return { ...header, change: 'withdrawn', removed: [], added: [] };
+
     if (base === undefined) {
       const isSharedRecord = !isRepositoryClient(client) && parseRecordContent(content) !== undefined;
       const firstChange = fields.imported === true && !isSharedRecord ? 'imported' : 'shared';
       const change = version.supersedes === undefined ? firstChange : 'edited';
       return { ...header, change, removed: [], added: splitLines(toWrittenText(content)) };
     }
+
     if (!isDraft(version) && findWritingVersion(versions, version) !== version) {
-      const change = meta?.tool === ACCEPT_TOOL ? 'accepted' : isMerge(versions, version) ? 'merged' : 'repeated';
-      return { ...header, change, removed: [], added: [] };
+      return { ...header, change: classifyRepeat(versions, version), removed: [], added: [] };
     }
     return { ...header, change: classifyEdit(version, base), ...compareLines(base.content, content) };
   });

@@ -6,7 +6,10 @@ import { toFieldKey, capitalize } from '../text/labels';
 export const toLf = (text: string): string => (text.includes('\r') ? text.replaceAll(/\r\n?/g, '\n') : text);
 
 /** Compares by code unit, so that the sort order is the same on every machine. */
-export const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+export function compareStrings(a: string, b: string): number {
+  if (a === b) return 0;
+  return a < b ? -1 : 1;
+}
 
 export const removeAccents = (text: string): string => text.normalize('NFD').replaceAll(/\p{M}/gu, '');
 

@@ -173,8 +173,10 @@ function isLooseList(text: string, items: readonly ItemBlock[]): boolean {
 
 /** Renders list items. An item with several paragraphs is followed by a blank line, so that it's clear where it ends. */
 function renderList(drafts: readonly Draft[], bullet = '-', separator = '\n'): string {
-  const getGapAfter = (previousDraft?: Draft): string =>
-    previousDraft === undefined ? '' : previousDraft.body ? '\n\n' : separator;
+  const getGapAfter = (previousDraft?: Draft): string => {
+    if (previousDraft === undefined) return '';
+    return previousDraft.body ? '\n\n' : separator;
+  };
   return drafts.map((draft, index) => getGapAfter(drafts[index - 1]) + renderDraft(draft, bullet)).join('');
 }
 

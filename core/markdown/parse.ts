@@ -192,8 +192,10 @@ function parseHeadingEntry(
 
 const CHECKBOX = /^\[([ \u00A0xX-])\](?:[ \t\u00A0]+|$)/;
 
-const toTaskState = (checkboxMark: string): TaskState =>
-  checkboxMark.trim() === '' ? 'open' : checkboxMark === '-' ? 'skipped' : 'done';
+function toTaskState(checkboxMark: string): TaskState {
+  if (checkboxMark.trim() === '') return 'open';
+  return checkboxMark === '-' ? 'skipped' : 'done';
+}
 
 /** Finds the first ID comment at the end of a line in a list item, ignoring comments inside code. */
 function findItemIdComment(

@@ -93,7 +93,8 @@ function toFields(values: FrontMatterValues, written: PageParts['fields']): Page
   for (const [name, text] of listValues(values)) {
     const earlier = fields.get(name) ?? '';
     const isSkipped = text === '' || text === earlier || earlier.length >= MAX_VALUE_LENGTH;
-    fields.set(name, isSkipped ? earlier : earlier === '' ? text : `${earlier}, ${text}`);
+    const joined = earlier === '' ? text : `${earlier}, ${text}`;
+    fields.set(name, isSkipped ? earlier : joined);
   }
   for (const name of ['title', 'description', 'tags']) {
     const text = written.get(name);

@@ -33,8 +33,11 @@ const NOTES_WORD =
 const isInNotes = (folder: string): boolean => NOTES_WORD.test(toNameWords(folder));
 
 type Verdict = 'records' | 'doubtful' | 'other';
-const toVerdict = (isSure: boolean, isLikely: boolean): Verdict =>
-  isSure ? 'records' : isLikely ? 'doubtful' : 'other';
+
+function toVerdict(isSure: boolean, isLikely: boolean): Verdict {
+  if (isSure) return 'records';
+  return isLikely ? 'doubtful' : 'other';
+}
 
 function judgeFiles({ kind, home, name }: Candidate, files: readonly ReadCandidate[]): Verdict {
   const most = (...tests: readonly Test[]): boolean =>

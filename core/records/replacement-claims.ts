@@ -172,8 +172,8 @@ function findReplacedParts({ place, field, text }: ClaimSource, links: LinkResol
 
 function toClaimSource(field: string, value: string): ClaimSource {
   if (!isClaimField(field)) {
-    const place = field === 'status' ? field : LINKS_FIELD.test(field) ? 'metadata' : 'prose';
-    return { place, field, label: '', text: value };
+    if (field === 'status') return { place: 'status', field, label: '', text: value };
+    return { place: LINKS_FIELD.test(field) ? 'metadata' : 'prose', field, label: '', text: value };
   }
   const label = `${toWords(field)}: `;
   return { place: 'metadata', field, label, text: label + value };

@@ -31,8 +31,11 @@ const toKey = (name: string): SettingKey | undefined =>
   KEYS.find((key) => key.toLowerCase() === name.replaceAll(/[-_ ]/g, '').toLowerCase());
 
 /** Windows PowerShell writes UTF-16. */
-const decode = (bytes: Uint8Array): string =>
-  new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8').decode(bytes);
+function decode(bytes: Uint8Array): string {
+  if (bytes[0] === 0xff) return new TextDecoder('utf-16le').decode(bytes);
+  if (bytes[0] === 0xfe) return new TextDecoder('utf-16be').decode(bytes);
+  return new TextDecoder('utf-8').decode(bytes);
+}
 
 /** Replaces what looks right on a screen, but means something else in YAML. */
 const normalize = (text: string): string =>

@@ -20,7 +20,8 @@ export function listSections({ parts }: RecordParts, hasStatus: boolean): readon
     // Guides and tickets have these too.
     if (/^(?:solution|resolution|outcome|issue|impact|why)$/.test(words)) return 'context';
     if (/^(?:considered )?(?:options|alternatives)(?: considered)?$/.test(words)) return 'options';
-    return words === 'decisions' ? 'decision' : /^(?:context|decision|rationale|consequence)$/.test(field) ? field : [];
+    if (words === 'decisions') return 'decision';
+    return /^(?:context|decision|rationale|consequence)$/.test(field) ? field : [];
   });
   return [...new Set(sections), ...(hasStatus ? ['status'] : [])];
 }

@@ -162,7 +162,8 @@ function applyIgnores(violations: readonly Finding[], lines: readonly string[]):
   });
   const ignoreFindings = comments.map((comment): Finding => {
     const { rule: reference, reason, line, start, end } = comment;
-    const state = reason === '' ? 'no-reason' : usedComments.has(comment) ? 'used' : 'unused';
+    const usage = usedComments.has(comment) ? 'used' : 'unused';
+    const state = reason === '' ? 'no-reason' : usage;
     const position = { line, column: start + 1, endColumn: end + 1, lineText: lines[line - 1] ?? '' };
     return {
       reference,

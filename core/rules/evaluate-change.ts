@@ -91,10 +91,13 @@ interface MessageIgnore extends Omit<CommitIgnore, 'state'> {
 
 type IgnoreLookup = (commit: BranchCommit, rule: Rule) => boolean;
 
-export const compareLocations = (
+export function compareLocations(
   a: Pick<FileViolation, 'file' | 'line'>,
   b: Pick<FileViolation, 'file' | 'line'>,
-): number => (a.file === b.file ? a.line - b.line : a.file < b.file ? -1 : 1);
+): number {
+  if (a.file === b.file) return a.line - b.line;
+  return a.file < b.file ? -1 : 1;
+}
 
 /** Whether a `ctx-ignore` in a commit message applies to a check. Those checks have no line to put a comment on. */
 export const acceptsCommitIgnore = ({ subject, kind }: Check): boolean =>
@@ -280,8 +283,8 @@ export function evaluateChange(ruleSet: RuleSet, evidence: ChangeEvidence): Chan
   const commitIgnores = ignores
     .filter((ignore) => ignore.isUsed || isLikelyMistake(ignore))
     .map(({ commit, reference, reason, isUsed }): CommitIgnore => {
-      const state = isUsed ? 'used' : reason === '' ? 'no-reason' : 'unused';
-      return { commit, reference, reason, state };
+      if (isUsed) return { commit, reference, reason, state: 'used' };
+      return { commit, reference, reason, state: reason === '' ? 'no-reason' : 'unused' };
     });
   return { ...fileFindings, ...commitFindings, commitIgnores };
 }

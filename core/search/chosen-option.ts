@@ -29,7 +29,9 @@ function listOptions(document: string): ReadonlyMap<string, string> {
   let itemCount = 0;
   for (const block of scanBlocks(document)) {
     if (block.kind === 'code' || block.kind === 'html' || block.depth > 0) continue;
-    const start = block.kind === 'heading' ? block.textStart : block.kind === 'item' ? block.contentStart : block.start;
+    let { start } = block;
+    if (block.kind === 'heading') start = block.textStart;
+    if (block.kind === 'item') start = block.contentStart;
     const [line = ''] = document.slice(start, block.kind === 'heading' ? block.textEnd : block.end).split('\n', 1);
     // Every list of entries may get here, and the lexer is slow to load.
     const text = decodeEntities(toTitle(line));

@@ -200,8 +200,8 @@ class SentenceReader {
     const added = this.add([title + first, ...others].filter(hasWords), block, 'prose');
     const last = added.at(-1);
     this.leadIns = this.leadIns.slice(0, depth);
-    this.leadIns[depth] =
-      depth > 0 ? added[0] : last?.text.endsWith(':') === true || endsWithRelation(last) ? last : undefined;
+    if (depth > 0) this.leadIns[depth] = added[0];
+    else this.leadIns[depth] = last?.text.endsWith(':') === true || endsWithRelation(last) ? last : undefined;
   }
 
   private startSection(level: number, heading: string): void {

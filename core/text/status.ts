@@ -247,10 +247,10 @@ function readStatus(statusText: string): DeclaredStage | undefined {
   const isCurrentStatusStruck = [...visibleText.matchAll(STRIKETHROUGH)].some(
     ([, markdownText, htmlText]) => classifyWords(markdownText ?? htmlText ?? '') === 'current',
   );
-  return (
-    (['obsolete', 'current', 'proposed'] as const).find((candidate) => statuses.includes(candidate)) ??
-    (lines.some(isAmendment) ? 'current' : isCurrentStatusStruck ? 'obsolete' : emojiStatus)
-  );
+  const stated = (['obsolete', 'current', 'proposed'] as const).find((candidate) => statuses.includes(candidate));
+  if (stated !== undefined) return stated;
+  if (lines.some(isAmendment)) return 'current';
+  return isCurrentStatusStruck ? 'obsolete' : emojiStatus;
 }
 
 /**

@@ -154,17 +154,17 @@ export async function retireEntry(
   else await showRestoreOffer(project, [id], false);
 }
 
+function describeProblem({ held, warning, outcome }: ChangeResult['steps'][number]): string | undefined {
+  if (outcome?.kind === 'refused') return outcome.error.message;
+  if (outcome?.kind === 'pending') return 'It will be shared when the hub is reachable.';
+  return held ?? warning;
+}
+
 async function reportChange(sharing: Sharing, project: Project, result: ChangeResult, summary: string): Promise<void> {
   project.syncNow();
   await project.refreshShares();
   sharing.reportEarlierRejections(result);
-  const problems = result.steps.flatMap(({ held, warning, outcome }) =>
-    outcome?.kind === 'refused'
-      ? outcome.error.message
-      : outcome?.kind === 'pending'
-        ? 'It will be shared when the hub is reachable.'
-        : (held ?? warning ?? []),
-  );
+  const problems = result.steps.map(describeProblem).filter((problem) => problem !== undefined);
   if (problems.length === 0) showSuccess(summary);
   else void showInfo(toMessageText(`${summary}. ${[...new Set(problems)].join(' ')}`), DISMISS_ACTION);
 }

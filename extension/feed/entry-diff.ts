@@ -49,7 +49,9 @@ export async function renderVersion(projects: WorkspaceProjects, uri: vscode.Uri
 
 function describeSide(side: Version | 'file'): string {
   if (side === 'file') return 'your file';
-  return `${toSafeName(getPersonName(side.client ?? ''))}'s ${isDraft(side) ? 'draft' : side.supersedes === undefined ? 'original' : 'edit'}`;
+  const name = toSafeName(getPersonName(side.client ?? ''));
+  if (isDraft(side)) return `${name}'s draft`;
+  return side.supersedes === undefined ? `${name}'s original` : `${name}'s edit`;
 }
 
 export async function showComparison(

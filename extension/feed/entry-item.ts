@@ -152,7 +152,8 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isIn
   const rowTitle = toRowLabel(isInFeed ? entry.title : title);
   const stateIcon = needsUpdate ? 'sync' : STAGE_ICONS[hasDraftChange(entry) ? 'draft' : stage];
   const icon = (warnings.length > 0 || entry.held !== undefined ? 'warning' : stateIcon) ?? getKindInfo(kind).icon;
-  const color = unread ? UNREAD_COLOR : stage === 'obsolete' ? OBSOLETE_COLOR : undefined;
+  const stageColor = stage === 'obsolete' ? OBSOLETE_COLOR : undefined;
+  const color = unread ? UNREAD_COLOR : stageColor;
   const iconColor = needsAnswer ? ATTENTION_COLOR : color && new vscode.ThemeColor(color);
   const spokenDetails = [
     caveat ?? [],

@@ -74,7 +74,8 @@ export function toLink(label: string, href: string, tooltip: string): string {
 function renderLink(link: Tokens.Link | Tokens.Image, scope: Scope): string {
   const { type, href, title, tokens } = link;
   const text = renderInline(tokens, { ...nest(scope), isInLink: true });
-  const label = type === 'link' ? text : text === '' ? 'Image' : `Image: ${text}`;
+  const imageLabel = text === '' ? 'Image' : `Image: ${text}`;
+  const label = type === 'link' ? text : imageLabel;
   const url = toSafeLink(href);
   const isBare = link.text === href && !title;
   const isRuleImage = type === 'image' && scope.links === undefined;
@@ -124,11 +125,11 @@ function renderInlineToken(token: Token, scope: Scope): string {
   }
 }
 
-const indent = (text: string, firstPrefix: string, otherPrefix: string): string =>
-  text
-    .split('\n')
-    .map((line, index) => (index === 0 ? firstPrefix : line === '' ? '' : otherPrefix) + line)
-    .join('\n');
+function indent(text: string, firstPrefix: string, otherPrefix: string): string {
+  const [firstLine = '', ...otherLines] = text.split('\n');
+  const indentedLines = otherLines.map((line) => (line === '' ? '' : otherPrefix + line));
+  return [firstPrefix + firstLine, ...indentedLines].join('\n');
+}
 
 const toQuote = (text: string): string => indent(text, '> ', '> ').replaceAll(/^$/gm, '>');
 
@@ -156,7 +157,8 @@ function renderList({ ordered, start, items }: Tokens.List, scope: Scope): strin
   return items
     .map((item, index) => {
       const marker = ordered ? `${(start === '' ? 1 : start) + index}. ` : '- ';
-      const checkbox = item.task ? (item.checked === true ? '☑ ' : '☐ ') : '';
+      const box = item.checked === true ? '☑ ' : '☐ ';
+      const checkbox = item.task ? box : '';
       return indent(checkbox + renderBlocks(item.tokens, scope), marker, ' '.repeat(marker.length));
     })
     .join('\n');

@@ -124,7 +124,8 @@ function getContextValue(row: UnsharedRow): string {
   const { kind, draft } = row.entry;
   if (draft !== undefined) return draft.withdrawn === undefined ? 'abandoned.withdrawable' : 'withdrawn';
   const inFile = `.editable${row.canRetire ? '.canRetire' : ''}${isRecord ? '.record' : ''}`;
-  const suffix = kind === 'rule' ? '.rule' : location === undefined ? '' : inFile;
+  const entrySuffix = location === undefined ? '' : inFile;
+  const suffix = kind === 'rule' ? '.rule' : entrySuffix;
   if (state === 'unmerged' || (state === 'deleted' && kind !== 'rule')) return `undecided${suffix}`;
   if (state === 'diverged') return `conflict${suffix}`;
   if (state === 'pending') return `pending${suffix}`;

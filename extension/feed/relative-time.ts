@@ -43,6 +43,7 @@ export function createPeriodFinder(now: Date): (timestamp: string) => Period {
   const weekMs = getMidnight(7);
   return (timestamp) => {
     const timeMs = Date.parse(timestamp);
-    return timeMs >= todayMs ? 'Today' : timeMs >= weekMs ? 'Last 7 days' : 'Earlier';
+    if (timeMs >= todayMs) return 'Today';
+    return timeMs >= weekMs ? 'Last 7 days' : 'Earlier';
   };
 }

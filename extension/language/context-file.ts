@@ -32,8 +32,9 @@ export function classifyContextFile(file: string): ContextFileKind | undefined {
   const match = ENTRY_FILE.exec(pathInContext);
   const type = match === null ? undefined : TYPES_BY_PLURAL.get((match[2] ?? '').toLowerCase());
   if (match === null || type === undefined) return undefined;
-  const role = match[1] !== undefined ? 'mirror' : pathInContext.includes('/') ? 'archive' : 'own';
-  return { root: path.slice(0, index), type, role };
+  const root = path.slice(0, index);
+  if (match[1] !== undefined) return { root, type, role: 'mirror' };
+  return { root, type, role: pathInContext.includes('/') ? 'archive' : 'own' };
 }
 
 /** Whether a file is in this project's own `.context` folder, and not in that of a nested project. */

@@ -105,7 +105,8 @@ function getFeedState(status: ProjectStatus): FeedState {
   if (sync.phase === 'live') return connection.types.length === 0 ? 'nothingSubscribed' : 'empty';
   if (sync.phase === 'waiting') return offlineState;
   if (sync.phase !== 'stopped') return 'connecting';
-  return hasNotStarted(sync) ? 'notStarted' : sync.lastError === undefined ? offlineState : 'refused';
+  if (hasNotStarted(sync)) return 'notStarted';
+  return sync.lastError === undefined ? offlineState : 'refused';
 }
 
 /** Returns the state to show in an empty feed. If there are several projects, the healthiest state is used. */
@@ -170,7 +171,9 @@ export function formatStatusText(
 ): { readonly text: string; readonly problem: boolean } | undefined {
   if (status === undefined || status.kind === 'noContext') return undefined;
   const { icon, problem = false } = trusted ? getStatusDisplay(status) : { icon: 'shield' };
-  const stateLabels = isLocalHubStopped(status) ? ['stopped'] : isSignInExpired(status) ? ['sign-in expired'] : [];
+  const stateLabels: string[] = [];
+  if (isLocalHubStopped(status)) stateLabels.push('stopped');
+  else if (isSignInExpired(status)) stateLabels.push('sign-in expired');
   const counts = [
     ...(forYouCount > 0 ? [`${formatCount(forYouCount)} for you`] : []),
     ...(unreadCount > 0 ? [formatUnreadCount(unreadCount)] : []),

@@ -58,8 +58,10 @@ export async function chooseRulesToFollow(
   page: PromptPage,
   { update, offer, question, pendingMatches }: FollowRequest,
 ): Promise<readonly string[] | undefined> {
-  const formatMatchLabel = (matches: MatchList | undefined, index: number): string =>
-    matches ? formatMatchTotal(matches) : offer.rules[index]?.checks.length === 0 ? 'no check' : 'checks changes';
+  const formatMatchLabel = (matches: MatchList | undefined, index: number): string => {
+    if (matches) return formatMatchTotal(matches);
+    return offer.rules[index]?.checks.length === 0 ? 'no check' : 'checks changes';
+  };
   const pendingLabels = pendingMatches.then(
     (results) => results.map(formatMatchLabel),
     () => offer.rules.map(() => "couldn't count matches"),

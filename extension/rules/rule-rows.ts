@@ -93,7 +93,8 @@ export function createRuleRow(rule: RuleDetails, isWithheld: boolean, note?: str
 
 export function createGroupRow(id: string, label: string, children: readonly RuleRow[], isOpen = true): RuleRow {
   const { Expanded, Collapsed, None } = vscode.TreeItemCollapsibleState;
-  const collapsibleState = children.length === 0 ? None : isOpen ? Expanded : Collapsed;
+  const openState = isOpen ? Expanded : Collapsed;
+  const collapsibleState = children.length === 0 ? None : openState;
   return { id, label, description: String(children.length), children, collapsibleState };
 }
 

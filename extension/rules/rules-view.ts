@@ -69,11 +69,12 @@ function createSourceRow(state: ProjectRuleState, { name, git, project }: Source
   const { error } = state.sources.getStatus(name);
   const origin = git === undefined ? `Hub project ${project ?? name}` : `Git repository ${git}`;
   const failureLines = error === undefined ? [] : ["Can't check for updates. The pinned rules still apply.", error];
+  const sourceIcon = git === undefined ? 'broadcast' : 'repo';
   return {
     ...createGroupRow(`source:${root}:${name}`, name, rows, false),
     description: error === undefined ? String(rows.length) : `${rows.length} · can't check for updates`,
     tooltip: [origin, ...failureLines].map((text) => toSingleLine(text, MAX_PROBLEM_LENGTH)).join('\n'),
-    iconPath: new vscode.ThemeIcon(error !== undefined ? 'debug-disconnect' : git === undefined ? 'broadcast' : 'repo'),
+    iconPath: new vscode.ThemeIcon(error === undefined ? sourceIcon : 'debug-disconnect'),
     contextValue: 'source',
     target: { root, source: name },
   };

@@ -86,7 +86,9 @@ export class ThisFile implements vscode.Disposable {
     const rows = rules.toSorted(compare).map(toRow);
     const name = toSingleLine(path.basename(file));
     const { length } = this.violatedRuleIds;
-    const prefix = rows.length === 0 ? 'no rules for ' : length === 0 ? '' : `${pluralize(length, 'violation')} in `;
+    let prefix = '';
+    if (rows.length === 0) prefix = 'no rules for ';
+    else if (length > 0) prefix = `${pluralize(length, 'violation')} in `;
     return {
       // VS Code would keep an empty group closed when it gets rows.
       ...createGroupRow(rows.length === 0 ? 'file:empty' : 'file', 'This file', rows),

@@ -244,7 +244,8 @@ function formatPeopleTable(people: readonly PersonInfo[]): string {
     const { name, role, machines, projects, last_seen, open_invitations, removed_at, shared_with = {} } = person;
     // A user with no machines may still have projects that were registered with the admin token.
     const isActive = machines.length > 0 || projects.length > 0;
-    const presence = isActive ? 'active' : open_invitations.length > 0 ? 'invited' : 'no machine';
+    const absence = open_invitations.length > 0 ? 'invited' : 'no machine';
+    const presence = isActive ? 'active' : absence;
     const state = removed_at === undefined ? presence : `removed ${removed_at.slice(0, 10)}`;
     return [
       name,

@@ -62,7 +62,9 @@ async function verify({ io, dataDir, printResult, withProgress }: CommandRun): P
   }
   if (problems.length === 0) return;
   // Suggest a repair only for problems that a repair can fix. For example, a repair never changes clients.json.
-  const mode = regions.length > 0 ? '--quarantine' : state.kind === 'mismatch' ? '--rebuild-meta' : undefined;
+  let mode: string | undefined;
+  if (regions.length > 0) mode = '--quarantine';
+  else if (state.kind === 'mismatch') mode = '--rebuild-meta';
   const repairHint = `\nTo see what a repair would do: ctx hub repair ${mode ?? ''} --dry-run --data-dir ${shellQuote(files.folder)}`;
   throw new HubError('bad_data', `${problems.join('\nctx: ')}${mode === undefined ? '' : repairHint}`);
 }

@@ -28,7 +28,7 @@ export function parseDuration(text: string, flag: string): number {
 export const parseMaxAuthAge = (text = '10m'): number => parseDuration(text, '--max-auth-age');
 
 export function formatDuration(ms: number): string {
-  const unit = ms % UNIT_MS.h === 0 ? 'h' : ms % UNIT_MS.m === 0 ? 'm' : 's';
+  const unit = (['h', 'm'] as const).find((candidate) => ms % UNIT_MS[candidate] === 0) ?? 's';
   return `${ms / UNIT_MS[unit]}${unit}`;
 }
 

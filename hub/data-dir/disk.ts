@@ -135,7 +135,9 @@ async function openFile(path: string, mode: OpenMode): Promise<DiskFile> {
 async function statFile(path: string): Promise<FileInfo | undefined> {
   const stats = await ignoreMissing(fs.promises.lstat(path));
   if (stats === undefined) return undefined;
-  const kind = stats.isFile() ? 'file' : stats.isDirectory() ? 'folder' : 'other';
+  let kind: 'file' | 'folder' | 'other' = 'other';
+  if (stats.isFile()) kind = 'file';
+  else if (stats.isDirectory()) kind = 'folder';
   return { kind, size: stats.size, mode: stats.mode & 0o7777, uid: stats.uid, gid: stats.gid, inode: stats.ino };
 }
 

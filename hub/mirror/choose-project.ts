@@ -70,7 +70,8 @@ async function requireFreeProject(
     .list()
     .filter((record) => record.mirror && isRelated(record) && !clients.findMirror(record.project));
   const pastMirror = pastMirrors.find(({ project }) => project === defaultName) ?? pastMirrors.at(-1);
-  const usedName = usedNames.length === 0 ? pastMirror?.project : usedNames.length === 1 ? usedNames[0] : undefined;
+  const onlyUsedName = usedNames.length === 1 ? usedNames[0] : undefined;
+  const usedName = usedNames.length === 0 ? pastMirror?.project : onlyUsedName;
   const project = recordedName ?? usedName ?? defaultName;
 
   // A copy of a template has the history of a repository that the organization may not have.

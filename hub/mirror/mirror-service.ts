@@ -79,6 +79,11 @@ const describeClaimFailure = ({ code, problem, advice }: HubError): CallFailure 
   advice,
 });
 
+function toRunState(isFailing: boolean, hasSucceeded: boolean): 'failing' | 'ok' | 'starting' {
+  if (isFailing) return 'failing';
+  return hasSucceeded ? 'ok' : 'starting';
+}
+
 export class MirrorService {
   readonly context: PassContext;
   readonly passes: PassScheduler;
@@ -524,10 +529,10 @@ export class MirrorService {
     const pause = describePause(mirror);
     if (pause === undefined && !this.context.sharing.isRunHere(mirror)) {
       const node = this.nodes.describe(mirror.runner);
-      const remoteState = info.stale ? 'failing' : info.commit === undefined ? 'starting' : 'ok';
+      const remoteState = toRunState(info.stale, info.commit !== undefined);
       return { ...info, state: remoteState, settings, lastPass: this.findPass(project), node };
     }
-    const state = pause ? 'paused' : failure ? 'failing' : lastPass ? 'ok' : 'starting';
+    const state = pause ? 'paused' : toRunState(Boolean(failure), Boolean(lastPass));
     return {
       ...info,
       state,

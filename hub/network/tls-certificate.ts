@@ -75,12 +75,17 @@ export function parseHubKey(pem: string): HubKey {
   return { cert: createSelfSignedCertificate(key), key: pem, trust: computeKeyPin(crypto.createPublicKey(key)) };
 }
 
+/** From 128 on, DER puts the number of a length's bytes before it. */
+function encodeLength(length: number): number[] {
+  if (length < 0x80) return [length];
+  if (length < 0x100) return [0x81, length];
+  return [0x82, length >> 8, length & 0xff];
+}
+
 /** Encodes an ASN.1 value in DER. */
 function encodeDer(tag: number, ...parts: readonly Uint8Array[]): Buffer {
   const content = Buffer.concat(parts);
-  const { length } = content;
-  const encodedLength = length < 0x80 ? [length] : length < 0x100 ? [0x81, length] : [0x82, length >> 8, length & 0xff];
-  return Buffer.concat([Buffer.from([tag, ...encodedLength]), content]);
+  return Buffer.concat([Buffer.from([tag, ...encodeLength(content.length)]), content]);
 }
 
 const SEQUENCE = 0x30;

@@ -141,12 +141,19 @@ function truncateReason(reason: string): string {
 
 const FINAL_TEXT_FRAME = 0x81;
 
+function getHeaderLength(payloadLength: number): 2 | 4 | 10 {
+  if (payloadLength < 126) return 2;
+  return payloadLength < 65_536 ? 4 : 10;
+}
+
 /** Allocates a frame with room for a payload of `length` bytes, starting at `payloadOffset`. */
 function allocateFrame(length: number): { frame: Buffer; payloadOffset: number } {
-  const payloadOffset = length < 126 ? 2 : length < 65_536 ? 4 : 10;
+  const payloadOffset = getHeaderLength(length);
   const frame = Buffer.allocUnsafe(payloadOffset + length);
   frame[0] = FINAL_TEXT_FRAME;
-  frame[1] = payloadOffset === 2 ? length : payloadOffset === 4 ? 126 : 127;
+  // 126 and 127 announce a length of two and of eight bytes.
+  if (payloadOffset === 2) frame[1] = length;
+  else frame[1] = payloadOffset === 4 ? 126 : 127;
   if (payloadOffset === 4) frame.writeUInt16BE(length, 2);
   if (payloadOffset === 10) frame.writeBigUInt64BE(BigInt(length), 2);
   return { frame, payloadOffset };

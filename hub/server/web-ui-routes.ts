@@ -180,8 +180,10 @@ export class WebUiRoutes {
     if (renewedCookie !== undefined) response.setHeader('set-cookie', renewedCookie);
     if (path === WEB_SIGN_IN_PATH) return this.signInRoutes.describeUser(identity);
     const isOperator = hasPermission(identity, 'page_hub');
-    if (path === '/v1/hub')
-      return !isOperator ? 404 : isAdminPost ? this.administer(identity, request) : this.getOverview();
+    if (path === '/v1/hub') {
+      if (!isOperator) return 404;
+      return isAdminPost ? this.administer(identity, request) : this.getOverview();
+    }
     if (!hasPermission(identity, 'page_entries') || auth.access(identity)?.pending === true) return 403;
     if (path === IMAGE_PATH)
       return this.imageQueue.run(identity.person ?? identity.id, () =>

@@ -186,11 +186,8 @@ export class LegacyEntryConverter {
     { type, origin, content }: Pick<StampedEntry, 'type' | 'origin' | 'content'>,
   ): Version {
     const hash = sha256Hex(content);
-    const baseId = isEntryId(legacyId)
-      ? legacyId
-      : legacyId === ''
-        ? deriveId(origin, type, content)
-        : deriveId(legacyId);
+    let baseId = legacyId;
+    if (!isEntryId(legacyId)) baseId = legacyId === '' ? deriveId(origin, type, content) : deriveId(legacyId);
     const previousVersion = this.versions.get(baseId);
     const isSameEntry = previousVersion?.type === type && previousVersion.origin === origin;
     if (isSameEntry && previousVersion.hash === hash) return previousVersion;

@@ -344,7 +344,8 @@ export class EntryIndex {
           : filterCounts(allCounts, entryQuery);
       const isGuidesOnly = query.guides === 'only';
       const guideFilters = { isGuidesOnly, limit: MAX_SEARCH_RESULTS };
-      const answer = isGuidesOnly ? findAnswer(guideFilters) : isSearch ? findAnswer(filters) : undefined;
+      const answerFilters = isGuidesOnly ? guideFilters : filters;
+      const answer = isGuidesOnly || isSearch ? findAnswer(answerFilters) : undefined;
       const { results = [], entries: hits, notices } = answer ?? {};
       const matchingEntries = hits?.map(({ entry }) => entry);
       const counts = matchingEntries?.map(toEntryCount) ?? getCounts(filters);

@@ -109,6 +109,11 @@ export class HubStats {
   }
 }
 
+function describeRole(isLeader: boolean, isBehind: boolean): 'leads' | 'behind' | 'follows' {
+  if (isLeader) return 'leads';
+  return isBehind ? 'behind' : 'follows';
+}
+
 /** Converts the rows of `ctx hub peer list` to node samples. */
 export function toNodeSamples(rows: readonly PeerRow[]): readonly NodeSample[] {
   const hosts = rows.map(({ address }) => address.replace(/:\d+$/, ''));
@@ -117,7 +122,7 @@ export function toNodeSamples(rows: readonly PeerRow[]): readonly NodeSample[] {
     const isBehind = role === 'learner' || reason !== undefined;
     return {
       name: areUnique ? (hosts[index] ?? address) : address,
-      state: !reachable ? 'away' : role === 'leader' ? 'leads' : isBehind ? 'behind' : 'follows',
+      state: reachable ? describeRole(role === 'leader', isBehind) : 'away',
       behind: lag,
       free_bytes,
       write_ms: sync_ms,

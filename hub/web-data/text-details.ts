@@ -49,13 +49,10 @@ function selectCandidates(
   cited: readonly Citation[],
 ): ReceivedView[] {
   const numbers = new Set(
-    cited.flatMap(({ target }) =>
-      target.kind === 'number'
-        ? target.number.value
-        : target.kind === 'path'
-          ? listNumbers(target.name).slice(0, 1)
-          : [],
-    ),
+    cited.flatMap(({ target }) => {
+      if (target.kind === 'number') return [target.number.value];
+      return target.kind === 'path' ? listNumbers(target.name).slice(0, 1) : [];
+    }),
   );
   if (numbers.size === 0) return [];
   // The stored line is JSON. A label starts a line, which it doesn't in a record's quoted document.

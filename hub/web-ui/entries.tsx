@@ -133,30 +133,28 @@ function Results(): JSX.Element {
   const { guide_total: guideTotal = 0 } = list;
   const guideCount =
     guideTotal > guides.length ? `${guides.length} of ${guideTotal} guides` : formatCount(guides.length, 'guide');
-  const found =
-    guides.length === 0
-      ? formatEntryCount(total)
-      : total === 0
-        ? guideCount
-        : `${formatEntryCount(total)} and ${guideCount}`;
+  let found = formatEntryCount(total);
+  if (guides.length > 0) found = total === 0 ? guideCount : `${found} and ${guideCount}`;
   const resultCount = total < MAX_SEARCH_RESULTS ? `${found}, most relevant first` : 'Most relevant';
-  const notice = incomplete ? '. The hub is still indexing…' : list.notice === undefined ? '' : `. ${list.notice}`;
+  const listNotice = list.notice === undefined ? '' : `. ${list.notice}`;
+  const notice = incomplete ? '. The hub is still indexing…' : listNotice;
+  const newSummary =
+    newCount === 0 ? null : (
+      <span class="accent">
+        {newCount}
+        {hasMore && rows.every(state.isNew) ? '+' : ''} new since your last visit
+      </span>
+    );
   const listSummary = isSearch ? (
     <>
       <span role="status">{isLoading ? 'Searching…' : resultCount + notice}</span>
       <Link href={state.searchHref('')}>Clear</Link>
     </>
-  ) : newCount === 0 ? null : (
-    <span class="accent">
-      {newCount}
-      {hasMore && rows.every(state.isNew) ? '+' : ''} new since your last visit
-    </span>
+  ) : (
+    newSummary
   );
-  const heading = isStart ? (
-    <h2>Recent activity</h2>
-  ) : !isSearch && guides.length > 0 ? (
-    <h2>Guides, last changed first</h2>
-  ) : null;
+  const guidesHeading = !isSearch && guides.length > 0 ? <h2>Guides, last changed first</h2> : null;
+  const heading = isStart ? <h2>Recent activity</h2> : guidesHeading;
   return (
     <>
       <section class="rows" aria-label={isSearch ? 'Results' : 'Newest entries'}>
@@ -408,12 +406,8 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
 
 function Actions({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   // A record that opens at a passage has its notices out of view.
-  const caveat =
-    state.passageLine.value > 0
-      ? entry.stage === 'current'
-        ? entry.warnings[0]?.label
-        : describeStage(entry)
-      : undefined;
+  let caveat: string | undefined;
+  if (state.passageLine.value > 0) caveat = entry.stage === 'current' ? entry.warnings[0]?.label : describeStage(entry);
   return (
     <>
       <span class="kind">

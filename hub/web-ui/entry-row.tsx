@@ -8,7 +8,9 @@ import * as state from './state';
 
 export function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boolean }): JSX.Element {
   const { sequence, kind, origin, received_at, updated, stage = 'current', title, passage, warnings } = row;
-  const emphasis = isSearch ? 'hit' : state.isNew(row) ? 'new' : '';
+  let emphasis = '';
+  if (isSearch) emphasis = 'hit';
+  else if (state.isNew(row)) emphasis = 'new';
   // One word is enough for what every row of a project has in common.
   const rowWarnings = warnings.filter(({ label }) => label !== 'archived');
   const newsTime = isSearch ? undefined : row.news_at;

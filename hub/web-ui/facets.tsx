@@ -76,7 +76,9 @@ export function Facets(): JSX.Element {
 /** The filter menu for small screens, which closes when the user selects a filter. */
 export function FacetMenu(): JSX.Element {
   const { type, project } = state.filters.value;
-  const filterSummary = `${type === undefined ? 'All types' : type === 'guide' ? 'Guides' : getKindInfo(type).plural}, ${project ?? 'all projects'}`;
+  let typeSummary = 'All types';
+  if (type !== undefined) typeSummary = type === 'guide' ? 'Guides' : getKindInfo(type).plural;
+  const filterSummary = `${typeSummary}, ${project ?? 'all projects'}`;
   return (
     <details class="menu" key={filterSummary}>
       <summary>{filterSummary}</summary>

@@ -123,9 +123,10 @@ function Lane({ node: { lane, name, state } }: { readonly node: HubNode }): JSX.
   const outage = [...lane.matchAll(/[^-](-+)(?=[^-])/g)].at(-1);
   const outageEnd = outage === undefined ? 0 : MAX_SAMPLES - lane.length + outage.index + outage[0].length;
   // Draw a thicker line for periods when the node was the leader.
-  const columns = Array.from(lane, (letter): readonly ColumnSegment[] =>
-    letter === '-' ? [] : letter === 'l' ? [['l', 0.32, 0.68]] : [[letter, 0.44, 0.56]],
-  );
+  const columns = Array.from(lane, (letter): readonly ColumnSegment[] => {
+    if (letter === '-') return [];
+    return letter === 'l' ? [['l', 0.32, 0.68]] : [[letter, 0.44, 0.56]];
+  });
   return (
     <div class="lane">
       <Chart height={22} label={`${name}: ${NODE_STATES[state]}`} columns={columns} />

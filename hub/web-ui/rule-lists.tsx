@@ -51,7 +51,8 @@ export const Exceptions = ({ exceptions, showsRule = false }: ExceptionProps): J
     {exceptions.map((exception, index) => {
       const scope = describeExceptionScope(exception);
       // Next to the "off" label, an exception without paths or a date needs only its reason.
-      const label = showsRule ? `${exception.rule} is ${scope}: ` : scope === 'off' ? '' : `${scope}: `;
+      const scopeLabel = scope === 'off' ? '' : `${scope}: `;
+      const label = showsRule ? `${exception.rule} is ${scope}: ` : scopeLabel;
       return (
         <p key={index}>
           <bdi class="scope">{label}</bdi>
@@ -100,6 +101,11 @@ function FilterInput({ noun }: { readonly noun: string }): JSX.Element {
   );
 }
 
+function getFilterLabel(state: keyof typeof ADOPTION_LABELS | undefined): string {
+  if (state === undefined) return 'all';
+  return state === 'off' ? 'with exceptions' : ADOPTION_LABELS[state];
+}
+
 /** Lists the rows that need attention first. */
 export function FilteredList({
   rows,
@@ -133,8 +139,7 @@ export function FilteredList({
         <nav class="chips" aria-label="States">
           {[undefined, ...filters].map((state) => (
             <Link key={state ?? 'all'} href={rulesHref({ ...view, state })} current={state === view.state}>
-              <span>{state === undefined ? 'all' : state === 'off' ? 'with exceptions' : ADOPTION_LABELS[state]}</span>{' '}
-              <small>{formatNumber(filterByState(state).length)}</small>
+              <span>{getFilterLabel(state)}</span> <small>{formatNumber(filterByState(state).length)}</small>
             </Link>
           ))}
         </nav>

@@ -54,7 +54,8 @@ export class HubSession {
   }
 
   private take(message: ServerMessage): void {
-    const number = message.kind === 'hello' ? 0 : 'request' in message ? message.request : null;
+    const request = 'request' in message ? message.request : null;
+    const number = message.kind === 'hello' ? 0 : request;
     if (number === null) return;
     const waiting = this.answers.get(number);
     this.answers.delete(number);

@@ -31,11 +31,13 @@ export interface HubSocket {
 
 /** Creates a masked client frame with room for its payload (RFC 6455, 5.3). An all-zero mask is valid. */
 function clientFrame(opcode: number, length: number): { readonly frame: Buffer; readonly at: number } {
-  const extra = length < 126 ? 0 : length < 65_536 ? 2 : 8;
+  let extra = 0;
+  if (length >= 126) extra = length < 65_536 ? 2 : 8;
   const at = 2 + extra + MASK_BYTES;
   const frame = Buffer.allocUnsafe(at + length);
   frame[0] = 0x80 | opcode;
-  frame[1] = 0x80 | (extra === 0 ? length : extra === 2 ? 126 : 127);
+  const lengthMarker = extra === 2 ? 126 : 127;
+  frame[1] = 0x80 | (extra === 0 ? length : lengthMarker);
   if (extra > 0) frame.writeUIntBE(length, 2 + Math.max(0, extra - 6), Math.min(extra, 6));
   if (extra === 8) frame.writeUInt16BE(0, 2);
   frame.fill(0, at - MASK_BYTES, at);

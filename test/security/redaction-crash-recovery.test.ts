@@ -65,9 +65,10 @@ function leftIn(dataDir: string, id: string): Left {
   const log = fs.readFileSync(logFile(dataDir), 'utf8');
   assert.match(log, new RegExp(`"type":"mark".*"ids":\\["${id}"\\]`), 'the mark is in the log');
   const has = (text: string): boolean => log.includes(text);
+  const remains = has(SECRET) ? 'half' : 'nothing';
   return {
     underWay: fs.existsSync(path.join(dataDir, 'entries.redacting')),
-    log: has(TITLE) ? 'all' : has(SECRET) ? 'half' : 'nothing',
+    log: has(TITLE) ? 'all' : remains,
     raftLog: filesWith(dataDir, SECRET).some((file) => file.startsWith(`raft${path.sep}`)),
   };
 }

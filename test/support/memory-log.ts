@@ -92,12 +92,16 @@ export class MemoryLog implements LogReader {
   };
 }
 
+function readLength(frame: Buffer, short: number): [length: number, at: number] {
+  if (short < 126) return [short, 2];
+  return short === 126 ? [frame.readUInt16BE(2), 4] : [Number(frame.readBigUInt64BE(2)), 10];
+}
+
 /** Returns the payload of an unmasked text frame (RFC 6455, 5.2). The frame length must be exact. */
 export function payloadOf(frame: Uint8Array): string {
   const buffer = Buffer.from(frame);
   const short = buffer.readUInt8(1);
-  const [length, at] =
-    short < 126 ? [short, 2] : short === 126 ? [buffer.readUInt16BE(2), 4] : [Number(buffer.readBigUInt64BE(2)), 10];
+  const [length, at] = readLength(buffer, short);
   if (buffer[0] !== 0x81 || buffer.length !== at + length) throw new Error('not one whole text frame');
   return buffer.toString('utf8', at);
 }

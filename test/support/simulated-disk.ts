@@ -193,12 +193,9 @@ export class SimulatedDisk implements Disk {
   crash(kind: Crash): void {
     this.dead = true;
     if (kind === 'kill') return;
-    const kept =
-      kind === 'kept'
-        ? this.changes.length
-        : kind === 'torn'
-          ? Math.floor(this.random() * (this.changes.length + 1))
-          : 0;
+    let kept = 0;
+    if (kind === 'kept') kept = this.changes.length;
+    if (kind === 'torn') kept = Math.floor(this.random() * (this.changes.length + 1));
     for (const change of this.changes.slice(0, kept)) change.apply(this.durableNames);
     this.changes = [];
     const nodes = new Set([...this.names.values(), ...this.durableNames.values()]);

@@ -124,10 +124,8 @@ async function publishProposal(
   const needsAutoMerge = mayMerge && !(isPushed && pullRequest.hasAutoMerge);
   if (needsAutoMerge && (await tryAutoMerge(job, pullRequest, isPushed ? tip.commit : proposal.commit)))
     return { state: 'merged', pullRequest };
-  return {
-    state: openPullRequest === undefined ? 'opened' : isPushed && isDescriptionCurrent ? 'unchanged' : 'updated',
-    pullRequest,
-  };
+  if (openPullRequest === undefined) return { state: 'opened', pullRequest };
+  return { state: isPushed && isDescriptionCurrent ? 'unchanged' : 'updated', pullRequest };
 }
 
 export async function syncUpdatePullRequest(job: CiJob, request: UpdateRequest): Promise<UpdateOutcome> {

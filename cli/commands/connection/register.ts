@@ -106,12 +106,8 @@ async function findHubByTokenFile(
 ) {
   const hub = await findLocalHub(path.dirname(file));
   // If the hub isn't running, the connection error explains how to start it.
-  const address =
-    hub.kind === 'running'
-      ? localAddress(hub.file)
-      : requestedAddress === undefined
-        ? knownConnection?.hub_addr
-        : undefined;
+  const knownAddress = requestedAddress === undefined ? knownConnection?.hub_addr : undefined;
+  const address = hub.kind === 'running' ? localAddress(hub.file) : knownAddress;
   if (address === undefined) return undefined;
   if (file !== knownConnection?.admin_token_file && !isLoopbackHost(parseHubAddress(address).host)) return undefined;
   if (

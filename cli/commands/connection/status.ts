@@ -321,14 +321,19 @@ function formatSummary(
     mirror?.stale === true ||
     heldCount > 0;
   const isLeaderless = !isOffline && hub.hello.leaderless === true;
-  const syncLabel =
-    isSyncIncomplete || isLeaderless ? 'connected, but not synced' : needsAttention ? 'connected' : 'up to date';
-  const connectionLabel = isOffline ? 'not connected' : isRestored(hub) ? 'connected' : syncLabel;
-  const explanationLines = isOffline
-    ? [sanitizeLine(hub.message), ...(needsAttention ? ['The states below are as of the last sync.'] : [])]
-    : isRestored(hub)
-      ? ['The hub was restored. Run "ctx sync".']
-      : [];
+  let connectionLabel = needsAttention ? 'connected' : 'up to date';
+  const explanationLines: string[] = [];
+  if (isOffline) {
+    connectionLabel = 'not connected';
+    explanationLines.push(sanitizeLine(hub.message));
+    if (needsAttention) explanationLines.push('The states below are as of the last sync.');
+  } else if (isRestored(hub)) {
+    connectionLabel = 'connected';
+    explanationLines.push('The hub was restored. Run "ctx sync".');
+  } else if (isSyncIncomplete || isLeaderless) {
+    connectionLabel = 'connected, but not synced';
+  }
+
   const pendingRows = pendingEntries.map(({ type, id, content }) => ({
     type,
     id,

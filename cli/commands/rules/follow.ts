@@ -209,7 +209,8 @@ export async function updateSources(names: readonly string[], options: UpdateOpt
   const { updates, files, problems } = result;
   const outOfDateMessage = `Out of date: ${files.join(', ')}. Run "ctx rules update${isOffline ? ' --offline' : ''}".`;
   const upToDateLines = problems.length > 0 || updates.length > 0 ? [] : ['The generated rule files are up to date'];
-  const summary = files.length === 0 ? upToDateLines : isCheckOnly ? [outOfDateMessage] : formatWrittenFiles(files);
+  let summary: readonly string[] = upToDateLines;
+  if (files.length > 0) summary = isCheckOnly ? [outOfDateMessage] : formatWrittenFiles(files);
   const json = {
     check: isCheckOnly,
     up_to_date: files.length + problems.length === 0,

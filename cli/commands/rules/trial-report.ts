@@ -160,16 +160,10 @@ function formatOverview({ trials, replayedCommitCount }: TrialResult): string[] 
   const width = Math.max(...trials.map(({ rule }) => rule.id.length));
   return trials.map((trial) => {
     const failedCount = trial.failedExamples.length;
-    const parts = [
-      describeCurrentMatches(trial),
-      describeHistory(trial, replayedCommitCount),
-      ...(failedCount > 0
-        ? [`${formatCount(failedCount, 'example gives', 'examples give')} the wrong result`]
-        : countExamples(trial) > 0
-          ? ['examples pass']
-          : []),
-      ...(trial.unknownFileTypes.length > 0 ? [`can't skip comments or strings in ${formatUnknownTypes(trial)}`] : []),
-    ];
+    const parts = [describeCurrentMatches(trial), describeHistory(trial, replayedCommitCount)];
+    if (failedCount > 0) parts.push(`${formatCount(failedCount, 'example gives', 'examples give')} the wrong result`);
+    else if (countExamples(trial) > 0) parts.push('examples pass');
+    if (trial.unknownFileTypes.length > 0) parts.push(`can't skip comments or strings in ${formatUnknownTypes(trial)}`);
     return `${trial.rule.id.padEnd(width)}  ${hasChecks(trial.rule) ? parts.join('; ') : 'no check'}`;
   });
 }

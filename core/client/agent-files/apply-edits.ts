@@ -60,7 +60,9 @@ function applyEdit(
     throw new HubError('bad_data', 'it is UTF-16 text. Save it as UTF-8');
   const byteOrderMark = content?.startsWith(BYTE_ORDER_MARK) === true ? BYTE_ORDER_MARK : '';
   const oldText = content?.slice(byteOrderMark.length);
-  const text = isInstall ? insert(oldText) : oldText === undefined ? undefined : remove(oldText);
+  let text: string | undefined;
+  if (isInstall) text = insert(oldText);
+  else if (oldText !== undefined) text = remove(oldText);
   return text === undefined ? undefined : byteOrderMark + text;
 }
 

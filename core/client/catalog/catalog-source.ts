@@ -80,7 +80,8 @@ export class CatalogSource {
   readonly loadGuides = lazy(async () => {
     const { paths, project, env, cwd, onProgress } = this.options;
     const records = await this.checkRecords();
-    const checkout = records ? paths : cwd === undefined ? undefined : findRepository(cwd, userHome(env));
+    let checkout = records ? paths : undefined;
+    if (!records && cwd !== undefined) checkout = findRepository(cwd, userHome(env));
     if (checkout === undefined) return undefined;
     const recordSet = records ?? (await checkRecords(checkout, env));
     const index = await loadGuideIndex(checkout, env, recordSet, onProgress);

@@ -70,7 +70,8 @@ function explainRemovals(
 ) {
   return (pinnedSource?.rules ?? []).map(({ rule: { name }, entryId = '' }): [string, RuleRemoval] => {
     const { currentVersion, deletion } = hubRules.get(toRuleEntryId(name, sha256Hex)) ?? {};
-    const reason = deletion !== undefined ? 'deleted' : currentVersion === undefined ? 'unreviewed' : 'deselected';
+    const reasonIfKept = currentVersion === undefined ? 'unreviewed' : 'deselected';
+    const reason = deletion === undefined ? reasonIfKept : 'deleted';
     return [name, { reason: log.withheldVersions.get(entryId) ?? reason, author: deletion?.client }];
   });
 }

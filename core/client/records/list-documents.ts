@@ -122,7 +122,8 @@ async function searchTree(root: string, env: Env, saved: SavedList | undefined):
         visit(folder + name, depthLeft - 1);
     }
   };
-  visit('', isHome ? MAX_DEPTH_IN_HOME : repository === undefined ? MAX_DEPTH_WITHOUT_GIT : Infinity);
+  const maxDepth = repository === undefined ? MAX_DEPTH_WITHOUT_GIT : Infinity;
+  visit('', isHome ? MAX_DEPTH_IN_HOME : maxDepth);
   const mayHaveRecords =
     unreadableFolders.length > 0 || files.some((file) => isRecordCandidate(file) || isRecordSetting(file));
   return {

@@ -72,7 +72,8 @@ async function listenForRedirect(registeredUri: string, state: string): Promise<
   };
   const server = http.createServer(({ url = '' }, response) => {
     const isAccepted = url.startsWith(`${uri.pathname}?`) && acceptRedirect(url);
-    const page = !isAccepted ? PAGES.unknown : /[?&]error=/.test(url) ? PAGES.refused : PAGES.received;
+    const resultPage = /[?&]error=/.test(url) ? PAGES.refused : PAGES.received;
+    const page = isAccepted ? resultPage : PAGES.unknown;
     const headers = { 'content-type': 'text/html; charset=utf-8', 'cache-control': 'no-store', connection: 'close' };
     response.writeHead(isAccepted ? 200 : 400, headers).end(formatPage(page));
   });

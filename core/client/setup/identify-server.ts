@@ -104,7 +104,8 @@ export async function identifyServer(
       throw new HubError('wrong_hub', problem, { cause, step: 'tls', advice });
     }, 'wrong_hub'),
   );
-  const provenKey = isPinned ? trust : proof?.addresses.includes(address) === true ? proof.signer : undefined;
+  const signer = proof?.addresses.includes(address) === true ? proof.signer : undefined;
+  const provenKey = isPinned ? trust : signer;
   const isProven = (hub: UsedHub): boolean =>
     isProvenByKey(hub, provenKey) || (!isPinned && isProvenByCertificate(hub, address));
   const candidates = hubs.filter(({ hubId }) => proof === undefined || hubId === proof.hub);

@@ -157,9 +157,8 @@ function moveJoins({ joins }: UsedHub, { addresses, trust }: PublicAddress, env:
   const tokens = joins.map(({ token }) => token);
   return updateKnownHubs(env, (hubs) => {
     const latest = hubs.findLast(({ token }) => tokens.includes(token));
-    return hubs.flatMap((hub) =>
-      hub === latest ? { ...hub, addresses, trust } : tokens.includes(hub.token) ? [] : hub,
-    );
+    const keptHubs = hubs.filter((hub) => hub === latest || !tokens.includes(hub.token));
+    return keptHubs.map((hub) => (hub === latest ? { ...hub, addresses, trust } : hub));
   });
 }
 

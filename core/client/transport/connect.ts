@@ -64,8 +64,13 @@ function getStepAdvice(address: string, step: ConnectStep, cause: unknown): HubE
   return { advice, subcode: 'hub_not_running' };
 }
 
+function toErrorCode(step: ConnectStep): HubError['code'] {
+  if (step === 'auth') return 'unauthenticated';
+  return step === 'protocol' ? 'unsupported_version' : 'unreachable';
+}
+
 export function createConnectError(address: string, step: ConnectStep, reason: string, cause?: unknown): HubError {
-  const code = step === 'auth' ? 'unauthenticated' : step === 'protocol' ? 'unsupported_version' : 'unreachable';
+  const code = toErrorCode(step);
   const problem = `Cannot connect to the hub at ${address}, ${STEP_NAMES[step] ?? step} failed: ${reason}.`;
   return new HubError(code, problem, { cause, step, ...getStepAdvice(address, step, cause) });
 }

@@ -27,6 +27,13 @@ interface AtomicWriteOptions {
   readonly expected?: { readonly stats: Stats | undefined };
 }
 
+function explainUnwritable(stats: Stats): string | undefined {
+  if (stats.isSymbolicLink()) return 'it is a symbolic link. Replace it with a regular file.';
+  if (!stats.isFile()) return 'it is not a regular file. Move or delete it.';
+  if (isMarkedReadOnly(stats.mode)) return 'it is read-only. Make it writable (chmod u+w) and try again.';
+  return undefined;
+}
+
 /**
  * Returns the existing file's stats, if any.
  * @throws HubError `cannot_create` if the file must not be replaced
@@ -34,13 +41,7 @@ interface AtomicWriteOptions {
 async function statReplaceableFile(file: string): Promise<Stats | undefined> {
   const stats = fs.lstatSync(file, { throwIfNoEntry: false });
   if (stats === undefined) return undefined;
-  const reason = stats.isSymbolicLink()
-    ? 'it is a symbolic link. Replace it with a regular file.'
-    : !stats.isFile()
-      ? 'it is not a regular file. Move or delete it.'
-      : isMarkedReadOnly(stats.mode)
-        ? 'it is read-only. Make it writable (chmod u+w) and try again.'
-        : undefined;
+  const reason = explainUnwritable(stats);
   if (reason !== undefined) throw new HubError('cannot_create', `Cannot write ${file}: ${reason}`);
   await fsp.access(file, fs.constants.W_OK);
   return stats;

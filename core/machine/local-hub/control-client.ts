@@ -124,7 +124,8 @@ export function createNotRunningError(dataDir: string): HubError {
 /** Returns an address that a local process can use to reach the hub, even if the hub listens on all interfaces. */
 export function localAddress(file: HubFile): string {
   const { host, port } = parseHubAddress(file.address);
-  return createHubAddress(host === '0.0.0.0' ? '127.0.0.1' : host === '::' ? '::1' : host, port);
+  if (host === '0.0.0.0') return createHubAddress('127.0.0.1', port);
+  return createHubAddress(host === '::' ? '::1' : host, port);
 }
 
 const sendToLocalHub = (file: HubFile, path: string, options: Partial<HttpRequest>): Promise<HttpResponse> =>

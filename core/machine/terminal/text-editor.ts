@@ -29,7 +29,8 @@ export interface Editor {
 function parseEditor(setting: string): Editor & { readonly needsTerminal: boolean } {
   const isPath = path.isAbsolute(setting) && fs.existsSync(setting);
   // Git for Windows writes a path in single quotes, which cmd.exe doesn't understand.
-  const command = isPath ? `"${setting}"` : isWindows ? setting.replace(/^'([^']*)'/, '"$1"') : setting;
+  const commandLine = isWindows ? setting.replace(/^'([^']*)'/, '"$1"') : setting;
+  const command = isPath ? `"${setting}"` : commandLine;
   const [program = '', ...args] = command.match(/(?:"[^"]*"|'[^']*'|\\ |[^\s"'])+/g) ?? [];
   const name = (program.replaceAll(/["']/g, '').split(/[/\\]/).at(-1) ?? '')
     .toLowerCase()

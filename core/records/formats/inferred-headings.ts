@@ -60,7 +60,8 @@ export function addDecisionHeadings(text: string): string {
   for (const [index, start] of sectionStarts.entries()) {
     const sectionLines = lines.slice(start, sectionStarts[index + 1]);
     const heading = sectionLines[0]?.heading;
-    const level = heading === undefined ? 2 : heading.level >= fieldLevel ? fieldLevel : Math.min(6, heading.level + 1);
+    let level = 2;
+    if (heading !== undefined) level = heading.level >= fieldLevel ? fieldLevel : Math.min(6, heading.level + 1);
     const isDecisionLog = isDecisionLogSection(heading?.fieldName, sectionLines);
     const headingLine = sectionLines[0]?.text ?? '';
     const linesAbove = sectionLines.slice(

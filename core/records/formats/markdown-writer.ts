@@ -74,9 +74,11 @@ export function writeCode(lines: readonly string[], language = ''): string {
 }
 
 export function writeLink(label: string, target: string): string {
-  const destination = target.replaceAll(/[\s()<>]/g, (character) =>
-    character === '(' ? '%28' : character === ')' ? '%29' : encodeURIComponent(character),
-  );
+  // `encodeURIComponent` leaves parentheses alone.
+  const destination = target
+    .replaceAll(/[\s<>]/g, encodeURIComponent)
+    .replaceAll('(', '%28')
+    .replaceAll(')', '%29');
   return `[${label.replaceAll('\n', ' ')}](${destination})`;
 }
 

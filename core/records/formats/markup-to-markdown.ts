@@ -4,13 +4,14 @@ import { convertAsciiDoc } from './asciidoc';
 import type { ConvertedText } from './markdown-writer';
 import { convertRst, type RstOptions } from './rst';
 
+function findConverter(fileName: string): typeof convertRst | undefined {
+  if (/\.(?:adoc|asciidoc|asc)$/i.test(fileName)) return convertAsciiDoc;
+  return /\.re?st$/i.test(fileName) ? convertRst : undefined;
+}
+
 /** @throws HubError if the text is malformed or exceeds a limit */
 export function convertToMarkdown(fileName: string, text: string, options: RstOptions = {}): ConvertedText {
-  const convert: typeof convertRst | undefined = /\.(?:adoc|asciidoc|asc)$/i.test(fileName)
-    ? convertAsciiDoc
-    : /\.re?st$/i.test(fileName)
-      ? convertRst
-      : undefined;
+  const convert = findConverter(fileName);
   if (convert !== undefined) {
     // Static site generators put front matter above any markup.
     const [frontMatter = ''] = /^---\n(?=[\w-]+:)[^]*?\n---\n/.exec(text) ?? [];

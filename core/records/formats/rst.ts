@@ -191,7 +191,8 @@ class RstConverter {
     let number = 0;
     for (let index = start; pattern.test(lines[index] ?? ''); index = findLine(lines, end, (line) => line !== '')) {
       const [marker = ''] = pattern.exec(lines[index] ?? '') ?? [];
-      const separator = index === start ? '' : index > end ? '\n\n' : '\n';
+      const gap = index > end ? '\n\n' : '\n';
+      const separator = index === start ? '' : gap;
       const [itemLines, itemEnd] = readMarkedLines(lines, index, marker.length);
       const text = this.convert(itemLines);
       number = Number(/\d+/.exec(marker)?.[0] ?? number + 1);

@@ -238,9 +238,10 @@ function renderSections(record: NewRecord & RecordHeader, style: RecordStyle): s
         .replace(/^(status: +)\S.*/i, (_, label: string) => label + record.status)
         .replace(/ [*_]?[([]optional[)\]][*_]?$/i, '')
         // A section that is left out leaves no gap in the numbers.
-        .replace(/^[1-9]\d?(?=[.) ])/, (own) =>
-          top.includes(section) ? String(++number) : number ? String(number) : own,
-        );
+        .replace(/^[1-9]\d?(?=[.) ])/, (own) => {
+          if (top.includes(section)) number++;
+          return number === 0 ? own : String(number);
+        });
       const texts = parts.get(section) ?? [facts.get(section) ?? (showsGuidance ? renderGuidance(section, style) : '')];
       return [
         ...(section === outcome ? renderNew('Decision') : []),

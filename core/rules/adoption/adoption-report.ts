@@ -180,9 +180,10 @@ function compareFollowers(source: Source, today: string): Map<string, Comparison
     const comparison = reports.map(({ adoption }) => compareAdoption(source, adoption, today)).reduce(mergeComparisons);
     const { states, outdatedCount, exceptions } = comparison;
     const { entry, adoption } = reports.reduce((a, b) => (a.entry.sequence > b.entry.sequence ? a : b));
+    const hubState = outdatedCount > 0 ? 'behind' : 'current';
     const follower: Follower = {
       project,
-      state: source.kind === 'git' ? 'pinned' : outdatedCount > 0 ? 'behind' : 'current',
+      state: source.kind === 'git' ? 'pinned' : hubState,
       version: adoption.version,
       outdated: outdatedCount,
       followed_rules: states.size,

@@ -19,7 +19,10 @@ const IGNORE_CASE_PREFIX = /^\(\?i\)/;
 /** Returns the text that a pattern finds, or undefined if the pattern has wildcards. */
 function toLiteral(source: string): string | undefined {
   if (!/^(?:[^\\^$.*+?()[\]{}|]|\\[^\w]|\\b|\\s\+)*$/.test(source)) return undefined;
-  const unescapeSequence = (_escape: string, text: string): string => (text === 'b' ? '' : text === 's+' ? ' ' : text);
+  const unescapeSequence = (_escape: string, text: string): string => {
+    if (text === 'b') return '';
+    return text === 's+' ? ' ' : text;
+  };
   return source.replaceAll(/\\(s\+|.)/g, unescapeSequence);
 }
 

@@ -62,5 +62,6 @@ export function findCommentSyntax(document: TextDocument, line: number): Comment
   }
   if (!['html', 'htm', 'vue', 'svelte'].includes(language ?? '')) return syntax;
   const isInside = (tag: string): boolean => before.lastIndexOf(`<${tag}`) > before.lastIndexOf(`</${tag}`);
-  return isInside('script') ? SYNTAXES.get('js') : isInside('style') ? SYNTAXES.get('css') : syntax;
+  if (isInside('script')) return SYNTAXES.get('js');
+  return isInside('style') ? SYNTAXES.get('css') : syntax;
 }

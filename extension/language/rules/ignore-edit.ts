@@ -52,7 +52,8 @@ export function createIgnoreEdit(
 ): TextEdit | undefined {
   const firstLine = getLineText(document, 0);
   const hasFrontMatter = opensFrontMatter(firstLine);
-  const targetLine = line ?? (hasFrontMatter ? document.lineCount : PROLOG.test(firstLine) ? 1 : 0);
+  const topLine = PROLOG.test(firstLine) ? 1 : 0;
+  const targetLine = line ?? (hasFrontMatter ? document.lineCount : topLine);
   const syntax = findCommentSyntax(document, targetLine);
   if (syntax === undefined || (line === 0 && PROLOG.test(firstLine))) return undefined;
   const comment = formatComment(syntax, rule, reason);

@@ -53,8 +53,10 @@ export interface PeerServerDeps {
 
 type Challenge = Pick<ProofInput, 'channel' | 'acceptNonce' | 'trust'>;
 
-const getChannel = (url: string | undefined): PeerChannel | undefined =>
-  url === PEER_PATHS.control ? 'control' : url === PEER_PATHS.bulk ? 'bulk' : undefined;
+function getChannel(url: string | undefined): PeerChannel | undefined {
+  if (url === PEER_PATHS.control) return 'control';
+  return url === PEER_PATHS.bulk ? 'bulk' : undefined;
+}
 
 export const isPeerPath = (url: string | undefined): boolean => getChannel(url) !== undefined;
 

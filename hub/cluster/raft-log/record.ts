@@ -108,8 +108,13 @@ function decodeChange(data: Uint8Array): ConfigurationChange {
   return context === undefined ? changes[0] : { ...changes[0], context: Buffer.from(context, 'base64') };
 }
 
+function encodePayload(entry: RaftEntry): ArrayLike<number> {
+  if (entry.kind === 'configuration') return encodeChange(entry.change);
+  return entry.kind === 'data' ? entry.data : [];
+}
+
 export function encodeEntry(entry: RaftEntry): Uint8Array {
-  const data = entry.kind === 'configuration' ? encodeChange(entry.change) : entry.kind === 'data' ? entry.data : [];
+  const data = encodePayload(entry);
   const bytes = Buffer.allocUnsafe(ENTRY_HEADER_BYTES + data.length);
   bytes.writeUIntBE(entry.term, 0, 6);
   bytes.writeUIntBE(entry.index, 6, 6);

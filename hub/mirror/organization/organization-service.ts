@@ -104,7 +104,8 @@ export class OrganizationService {
       if (!this.isRunHere(organization))
         return { organization, state: 'ok', node: this.mirrors.nodes.describe(organization.runner) };
       const { failure, outcome } = this.activities.get(organization.url) ?? {};
-      return { organization, state: failure ? 'failing' : outcome ? 'ok' : 'starting', failure, outcome };
+      if (failure) return { organization, state: 'failing', failure, outcome };
+      return { organization, state: outcome ? 'ok' : 'starting', failure, outcome };
     });
   }
 

@@ -43,14 +43,9 @@ function classifyLog(
     endsMidLine: badLine !== undefined,
   });
   const isTruncated = fileBytes < watermark.length;
+  let durableLength = isClosed ? Infinity : watermark.length;
   // If the file is too short, report the truncation rather than the incomplete last line.
-  const durableLength = isTruncated
-    ? badLine?.reason === MISSING_NEWLINE
-      ? 0
-      : fileBytes
-    : isClosed
-      ? Infinity
-      : watermark.length;
+  if (isTruncated) durableLength = badLine?.reason === MISSING_NEWLINE ? 0 : fileBytes;
   if (badLine !== undefined && (hasLaterBatch || badLine.offset < durableLength)) return { kind: 'damaged', badLine };
   const extraEntries = end.sequence - watermark.sequence;
   const extraBytes = fileBytes - watermark.length;

@@ -39,11 +39,8 @@ function declarationsOf(name, file, text) {
   const [member, owner] = name.split('.').reverse();
   const found = [];
   const visit = (node, className) => {
-    const own = ts.isConstructorDeclaration(node)
-      ? 'constructor'
-      : named.some((is) => is(node))
-        ? node.name?.getText()
-        : undefined;
+    const declaredName = named.some((is) => is(node)) ? node.name?.getText() : undefined;
+    const own = ts.isConstructorDeclaration(node) ? 'constructor' : declaredName;
     if (own === member && (owner === undefined || owner === className)) found.push([node.getStart(), node.end]);
     ts.forEachChild(node, (child) => visit(child, ts.isClassDeclaration(node) ? node.name?.text : className));
   };

@@ -93,7 +93,8 @@ function checkStage(model: Model, view: View, topic: Topic): void {
   const awaited = findSuccessor(model, version);
   // The entry has no earlier text, and its successor doesn't count.
   if (stage === 'current' && awaited !== undefined && !listFinal(model, awaited).some(isAccepted)) return;
-  const expected = version.isRetired ? 'obsolete' : version.isProposed ? 'proposed' : 'current';
+  const activeStage = version.isProposed ? 'proposed' : 'current';
+  const expected = version.isRetired ? 'obsolete' : activeStage;
   expect(stage === expected, `5: the reader gets an entry as ${stage} instead of ${expected}`);
 }
 

@@ -128,13 +128,10 @@ function isSettled(told: Told | undefined, next: number): boolean {
 async function ask(session: HubSession, ids: readonly string[]): Promise<readonly Told[]> {
   try {
     const results = await session.publish(ids.map((id) => published(id, `Title of ${id}\n\n${'text '.repeat(40)}end`)));
-    return results.map((result): Told =>
-      'error' in result
-        ? result.error.outcome === 'refused'
-          ? { kind: 'refused', code: result.error.code }
-          : { kind: 'unknown' }
-        : { kind: 'ok', sequence: result.sequence },
-    );
+    return results.map((result): Told => {
+      if (!('error' in result)) return { kind: 'ok', sequence: result.sequence };
+      return result.error.outcome === 'refused' ? { kind: 'refused', code: result.error.code } : { kind: 'unknown' };
+    });
   } catch (error) {
     if (!(error instanceof HubError)) throw error;
     const { code, outcome } = error;

@@ -37,7 +37,8 @@ export function evaluateExpression(expression: string, context: Values): string 
   const read = (term: string): string => /^'(.*)'$/.exec(term)?.[1] ?? context[term] ?? '';
   const values = expression.split('||').map((part) => {
     const [left = '', operator, right = ''] = part.trim().split(' ');
-    return operator === undefined ? read(left) : (read(left) === read(right)) === (operator === '==') ? 'true' : '';
+    if (operator === undefined) return read(left);
+    return (read(left) === read(right)) === (operator === '==') ? 'true' : '';
   });
   return values.find((value) => value !== '') ?? '';
 }

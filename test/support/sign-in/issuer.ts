@@ -26,7 +26,8 @@ export class TestIssuer {
       '/keys': { keys: [{ ...publicKey.export({ format: 'jwk' }), kid }] },
     };
     const body = bodies[url ?? ''];
-    const status = this.isDown ? 503 : body === undefined ? 404 : 200;
+    const statusIfUp = body === undefined ? 404 : 200;
+    const status = this.isDown ? 503 : statusIfUp;
     response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body ?? {}));
   });
 

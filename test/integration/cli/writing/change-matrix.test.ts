@@ -310,8 +310,8 @@ describe('every change, in every state (needs Git)', () => {
     // An ID that another row's project also has would be ambiguous.
     const toName = (condition: Condition, network: string): string => `${condition}-${network}-${count}`;
     const toId = (name: string): string => (subject === 'rule' ? `rule:${name}` : name);
-    const toFile = (name: string): string =>
-      subject === 'rule' ? `rules/${name}.md` : subject === 'task' ? 'TASKS.md' : 'DECISIONS.md';
+    const entryFile = subject === 'task' ? 'TASKS.md' : 'DECISIONS.md';
+    const toFile = (name: string): string => (subject === 'rule' ? `rules/${name}.md` : entryFile);
     const rewrite = (project: CliProject, name: string, from: string, to: string): void =>
       edit(project, toFile(name), from.replace('@', name), to.replace('@', name));
     const change = async (project: CliProject, request: Change) =>
