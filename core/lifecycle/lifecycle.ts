@@ -1,6 +1,13 @@
 /**
  * Gives each entry its stage, successor, number and author, from its versions and from the entries that replace it.
  * Every surface shows this result.
+ *
+ * Invariants of this folder:
+ * - The result depends only on the versions that the reader may see, and not on the order in which entries are asked
+ *   about. Otherwise, a list and a search could disagree.
+ * - A draft or a proposal never changes what readers get as current. A retirement waits until its successor counts.
+ * - A chain of replacements has one end, even if it is a cycle. An entry that was restored beside it names the conflict.
+ * - Another project's replacement applies only in that project.
  */
 
 import { type EntryMeta, type EntryType, getTitle } from '../entry/entry';
@@ -74,6 +81,14 @@ interface Step {
   readonly since: number;
 }
 
+/** Where an entry stands among its successors. */
+interface Succession {
+  /** The last successor, or the entry itself. */
+  readonly end: Versions;
+  /** Whether the successors lead back to the entry. It is then in effect, even if it says that it was superseded. */
+  readonly hasWonCycle: boolean;
+}
+
 export const isDraft = ({ meta }: Pick<Version, 'meta'>): boolean => meta?.draft !== undefined;
 const getNewest = (versions: Versions): Version => versions.at(-1) ?? versions[0];
 const hasStage = (stage: DeclaredStage) => (version: Version) => getDeclaredStage(version) === stage;
@@ -91,6 +106,7 @@ function hasEverCounted(versions: Versions): boolean {
   const last = finalVersions.at(-1);
   if (last === undefined || isProposed(last)) return false;
   if (finalVersions.some(isAccepted)) return true;
+
   // It may have been obsolete already when it was imported, or replaced on the branch that it came from.
   const lastActive = versions.slice(0, versions.indexOf(last)).findLast((version) => !isRetired(version));
   return lastActive === undefined || (isAccepted(lastActive) && findSuccessorReference(last.content) !== undefined);
@@ -103,15 +119,18 @@ function findRunStart(versions: readonly Version[], isMatch: (version: Version) 
 
 /** Returns the sequence number of the version that last made an obsolete entry current again, or 0. */
 function findLastRestore(versions: Versions): number {
-  const restoring = listFinal(versions).findLast(
-    (version, index, all) => index > 0 && isAccepted(version) && isRetired(all[index - 1] ?? version),
-  );
+  const finalVersions = listFinal(versions);
+  const restoring = finalVersions.findLast((version, index) => {
+    const previous = finalVersions[index - 1];
+    return previous !== undefined && isAccepted(version) && isRetired(previous);
+  });
   return restoring?.sequence ?? 0;
 }
 
 /** Whether a version says what a draft says. Git gives a record its date and authors only once it is committed. */
 function hasDraftText(version: Version, draft: Version): boolean {
   if (version.content === draft.content) return true;
+
   const document = isDraft(draft) ? parseRecordContent(draft.content)?.document : undefined;
   return (
     document !== undefined &&
@@ -144,10 +163,12 @@ function describeAuthorship(versions: Versions, shown: Version): LifecycleFields
   const hasFirstVersion = first.supersedes === undefined;
   const isEdit = writing !== first || !hasFirstVersion;
   const number = toNumber(versions);
+  const author = hasFirstVersion ? first.client : undefined;
+
   return {
     ...(number !== undefined && { number, first_id: first.id }),
-    ...(hasFirstVersion &&
-      first.client !== undefined && { author: first.client, ...(isImported(first) && { imported: true }) }),
+    ...(author !== undefined && { author }),
+    ...(author !== undefined && isImported(first) && { imported: true }),
     ...(isEdit && client !== undefined && at !== undefined && { edited: { client, at } }),
     ...(isMerge(versions, newest) && newest.meta?.tool !== ACCEPT_TOOL && { merged: true }),
   };
@@ -156,7 +177,9 @@ function describeAuthorship(versions: Versions, shown: Version): LifecycleFields
 /** Whether a version is the first to count with the text of a draft. */
 export function isMerge(versions: readonly Version[], version: Version): boolean {
   const writing = findWritingVersion(versions, version);
-  return isDraft(writing) && versions.slice(versions.indexOf(writing)).find((later) => !isDraft(later)) === version;
+  if (!isDraft(writing)) return false;
+  const laterVersions = versions.slice(versions.indexOf(writing));
+  return laterVersions.find((later) => !isDraft(later)) === version;
 }
 
 /** Lists the drafts that may still be merged. Merging one leaves the drafts that were written after it open. */
@@ -164,15 +187,16 @@ export function listOpenDrafts([first, ...later]: Versions): readonly Version[] 
   const versions: Versions = [first, ...later.filter((version) => !endsDraft(version))];
   const last = listFinal(versions).at(-1);
   if (last === undefined) return isRemoval(getNewest(versions).content) ? [] : versions;
+
   const index = versions.indexOf(last);
   const start = isMerge(versions, last) ? versions.indexOf(findWritingVersion(versions, last)) : index;
   const overtaken = versions.slice(start, index).filter((draft) => !hasDraftText(last, draft));
   const drafts = [...overtaken, ...versions.slice(index + 1)];
   if (parseMirrorMeta(last) === undefined) return drafts;
+
   // Here, going back to the text that counts is a draft too. It ends its author's earlier ones.
-  const undoneAt = new Map(
-    drafts.flatMap((draft) => (hasDraftText(last, draft) ? [[draft.client, draft.sequence]] : [])),
-  );
+  const undoingDrafts = drafts.filter((draft) => hasDraftText(last, draft));
+  const undoneAt = new Map(undoingDrafts.map(({ client, sequence }) => [client, sequence]));
   return drafts.filter(({ client, sequence }) => sequence > (undoneAt.get(client) ?? 0));
 }
 
@@ -182,9 +206,21 @@ function describePending(newest: Version, shown: Version, isMoot: boolean, end: 
   const draft = { client, ...(meta?.draft !== undefined && { branch: meta.draft, url: findBranchUrl(meta) }), ...end };
   if (newest === shown) return isDraft(newest) ? { draft } : {};
   if (hasDraftText(shown, newest)) return {};
+
   const proposed = { title: getTitle(content), content, declaredStage: getDeclaredStage(newest) };
   return isMoot && isRetired(newest) ? { proposed } : { draft, proposed };
 }
+
+/** Finds the newest version that hasn't expired and wasn't withdrawn, or else the newest that has a text of its own. */
+function findNewestLive(versions: Versions, draftEnds: ReadonlyMap<Version, DraftEnd>): Version {
+  return (
+    versions.findLast((version) => !draftEnds.has(version)) ??
+    versions.findLast((version) => !isWithdrawal(version)) ??
+    versions[0]
+  );
+}
+
+const isSameProject = (a: Versions, b: Versions): boolean => a[0].origin === b[0].origin;
 
 function memoize<T>(compute: (versions: Versions) => T): (versions: Versions) => T {
   const results = new Map<Versions, T>();
@@ -211,50 +247,38 @@ export class Lifecycles {
   }
 
   readonly describe = memoize((versions): Lifecycle => {
-    const counted = this.findCounted(versions);
-    const end = this.findEnd(versions);
-    // In a cycle, the entry that wins may still say that it was superseded. No other retirement is undone.
-    const hasWon = end === versions && this.findStep(versions) !== undefined && !isRetiredWithoutReference(counted);
+    const succession = this.findSuccession(versions);
+    const { hasWonCycle } = succession;
     const draftEnds = findDraftEnds(versions, this.nowMs);
-    const newest =
-      versions.findLast((version) => !draftEnds.has(version)) ??
-      versions.findLast((version) => !isWithdrawal(version)) ??
-      versions[0];
-    const shown = (hasWon ? listFinal(versions).findLast(isAccepted) : undefined) ?? counted ?? newest;
-    const stage = this.getStage(versions, shown, end !== versions, hasWon);
-    const rival = stage === 'current' ? this.findRival(versions) : undefined;
+    const newest = findNewestLive(versions, draftEnds);
+    const lastAccepted = hasWonCycle ? listFinal(versions).findLast(isAccepted) : undefined;
+    const shown = lastAccepted ?? this.findCounted(versions) ?? newest;
+    const stage = this.getStage(versions, shown, succession);
+    const isDormant = draftEnds.has(shown);
+
     // There is nothing to announce about a retirement if the entry is obsolete anyway, or its successor was withdrawn.
     const successor = this.findNamedSuccessor(newest);
     const isAbandoned = successor !== undefined && isRetired(getNewest(successor)) && !hasEverCounted(successor);
     const pending = describePending(newest, shown, stage === 'obsolete' || isAbandoned, draftEnds.get(newest));
-    const isReplaced = stage === 'obsolete' && end !== versions;
-    const isSuccessorRetired = isReplaced && isRetiredWithoutReference(this.findCounted(end));
+    // The winner of a cycle shows an earlier text. Its newest version is a draft only if it came from a branch.
+    const omitsDraft = hasWonCycle && pending.draft?.branch === undefined;
+
     const fields = {
       ...describeAuthorship(versions, shown),
       ...this.describeMirroring(shown),
-      ...(draftEnds.has(shown) && { dormant: true as const }),
-      ...(hasWon && pending.draft?.branch === undefined ? { proposed: pending.proposed } : pending),
-      ...(isReplaced && { successor: this.toRelated(end) }),
-      ...(isSuccessorRetired && { isSuccessorRetired }),
-      ...(rival && { conflicts_with: this.toRelated(rival) }),
+      ...(isDormant && { dormant: true as const }),
+      ...(omitsDraft ? { proposed: pending.proposed } : pending),
+      ...this.describeRelatives(versions, stage, succession),
       stage,
     };
-    // A replacement that has since been retired in favor of this entry has no effect.
-    const steps = hasWon
-      ? []
-      : this.listReplacingSteps(versions).filter(({ target }) => this.findEnd(target) !== versions);
-    const replacements = steps.map(({ target }) => ({
-      ...this.toRelated(target),
-      date: (this.findCounted(target) ?? target[0]).timestamp.slice(0, 'YYYY-MM-DD'.length),
-    }));
+    const replacements = hasWonCycle ? [] : this.listReplacements(versions);
+
     // A draft replacement is one piece of news, although it also changes the entry that it replaces.
     const comesWithSuccessor = successor !== undefined && this.namesAsReplaced(getNewest(successor), versions);
     const isPending = pending.draft !== undefined && pending.proposed !== undefined && !comesWithSuccessor;
     const claim = stage === 'obsolete' ? this.findClaim(versions) : undefined;
-    const news = draftEnds.has(shown)
-      ? undefined
-      : findNews({ versions, shown, pending: isPending ? newest : undefined, claim });
-    return { fields, shown, versions, replacements, news };
+    const newsFacts = { versions, shown, pending: isPending ? newest : undefined, claim };
+    return { fields, shown, versions, replacements, news: isDormant ? undefined : findNews(newsFacts) };
   });
 
   /** Lists the entries that an entry has replaced, and that haven't been restored since. */
@@ -264,9 +288,9 @@ export class Lifecycles {
     const named = findReplacedReferences(shown.content).map(({ origin = project, id: replacedId }) =>
       this.find({ origin, id: replacedId }),
     );
-    return [...new Set(named)].filter(
-      (other): other is Lifecycle => other?.replacements.some((by) => by.id === id && by.project === project) === true,
-    );
+    const isReplacedByThis = (other: Lifecycle): boolean =>
+      other.replacements.some((by) => by.id === id && by.project === project);
+    return [...new Set(named)].filter((other) => other !== undefined).filter(isReplacedByThis);
   }
 
   toRelated(versions: Versions): RelatedEntry {
@@ -274,6 +298,33 @@ export class Lifecycles {
     const { content } = this.findCounted(versions) ?? getNewest(versions);
     const label = parseRecordContent(content)?.label;
     return { project, id, type, number: toNumber(versions), title: getTitle(content), ...(label && { label }) };
+  }
+
+  private findSuccession(versions: Versions): Succession {
+    const counted = this.findCounted(versions);
+    const end = this.findEnd(versions);
+    const isCycleEnd = end === versions && this.findStep(versions) !== undefined;
+    // Winning undoes only a retirement in favor of a successor.
+    return { end, hasWonCycle: isCycleEnd && !isRetiredWithoutReference(counted) };
+  }
+
+  /** Names a replaced entry's successor, or the entry with which a restored one conflicts. */
+  private describeRelatives(versions: Versions, stage: Stage, { end }: Succession): LifecycleFields {
+    if (stage === 'obsolete' && end !== versions) {
+      const isSuccessorRetired = isRetiredWithoutReference(this.findCounted(end));
+      return { successor: this.toRelated(end), ...(isSuccessorRetired && { isSuccessorRetired }) };
+    }
+    const rival = stage === 'current' ? this.findRival(versions) : undefined;
+    return rival === undefined ? {} : { conflicts_with: this.toRelated(rival) };
+  }
+
+  private listReplacements(versions: Versions): Replacement[] {
+    // A replacement that has since been retired in favor of this entry has no effect.
+    const steps = this.listReplacingSteps(versions).filter(({ target }) => this.findEnd(target) !== versions);
+    return steps.map(({ target }) => {
+      const { timestamp } = this.findCounted(target) ?? target[0];
+      return { ...this.toRelated(target), date: timestamp.slice(0, 'YYYY-MM-DD'.length) };
+    });
   }
 
   private describeMirroring(shown: Version): LifecycleFields {
@@ -289,13 +340,15 @@ export class Lifecycles {
     };
   }
 
-  private getStage(versions: Versions, shown: Version, isReplaced: boolean, hasWon: boolean): Stage {
+  private getStage(versions: Versions, shown: Version, { end, hasWonCycle }: Succession): Stage {
     const declaredStage = getDeclaredStage(shown);
     if (shown.isInFile === true) return declaredStage;
-    if (isReplaced) return 'obsolete';
-    if (declaredStage === 'obsolete' && (hasWon || this.isPremature(shown)))
-      return isDraft(shown) ? 'draft' : 'current';
-    return declaredStage !== 'obsolete' && versions.every(isDraft) ? 'draft' : declaredStage;
+    if (end !== versions) return 'obsolete';
+    if (declaredStage !== 'obsolete') return versions.every(isDraft) ? 'draft' : declaredStage;
+
+    const isRetirementInEffect = !hasWonCycle && !this.isPremature(shown);
+    if (isRetirementInEffect) return 'obsolete';
+    return isDraft(shown) ? 'draft' : 'current';
   }
 
   private findNamedSuccessor(version: Version): Versions | undefined {
@@ -323,27 +376,30 @@ export class Lifecycles {
   }
 
   /** Lists the entries that have counted, and that say in the text that counts that they replace this one. */
-  private readonly listClaims = memoize((versions): readonly Step[] =>
-    this.source.listClaimants(versions).flatMap((target) => {
+  private readonly listClaims = memoize((versions): readonly Step[] => {
+    const claims: Step[] = [];
+    for (const target of this.source.listClaimants(versions)) {
       const counted = this.findCounted(target);
-      if (target === versions || counted === undefined || !hasEverCounted(target)) return [];
-      if (!this.namesAsReplaced(counted, versions)) return [];
+      if (target === versions || counted === undefined || !hasEverCounted(target)) continue;
+      if (!this.namesAsReplaced(counted, versions)) continue;
+
       const isClaim = (version: Version): boolean => !isProposed(version) && this.namesAsReplaced(version, versions);
       const finalVersions = listFinal(target).filter(({ sequence }) => sequence <= counted.sequence);
-      return { target, since: Math.max(findRunStart(finalVersions, isClaim), findLastRestore(target)) };
-    }),
-  );
+      claims.push({ target, since: Math.max(findRunStart(finalVersions, isClaim), findLastRestore(target)) });
+    }
+    return claims;
+  });
 
   private isRetiredAndUnreplaced(versions: Versions): boolean {
     if (!isRetiredWithoutReference(this.findCounted(versions))) return false;
-    return !this.listClaims(versions).some(({ target }) => target[0].origin === versions[0].origin);
+    return !this.listClaims(versions).some(({ target }) => isSameProject(target, versions));
   }
 
+  /** Lists the claims that are in effect. Restoring an entry ends the earlier ones from its own project. */
   private readonly listReplacingSteps = memoize((versions): readonly Step[] =>
     this.listClaims(versions).filter(
       ({ target, since }) =>
-        !this.isRetiredAndUnreplaced(target) &&
-        (target[0].origin !== versions[0].origin || since > findLastRestore(versions)),
+        !this.isRetiredAndUnreplaced(target) && (!isSameProject(target, versions) || since > findLastRestore(versions)),
     ),
   );
 
@@ -351,15 +407,21 @@ export class Lifecycles {
   private readonly findStep = memoize((versions): Step | undefined => {
     const counted = this.findCounted(versions);
     if (counted?.isInFile === true && !isRetired(counted)) return undefined;
+
     // Another project's replacement applies only there.
-    const steps = this.listReplacingSteps(versions).filter(({ target }) => target[0].origin === versions[0].origin);
+    const steps = this.listReplacingSteps(versions).filter(({ target }) => isSameProject(target, versions));
     const target = counted && !this.isPremature(counted) ? this.findNamedSuccessor(counted) : undefined;
     if (counted !== undefined && target !== undefined && target !== versions) {
       const finalVersions = listFinal(versions).filter(({ sequence }) => sequence <= counted.sequence);
       const since = findRunStart(finalVersions, (version) => this.findNamedSuccessor(version) === target);
       steps.push({ target, since });
     }
-    return steps.reduce<Step | undefined>((a, b) => (a !== undefined && a.since > b.since ? a : b), undefined);
+
+    let latest: Step | undefined;
+    for (const step of steps) {
+      if (latest === undefined || step.since >= latest.since) latest = step;
+    }
+    return latest;
   });
 
   /** Finds the version with which an entry's direct successor began to say that it replaces the entry. */
@@ -374,17 +436,26 @@ export class Lifecycles {
     const path = new Set<Versions>();
     let current = start;
     let end = this.ends.get(start);
-    while (end === undefined && !path.has(current)) {
+    while (end === undefined) {
+      if (path.has(current)) {
+        const members = [...path];
+        end = this.findCycleEnd(members.slice(members.indexOf(current)));
+        break;
+      }
       path.add(current);
+
       const next = this.findStep(current)?.target;
-      [current, end] = next === undefined ? [current, current] : [next, this.ends.get(next)];
+      end = next === undefined ? current : this.ends.get(next);
+      current = next ?? current;
     }
-    if (end === undefined) {
-      const cycle = [...path].slice([...path].indexOf(current)).flatMap((member) => this.findStep(member) ?? []);
-      end = cycle.reduce((a, b) => (this.isLaterStep(a, b) ? a : b)).target;
-    }
+
     for (const member of path) this.ends.set(member, end);
     return end;
+  }
+
+  private findCycleEnd(cycle: readonly Versions[]): Versions {
+    const steps = cycle.map((member) => this.findStep(member)).filter((step) => step !== undefined);
+    return steps.reduce((a, b) => (this.isLaterStep(a, b) ? a : b)).target;
   }
 
   /**
@@ -400,7 +471,7 @@ export class Lifecycles {
   private findRival(versions: Versions): Versions | undefined {
     if (findLastRestore(versions) === 0) return undefined;
     return this.listClaims(versions)
-      .filter(({ target }) => target[0].origin === versions[0].origin)
+      .filter(({ target }) => isSameProject(target, versions))
       .map(({ target }) => this.findEnd(target))
       .find((end) => end !== versions && isAccepted(this.findCounted(end) ?? end[0]));
   }
