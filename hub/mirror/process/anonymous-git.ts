@@ -20,10 +20,12 @@ const PERSONAL_VARIABLE = /^(?:HOME|XDG_CONFIG_HOME|GIT_CONFIG_\w+|GIT_SSL_(?:CE
  */
 export function createAnonymousEnv(userSettings: string, home: string): Env {
   const userHome = process.env['HOME'] ?? os.homedir();
-  const settings = userSettings.split('\0').flatMap((setting) => {
+  const settings: [key: string, value: string][] = [];
+  for (const setting of userSettings.split('\0')) {
     const [key = '', value = 'true'] = setting.split('\n');
-    return KEPT_SETTING.test(key) ? [[key, value.replace(/^~(?=\/)/, () => userHome)] as const] : [];
-  });
+    if (KEPT_SETTING.test(key)) settings.push([key, value.replace(/^~(?=\/)/, () => userHome)]);
+  }
+
   const variables = Object.entries(process.env).filter(([name]) => !PERSONAL_VARIABLE.test(name));
   const env = { ...Object.fromEntries(variables), HOME: home, GIT_CONFIG_NOSYSTEM: '1' };
   // By default, Git tries the user's Kerberos ticket.

@@ -57,12 +57,17 @@ export async function readBaseline(
   const { sequence, keepsText } = settings.baseline ?? createBaseline(chains, lastCommit !== undefined);
   const commit = await findCommit(request, chains);
   const earlierVersions = chains.versions.filter((version) => version.sequence <= sequence);
+
   const files = await TipFiles.open(clone, settings.folder, commit);
   const isSameFile = (file: string): boolean => files.exists(file) && files.getBlob(file) === tipFiles.getBlob(file);
   const listPaths = ({ path, formerPaths = [] }: RecordName): string[] => [path, ...formerPaths].filter(files.exists);
-  const logs = [...new Set(records.filter(({ path, key }) => key !== '' && !isSameFile(path)).flatMap(listPaths))];
+
+  // A decision log has several records, each with a key. If the file has changed, its records are compared one by one.
+  const inChangedLogs = records.filter(({ path, key }) => key !== '' && !isSameFile(path));
+  const logs = [...new Set(inChangedLogs.flatMap(listPaths))];
   const logged = logs.length === 0 ? [] : (await readRecords(files, { folders: logs })).records;
   const documents = new Map(logged.map((record) => [formatLocation(record), record.document]));
+
   return {
     baseline: { commit, sequence, keepsText: keepsText && !reread },
     wasMirrored: earlierVersions.some((version) => parseMirrorMeta(version)),

@@ -66,10 +66,13 @@ async function findPinnedPaths(
   { hashes }: GuideRequest,
 ): Promise<readonly string[] | undefined> {
   if (listIdleGlobs(pages).length === 0) return undefined;
+
   const { guideCommit: commit = lastCommit, pinnedPaths } = settings;
   if (pinnedPaths !== undefined || commit === undefined) return pinnedPaths;
+
   // After a force-push, nothing says whether the item used to match.
   if (!(await hasCommittedPath(clone, commit, settings.folder))) return [...hashes.keys()];
+
   const previous = await listPages((await TipFiles.open(clone, settings.folder, commit)).toTree(), []);
   // The same commit may have replaced the item with a wrong one.
   const globs = [...previous.settings.excluded, ...pages.settings.excluded];
@@ -95,6 +98,7 @@ export async function chooseGuides(
     findRecordReason: guard.findReason,
     pinnedPaths: pinnedPaths && new Set(pinnedPaths),
   };
+
   const all = await findGuides(withPublishing(pages, publishing), reader);
   const pinNotes = pinnedPaths === undefined ? [] : [describePin(pages)];
   if (!hasFormerGuides(request.settings))

@@ -25,6 +25,7 @@ export async function checkBranch(request: CallRequest<'check'>, signal: AbortSi
   const { clone, url, branch } = request;
   const folder = path.dirname(clone);
   await createPrivateDir(folder);
+
   const ref = branch === undefined ? 'HEAD' : `refs/heads/${branch}`;
   const output = await runRemoteGit(
     folder,
@@ -32,10 +33,13 @@ export async function checkBranch(request: CallRequest<'check'>, signal: AbortSi
     ['ls-remote', branch === undefined ? '--symref' : '--heads', '--', url, ref],
     signal,
   );
-  const values = output.split('\n').flatMap((line) => (line.endsWith(`\t${ref}`) ? line.split('\t', 1) : []));
+
+  const lines = output.split('\n').filter((line) => line.endsWith(`\t${ref}`));
+  const values = lines.map((line) => line.slice(0, line.indexOf('\t')));
   const commit = values.find((value) => /^[0-9a-f]{40,64}$/.test(value));
   const name = branch ?? values.map((value) => /^ref: refs\/heads\/(.+)/.exec(value)?.[1]).find(Boolean);
   if (commit !== undefined && name !== undefined) return { branch: name, commit };
+
   const problem =
     branch === undefined
       ? 'The repository has no default branch, or no commits.'
@@ -102,33 +106,40 @@ const requireFetched = (clone: string, commit: string, signal: AbortSignal): Pro
 async function download(request: CallRequest<'fetch'>, signal: AbortSignal, maxBytes: number): Promise<BranchTip> {
   const { clone, url, branch, commit, isExact = false } = request;
   await removePartialPacks(clone);
+
   const isNew = !fs.existsSync(clone);
   if (isNew) {
     await createPrivateDir(clone);
     const env = { ...process.env, GIT_DEFAULT_HASH: commit.length === SHA1_LENGTH ? 'sha1' : 'sha256' };
     await runGit(clone, ['init', '--quiet', '--template='], signal, { env });
   }
+
   const known = isNew ? [] : await readHeadAndTip(clone, signal);
   if (!isNew && known.every((knownCommit) => knownCommit === commit)) return { branch, commit };
+
   // The fetch forgets the previous tip, so a crash right after it must leave the marker.
   const marker = path.join(clone, PRUNE_MARKER);
   const wasMarked = fs.existsSync(marker);
   const [head, tip] = known;
   if (head !== tip) await fsp.writeFile(marker, '');
+
   const args = ['fetch', ...FETCH_OPTIONS, '--update-shallow', '--', url, `+refs/heads/${branch}:${TIP_REF}`];
   await watchSpace(clone, maxBytes, signal, (limitedSignal) => runRemoteGit(clone, request, args, limitedSignal));
+
   // The runner's commit stays, even if the branch has lost it.
   const target = isExact ? await requireFetched(clone, commit, signal) : TIP_REF;
   const kept = [`^${TIP_REF}`, `^${target}`];
   const hasLostCommits = !isNew && (await runGit(clone, ['rev-list', '-1', ...known, ...kept], signal)) !== '';
   if (hasLostCommits) await fsp.writeFile(marker, '');
   else if (!wasMarked) await fsp.rm(marker, { force: true });
+
   await runGit(clone, ['update-ref', '--no-deref', 'HEAD', target], signal);
   // A repack briefly doubles the clone.
   await watchSpace(clone, Infinity, signal, (limitedSignal) =>
     runGit(clone, ['gc', '--auto', '--quiet'], limitedSignal),
   );
   await requireSpace(clone, maxBytes);
+
   const [newHead = commit, newTip] = await readHeadAndTip(clone, signal);
   return { branch, commit: newHead, ...(newHead !== newTip && { hasUnpublished: true }) };
 }

@@ -91,6 +91,7 @@ export async function markFormerChapters(
     for (const path of deletedRecords) contents.set(path, () => STAND_IN);
     return contents;
   };
+
   const tree = { paths: [...files.paths, ...deletedRecords], read };
   const recordFiles = new Set((await readRecords(tree, { folders: settings.records })).files.taken);
   return items.map((item) =>

@@ -11,6 +11,7 @@ import type { Doubt, PassInput } from './plan-pass';
 import type { TipEntries } from './read-entries';
 import { findRecordFolder, type TipRecords } from './read-records';
 import type { TipRules } from './read-rules';
+import type { LoggedVersion } from './tip';
 import { LINK_MESSAGE, type TipFiles } from './tip-files';
 
 export interface Tip {
@@ -30,44 +31,60 @@ const reportMissingFolder = (file: string): Doubt => ({
   message: 'It is missing, so nothing from it was retired. To retire all of it, commit the folder with only a README.',
 });
 
+function findFolderProblem(files: TipFiles, folder: string): Doubt | undefined {
+  const link = files.findLink(folder);
+  if (link !== undefined) return { file: link, message: LINK_MESSAGE };
+  return folder === '' || files.exists(folder) ? undefined : reportMissingFolder(folder);
+}
+
+/** Lists each file that gave no record under its former paths too, because the hub may know it by one of those. */
+function indexFailures({ failures }: TipRecords, formerPaths: FormerPaths): ReadonlyMap<string, Doubt> {
+  const byPath = new Map<string, Doubt>();
+  for (const [file, message] of failures) {
+    for (const name of [file, ...(formerPaths.get(file) ?? [])]) byPath.set(name, { file, message });
+  }
+  return byPath;
+}
+
+/** @returns undefined if the version came from `.context`, as an imported copy of a record does */
+function findRecordFile(shown: LoggedVersion): string | undefined {
+  const file = findRecordPath(shown);
+  if (file === undefined || parseMirrorMeta(shown)?.isRecord === false) return undefined;
+
+  // A handwritten entry's `Source` may be anything, such as a URL or a path outside the project.
+  const isProjectDocument = isImportable(file) && !/^\.\.\/|^\w+:/.test(file);
+  return isProjectDocument ? file : undefined;
+}
+
 export function createDoubtFinder(
   tip: Tip,
   settings: MirrorSettings,
   formerPaths: FormerPaths,
 ): PassInput['findDoubt'] {
   const { files, entries, records, rules } = tip;
-  const failures = new Map(
-    [...records.failures].flatMap(([file, message]) =>
-      [file, ...(formerPaths.get(file) ?? [])].map((name) => [name, { file, message }] as const),
-    ),
-  );
-  const findMissingFolder = (folder: string): Doubt | undefined => {
-    const link = files.findLink(folder);
-    if (link !== undefined) return { file: link, message: LINK_MESSAGE };
-    return folder === '' || files.exists(folder) ? undefined : reportMissingFolder(folder);
-  };
+  const failures = indexFailures(records, formerPaths);
   const settingProblem = records.problems.find(({ file }) => isRecordSetting(file));
+
+  const findRecordDoubt = (file: string): Doubt | undefined => {
+    const problem = failures.get(file) ?? findFolderProblem(files, findRecordFolder(file, settings.records));
+    if (problem !== undefined) return problem;
+    if (!files.exists(file)) return undefined;
+
+    // The file is still there, so discovery may only have stopped finding it.
+    const leftOut = settings.records.length > 0 ? [] : records.leftOut;
+    return settingProblem ?? leftOut.find((folder) => isInFolder(file, folder.file));
+  };
+
   return ({ kind }, shown) => {
     // What a user has shared from a `.context` that isn't committed is simply not merged.
     const isUnmerged = !isReviewedVersion(shown) && !files.exists(CONTEXT_DIR);
-    const contextProblem = isUnmerged ? undefined : findMissingFolder(CONTEXT_DIR);
-    if (kind !== 'entry') return contextProblem ?? (kind === 'rule' ? rules.ruleProblems : rules.adoptionProblems)[0];
-    const file = findRecordPath(shown);
-    const doubt = entries.doubts.get(shown.type) ?? entries.findMove(shown.content);
-    // A copy of a record was in `.context`, and a handwritten entry's `Source` may be anything.
-    if (
-      file === undefined ||
-      parseMirrorMeta(shown)?.isRecord === false ||
-      !isImportable(file) ||
-      /^\.\.\/|^\w+:/.test(file)
-    )
-      return contextProblem ?? doubt;
-    const leftOut = settings.records.length > 0 ? [] : records.leftOut;
-    return (
-      failures.get(file) ??
-      findMissingFolder(findRecordFolder(file, settings.records)) ??
-      (files.exists(file) ? (settingProblem ?? leftOut.find((folder) => isInFolder(file, folder.file))) : undefined) ??
-      doubt
-    );
+    const contextProblem = isUnmerged ? undefined : findFolderProblem(files, CONTEXT_DIR);
+    if (kind === 'rule') return contextProblem ?? rules.ruleProblems[0];
+    if (kind === 'adoption') return contextProblem ?? rules.adoptionProblems[0];
+
+    const file = findRecordFile(shown);
+    const entryDoubt = entries.doubts.get(shown.type) ?? entries.findMove(shown.content);
+    if (file === undefined) return contextProblem ?? entryDoubt;
+    return findRecordDoubt(file) ?? entryDoubt;
   };
 }

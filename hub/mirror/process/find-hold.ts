@@ -3,7 +3,7 @@
 import { sha256, sha256Hex } from '../../../core/machine/files/sha256';
 import { encodeJsonString, hashContent } from '../../../core/protocol/log-line';
 import { describeFindings } from '../../withholding/describe-findings';
-import { findHolds } from '../../withholding/find-holds';
+import { type Finding, findHolds } from '../../withholding/find-holds';
 import type { WithheldText } from '../../withholding/withheld-text';
 import { type HeldEntry, WITHHELD } from '../messages';
 import type { Chain, LoggedVersion, ProjectChains, TipItem } from './tip';
@@ -19,59 +19,109 @@ export interface HoldInput {
 const isReadableCopy = (version: LoggedVersion, { content, formerContents = [] }: TipItem): boolean =>
   !version.isWithheld && [content, ...formerContents].includes(version.content);
 
-/** Creates a function that lists the withheld versions which an item continues, or repeats as a whole. */
-function createVersionFinder({ chains, listLegacyContents }: HoldInput) {
-  const withheld = chains.versions.filter(({ isWithheld }) => isWithheld);
-  const byHash = new Map(withheld.map((version) => [version.content_sha256, version]));
-  const findText = (content: string): LoggedVersion | undefined =>
-    byHash.get(hashContent(sha256, encodeJsonString(content)));
+/** Finds the withheld versions that an item would bring back. */
+class WithheldVersions {
+  /** An erased version has lost its text, but still has the hash of it. */
+  private readonly byHash: ReadonlyMap<LoggedVersion['content_sha256'], LoggedVersion>;
 
-  const findRepeated = (item: TipItem, { versions = [] }: Partial<Chain> = {}): LoggedVersion | undefined => {
-    const counted = versions.filter(({ meta, isWithheld }) => meta?.draft === undefined && !isWithheld);
-    // A text that has counted since, or that was never taken from readers, needs no second release.
-    const hasCounted = (text: string): boolean => counted.some(({ content }) => content === text);
-    if (withheld.length === 0 || counted.some((version) => isReadableCopy(version, item))) return undefined;
-    const [sameText] = [item.content, ...(item.formerContents ?? [])].flatMap((text) => findText(text) ?? []);
-    if (sameText !== undefined || item.record === undefined) return sameText;
-    // Neither a hash nor the lines show that a retracted edit was corrected, because it may have added only a short line.
-    const newest = versions.at(-1);
+  constructor(private readonly input: HoldInput) {
+    const withheld = input.chains.versions.filter(({ isWithheld }) => isWithheld);
+    this.byHash = new Map(withheld.map((version) => [version.content_sha256, version]));
+  }
+
+  /** Lists those that the item continues, or repeats as a whole. */
+  list(item: TipItem, chain: Chain | undefined): readonly LoggedVersion[] {
+    const continued = this.findContinued(item, chain);
+    const repeated = this.findRepeated(item, chain?.versions ?? []);
+
+    const versions: LoggedVersion[] = [];
+    if (continued?.isWithheld === true) versions.push(continued);
+    if (repeated?.isWithheld === true) versions.push(repeated);
+    return versions;
+  }
+
+  /** Finds the last version that isn't a draft. The item's former IDs count too, or a rename would end a hold. */
+  private findContinued({ formerIds = [] }: TipItem, chain: Chain | undefined): LoggedVersion | undefined {
+    if (chain?.counting !== undefined) return chain.counting;
+
+    for (const formerId of formerIds) {
+      const version = this.input.chains.find(formerId)?.counting;
+      if (version !== undefined) return version;
+    }
+    return undefined;
+  }
+
+  /** @param ownVersions those of the item's own chain */
+  private findRepeated(item: TipItem, ownVersions: readonly LoggedVersion[]): LoggedVersion | undefined {
+    if (this.byHash.size === 0) return undefined;
+
+    // If readers have the text in a version that isn't a draft, it was released or never withheld. It needs no release.
+    const published = ownVersions.filter(({ meta, isWithheld }) => meta?.draft === undefined && !isWithheld);
+    if (published.some((version) => isReadableCopy(version, item))) return undefined;
+
+    for (const text of [item.content, ...(item.formerContents ?? [])]) {
+      const version = this.findText(text);
+      if (version !== undefined) return version;
+    }
+    if (item.record === undefined) return undefined;
+
+    // A retracted edit may have added only a short line. Neither a hash nor the erased lines show whether the record
+    // still has that line, so an operator has to decide.
+    const newest = ownVersions.at(-1);
     if (newest?.isWithheld === true) return newest;
-    return listLegacyContents(item).flatMap((text) => (hasCounted(text) ? [] : (findText(text) ?? [])))[0];
-  };
 
-  return (item: TipItem, chain: Chain | undefined): readonly LoggedVersion[] => {
-    const counting = [chain, ...(item.formerIds ?? []).map((formerId) => chains.find(formerId))].find(
-      (candidate) => candidate?.counting !== undefined,
-    )?.counting;
-    return [counting, findRepeated(item, chain)].flatMap((version) => (version?.isWithheld === true ? version : []));
-  };
+    // If an earlier version of ctx published the record, the hub has the hash of that version's layout.
+    for (const text of this.input.listLegacyContents(item)) {
+      if (published.some(({ content }) => content === text)) continue;
+      const version = this.findText(text);
+      if (version !== undefined) return version;
+    }
+    return undefined;
+  }
+
+  private findText(content: string): LoggedVersion | undefined {
+    return this.byHash.get(hashContent(sha256, encodeJsonString(content)));
+  }
+}
+
+/** Lists the withheld lines and the secrets that hold an item back. */
+function listItemFindings(item: TipItem, chain: Chain | undefined, input: HoldInput): readonly Finding[] {
+  const { kind, file, content } = item;
+  // If readers have this text already, its author has allowed its secrets.
+  const isShared = chain?.versions.some((version) => isReadableCopy(version, item)) === true;
+
+  const findings = findHolds(
+    { kind: kind === 'rule' ? 'rule' : 'entry', text: content, readFile: () => input.readText(file) },
+    input.withheld,
+  );
+  return findings.filter(({ cause }) => {
+    if (cause === 'secret') return !isShared;
+    return kind !== 'adoption';
+  });
 }
 
 export function createHoldFinder(input: HoldInput): (item: TipItem, chain: Chain | undefined) => HeldEntry | undefined {
-  const listWithheldVersions = createVersionFinder(input);
+  const withheldVersions = new WithheldVersions(input);
+
   return (item, chain) => {
-    const { kind, id, file, content, withheldParts = [] } = item;
-    const versions = listWithheldVersions(item, chain);
+    const { id, file, content, withheldParts = [] } = item;
+    const versions = withheldVersions.list(item, chain);
     const withheldIds = versions.map((version) => version.id);
-    const isHidden = versions.every(({ hiddenContent }) => Boolean(hiddenContent));
-    // If readers have this text already, its author has allowed its secrets.
-    const isShared = chain?.versions.some((version) => isReadableCopy(version, item)) === true;
-    const findings = findHolds(
-      { kind: kind === 'rule' ? 'rule' : 'entry', text: content, readFile: () => input.readText(file) },
-      input.withheld,
-    ).filter(({ cause }) => (cause === 'secret' ? !isShared : kind !== 'adoption'));
-    const notes = [
-      ...(withheldIds.length > 0 ? [isHidden ? 'It is hidden.' : 'It was retracted or redacted.'] : []),
-      ...(withheldParts.length > 0 ? ['An entry that was retracted, redacted or hidden may be a part of it.'] : []),
-    ];
+    const findings = listItemFindings(item, chain, input);
+
+    const notes: string[] = [];
+    if (withheldIds.length > 0) {
+      const isHidden = versions.every(({ hiddenContent }) => Boolean(hiddenContent));
+      notes.push(isHidden ? 'It is hidden.' : 'It was retracted or redacted.');
+    }
+    if (withheldParts.length > 0) notes.push('An entry that was retracted, redacted or hidden may be a part of it.');
     if (item.isFormerChapter === true) notes.push("It belongs to a deleted record that readers didn't get.");
-    if (notes.length + findings.length === 0) return undefined;
-    return {
-      id,
-      file,
-      key: sha256Hex([...withheldIds, ...withheldParts, content].join('\n')).slice(0, 32),
-      reason: notes.length > 0 || findings.some(({ cause }) => cause !== 'secret') ? WITHHELD : 'secret',
-      message: [...notes, describeFindings(findings)].join(' ').trim(),
-    };
+    if (notes.length === 0 && findings.length === 0) return undefined;
+
+    // An operator releases this key. An edit, or another withheld version, changes it and so needs a new release.
+    const key = sha256Hex([...withheldIds, ...withheldParts, content].join('\n')).slice(0, 32);
+    const hasWithheldText = notes.length > 0 || findings.some(({ cause }) => cause !== 'secret');
+    const message = [...notes, describeFindings(findings)].join(' ').trim();
+    return { id, file, key, reason: hasWithheldText ? WITHHELD : 'secret', message };
   };
 }

@@ -66,14 +66,12 @@ const listFolders = (file: string): readonly string[] => file.split('/').slice(0
 function listGuardedNames(file: string): readonly string[] {
   const name = getName(file);
   const isOtherKind = name.startsWith('.') || SKIPPED_NAME.test(toWords(name)) || isAgentInstructions(file);
-  return [
-    ...listFolders(file).filter((folder) => folder.startsWith('.') || PRIVATE_FOLDER.test(toWords(folder))),
-    ...(isOtherKind ||
-    /^(?:private|confidential|personal)(?: notes)?$/.test(toWords(name)) ||
-    /^\w+\.local\.md$/i.test(name)
-      ? [name]
-      : []),
-  ];
+  const isPrivate =
+    /^(?:private|confidential|personal)(?: notes)?$/.test(toWords(name)) || /^\w+\.local\.md$/i.test(name);
+
+  const names = listFolders(file).filter((folder) => folder.startsWith('.') || PRIVATE_FOLDER.test(toWords(folder)));
+  if (isOtherKind || isPrivate) names.push(name);
+  return names;
 }
 
 /** Where guides are looked for. If a project has too many, those from the first places are read. */
@@ -84,9 +82,11 @@ type GuidePlace = (typeof GUIDE_PLACES)[number];
 function findGuidePlace(file: string): GuidePlace | undefined {
   // Code hosts show these as if they were at the root.
   if (/^\.github\/(?:readme|contributing|security)\.md$/i.test(file)) return 'root';
+
   const name = getName(file);
   if (!isImportable(file) || /\.(?:asc|rest)$/i.test(name) || listGuardedNames(file).length > 0) return undefined;
   if (DATED_NAME.test(name) || WORKING_NOTE.test(toWords(name))) return undefined;
+
   const folders = listFolders(file);
   if (folders.length === 0) return 'root';
   const folderWords = folders.map(toWords);
@@ -95,6 +95,7 @@ function findGuidePlace(file: string): GuidePlace | undefined {
   // What lies among records is their index, their template or a note about one.
   if (['adr', 'decisions'].includes(findHome(getParent(file))?.kind ?? '')) return undefined;
   if (GUIDE_FOLDER.test(folderWords[0] ?? '')) return 'manual';
+
   const manualIndex = folderWords.findIndex((words) => COMPONENT_GUIDE_FOLDER.test(words));
   if (manualIndex === -1 && !README.test(name)) return undefined;
   const component = manualIndex === -1 ? folders : folders.slice(0, manualIndex);
@@ -115,6 +116,7 @@ function createTranslationTest(files: readonly string[]): (file: string) => bool
     const index = folders.findIndex((folder) => LANGUAGE_FOLDER.test(folder.toLowerCase()));
     return index === -1 ? undefined : folders.slice(0, index + 1).join('/');
   };
+
   /** How many more of a folder's pages have an original than have none. */
   const balances = new Map<string | undefined, number>();
   for (const file of files) {
@@ -123,6 +125,7 @@ function createTranslationTest(files: readonly string[]): (file: string) => bool
     const hasOriginal = originals.has((getParent(folder) + file.slice(folder.length)).replace(/^\//, ''));
     balances.set(folder, (balances.get(folder) ?? 0) + (hasOriginal ? 1 : -1));
   }
+
   return (file) =>
     (balances.get(findLanguageFolder(file)) ?? 0) > 0 ||
     (LANGUAGE_SUFFIX.test(file) && originals.has(file.replace(LANGUAGE_SUFFIX, '')));
@@ -134,6 +137,7 @@ export function listFormerGuides({ paths, settings }: Pages, doubtfulFiles: read
   const documents = paths.filter(isImportable);
   const doubtful = new Set(doubtfulFiles);
   const isTranslation = createTranslationTest(documents);
+
   const findPriority = (path: string): number | undefined => {
     if (!isEnabled || records.has(path) || excluded.some(({ matches }) => matches(path))) return undefined;
     const isSpelledOut = (glob: string): boolean =>
@@ -142,10 +146,12 @@ export function listFormerGuides({ paths, settings }: Pages, doubtfulFiles: read
     const place = doubtful.has(path) || isTranslation(path) ? undefined : findGuidePlace(path);
     return place && GUIDE_PLACES.indexOf(place);
   };
-  const guides = documents.flatMap((path) => {
+
+  const guides: { path: string; priority: number; depth: number }[] = [];
+  for (const path of documents) {
     const priority = findPriority(path);
-    return priority === undefined ? [] : { path, priority, depth: path.split('/').length };
-  });
+    if (priority !== undefined) guides.push({ path, priority, depth: path.split('/').length });
+  }
   guides.sort((a, b) => a.priority - b.priority || a.depth - b.depth || compareStrings(a.path, b.path));
   return guides.map(({ path }) => path);
 }

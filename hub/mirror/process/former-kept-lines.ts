@@ -35,8 +35,10 @@ export async function listFormerKeptLines(guide: Guide, { request, prefix, withh
   const { path } = guide;
   const keptLines = new Set(listLines(guide).filter((line) => withheld.erased.has(`kept ${path} ${line}`)));
   if (keptLines.size === 0) return [];
+
   const versions = await listFileBlobs(request.clone, prefix + path, MAX_VERSIONS + 1);
   if (versions.length > MAX_VERSIONS) return [];
+
   const missingLines = new Set<string>();
   for (const blob of versions) {
     const lines = await readLines(request.clone, path, blob);

@@ -87,6 +87,7 @@ function createGitError(stderr: string, token: string | undefined): HubError {
     .split('\n')
     .filter((line) => !/^(?:Please make sure|and the repository exists|hint:)/.test(line));
   const reason = toSingleLine(hideLogins([...new Set(lines)].join(' ')), 400).replace(/\.?$/, '.');
+
   if (RATE_LIMITED.test(stderr)) return new HubError('rate_limited', `Git failed: ${reason}`);
   const advice = findAdvice(stderr, token);
   return new HubError('unreachable', `Git failed: ${reason}`, advice === undefined ? {} : { advice });
@@ -110,6 +111,7 @@ export async function runGit(
   const program = requireGit("Mirrors need Git. Install it on the hub's machine, and restart the hub.");
   // The data directory may be inside another repository, whose settings must not apply.
   const env = { ...baseEnv, ...GIT_VARIABLES, GIT_CEILING_DIRECTORIES: path.dirname(cwd) };
+
   let gitPid = 0;
   const onStart = (pid: number): void => {
     gitPid = pid;
@@ -121,6 +123,7 @@ export async function runGit(
     { timeoutMs: TIMEOUT_MS, maxOutputBytes: MAX_OUTPUT_BYTES, signal },
   );
   if (runningPids.delete(gitPid)) gitProcesses.emit('change', [...runningPids]);
+
   signal.throwIfAborted();
   if (stopReason === 'too_large') throw new HubError('too_large', 'The repository has too many branches.');
   if (exitCode !== 0) throw createGitError(stderr.trim() || description, token);
@@ -153,20 +156,22 @@ export async function runRemoteGit(
   signal: AbortSignal,
   input?: string,
 ): Promise<string> {
-  const helpers = ['', ...(token === undefined ? [KEEPING_HELPER] : [])];
-  const allArgs = [...helpers.flatMap((helper) => ['-c', `credential.helper=${helper}`]), ...args];
+  // An empty value turns off the helpers that the user has configured.
+  const allArgs = ['-c', 'credential.helper='];
+  if (token === undefined) allArgs.push('-c', `credential.helper=${KEEPING_HELPER}`);
+  allArgs.push(...args);
+
   const baseEnv = await createRemoteEnv(cwd, { url, token }, signal);
   const run = (env: Env): Promise<string> => runGit(cwd, allArgs, signal, { env, input, token });
   if (!url.startsWith('https:') || urlsNeedingCaFolder.has(url)) return run(baseEnv);
+
   try {
     return await run({ ...baseEnv, GIT_SSL_CAPATH: cwd });
   } catch (error) {
-    if (
-      !(error instanceof HubError) ||
-      error.code === 'rate_limited' ||
-      !/certificate|ssl|tls|\bCA\b/i.test(error.problem)
-    )
-      throw error;
+    const isCertificateError =
+      error instanceof HubError && error.code !== 'rate_limited' && /certificate|ssl|tls|\bCA\b/i.test(error.problem);
+    if (!isCertificateError) throw error;
+
     const output = await run(baseEnv);
     urlsNeedingCaFolder.add(url);
     return output;

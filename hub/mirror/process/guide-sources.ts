@@ -39,16 +39,24 @@ interface Aliases {
   readonly names: readonly string[];
 }
 
+/** An entry's ID, and the file that it says it came from. */
+interface StatedSource {
+  readonly id: string;
+  readonly path: string;
+}
+
 /** A redacted version no longer names its file, but the entry in the repository may. */
-const listStatedSources = ({ chains, items, tip }: PassFacts) =>
-  [
-    ...chains.versions.map(({ id, content, hiddenContent }) => ({
-      id,
-      path: getSourcePath(hiddenContent ?? content),
-    })),
-    ...items.map(({ id, kind, file, content }) => ({ id, path: kind === 'entry' ? getSourcePath(content) : file })),
-    ...[...tip.entries.importHistory].map(([id, { source }]) => ({ id, path: source })),
-  ].flatMap(({ id, path }) => (path === undefined ? [] : { id, path }));
+function listStatedSources({ chains, items, tip }: PassFacts): readonly StatedSource[] {
+  const sources: StatedSource[] = [];
+  const add = (id: string, path: string | undefined): void => {
+    if (path !== undefined) sources.push({ id, path });
+  };
+
+  for (const { id, content, hiddenContent } of chains.versions) add(id, getSourcePath(hiddenContent ?? content));
+  for (const { id, kind, file, content } of items) add(id, kind === 'entry' ? getSourcePath(content) : file);
+  for (const [id, { source }] of tip.entries.importHistory) add(id, source);
+  return sources;
+}
 
 /** Lists each guide's path, its former paths, and those of the files that have or had the same bytes. */
 async function listAliases(
@@ -58,11 +66,10 @@ async function listAliases(
 ): Promise<readonly Aliases[]> {
   const { files } = facts.tip;
   const { formerPaths } = await facts.readHistory(readsHistory ? paths : []);
-  const versions = [
-    ...files.paths.map((path) => ({ path, blob: files.getBlob(path) })),
-    ...(readsHistory ? await facts.listVersions() : []),
-  ];
-  const byBlob = groupBy(versions, ({ blob }) => blob);
+  const tipVersions = files.paths.map((path) => ({ path, blob: files.getBlob(path) }));
+  const pastVersions = readsHistory ? await facts.listVersions() : [];
+  const byBlob = groupBy([...tipVersions, ...pastVersions], ({ blob }) => blob);
+
   return paths.map((path) => {
     const copies = byBlob.get(files.getBlob(path))?.map((copy) => copy.path) ?? [];
     return { path, names: [...new Set([...copies, ...(formerPaths.get(path) ?? [])])] };
@@ -75,13 +82,14 @@ async function readAsRecords(files: Tip['files'], guides: readonly Aliases[]): P
   const getPath = (name: string): string => pathsByName.get(name) ?? '';
   const read: FileTree['read'] = async (names, maxBytes) => {
     const contents = await files.read(names.map(getPath), maxBytes);
-    return new Map(
-      names.flatMap((name) => {
-        const content = contents.get(getPath(name));
-        return content === undefined ? [] : [[name, content] as const];
-      }),
-    );
+    const contentsByName = new Map<string, () => Buffer>();
+    for (const name of names) {
+      const content = contents.get(getPath(name));
+      if (content !== undefined) contentsByName.set(name, content);
+    }
+    return contentsByName;
   };
+
   const paths = [...pathsByName.keys()];
   return (await readRecords({ paths, read }, { folders: paths })).records;
 }
@@ -89,11 +97,14 @@ async function readAsRecords(files: Tip['files'], guides: readonly Aliases[]): P
 /** Lists the guides that are a record's chapters, each with the IDs that the record has had. */
 export function listChapters({ items, chains }: PassFacts, paths: readonly string[], guard: RecordGuard): Chapter[] {
   const itemsByFile = groupBy(items, ({ file }) => file);
-  return paths.flatMap((path) => {
+  const chapters: Chapter[] = [];
+  for (const path of paths) {
     const records = guard.listOwners(path).flatMap((file) => itemsByFile.get(file) ?? []);
+    if (records.length === 0) continue;
     const versions = records.flatMap(({ id }) => chains.find(id)?.versions ?? []);
-    return records.length === 0 ? [] : { path, recordIds: [...records, ...versions].map(({ id }) => id) };
-  });
+    chapters.push({ path, recordIds: [...records, ...versions].map(({ id }) => id) });
+  }
+  return chapters;
 }
 
 /**
@@ -106,29 +117,33 @@ export async function traceGuides(
   changedPaths: ReadonlySet<string>,
   { holds }: GuideRequest,
 ): Promise<{ readonly active: ReadonlyMap<string, readonly GuideHold[]>; readonly sources: readonly GuideHold[] }> {
-  const {
-    chains,
-    tip: { files },
-    request: {
-      settings: { project },
-    },
-  } = facts;
+  const { chains } = facts;
+  const { files } = facts.tip;
+  const { project } = facts.request.settings;
+
   const stated = groupBy(listStatedSources(facts), ({ path }) => path);
   const hasWithheld = chains.versions.some(({ isWithheld }) => isWithheld);
   const readsHistory = hasWithheld || holds.length > 0 || [...stated.keys()].some((path) => !files.exists(path));
   const aliases = await listAliases(facts, paths, readsHistory);
   const records = await readAsRecords(files, hasWithheld ? aliases.filter(({ path }) => changedPaths.has(path)) : []);
   const recordsByPath = groupBy(records, ({ path }) => path);
+
+  /** Lists the IDs of the entries that name a file as their source, and those that it would have as a record. */
+  const listEntryIds = (name: string): readonly string[] => {
+    const statedIds = (stated.get(name) ?? []).map(({ id }) => id);
+    const locations = [{ path: name, key: '' }, ...(recordsByPath.get(name) ?? [])];
+    return [...statedIds, ...locations.map((location) => deriveRecordId(location, sha256))];
+  };
+
   const holdsByPath = groupBy(holds, ({ path }) => path);
   const active = new Map<string, readonly GuideHold[]>();
   const sources: GuideHold[] = [];
   for (const { path, names } of aliases) {
     const applying = names.flatMap((name) => holdsByPath.get(name) ?? []);
-    const ids = names.flatMap((name) => [
-      ...(stated.get(name) ?? []).map(({ id }) => id),
-      ...[{ path: name, key: '' }, ...(recordsByPath.get(name) ?? [])].map((place) => deriveRecordId(place, sha256)),
-    ]);
-    for (const { versions } of new Set(ids.flatMap((id) => chains.find(id) ?? []))) {
+    const ids = names.flatMap(listEntryIds);
+    const sourceChains = new Set(ids.map((id) => chains.find(id)).filter((chain) => chain !== undefined));
+
+    for (const { versions } of sourceChains) {
       for (const { id, isWithheld } of versions) {
         const hold = { project, path, cause: 'source', entry: id } as const;
         sources.push(hold);

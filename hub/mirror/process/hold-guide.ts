@@ -38,7 +38,9 @@ const tryParse = (path: string, bytes: Buffer, reading?: Reading): Guide | undef
 
 /** A page without a heading gets its title from its name, so a renamed one is also read under the redacted name. */
 function isUncleaned({ guide, bytes, redactions }: ChangedGuide, { withheld }: PassFacts): boolean {
-  const paths = redactions.length === 0 ? [] : [...new Set([guide.path, ...redactions.map(({ path }) => path)])];
+  if (redactions.length === 0) return false;
+
+  const paths = [...new Set([guide.path, ...redactions.map(({ path }) => path)])];
   const pages = paths.flatMap((path) => [tryParse(path, bytes), tryParse(path, bytes, READING_0_10)]);
   return pages.some((page) => page !== undefined && withheld.erased.has(`page ${toCheckedText(page)}`));
 }
@@ -47,8 +49,10 @@ function isUncleaned({ guide, bytes, redactions }: ChangedGuide, { withheld }: P
 function listFindings({ guide, bytes }: ChangedGuide, { withheld }: PassFacts): readonly Finding[] {
   const find = (text: string) => findHolds({ kind: 'guide', text, readFile: () => decodeSource(bytes) }, withheld);
   const findings = find(toCheckedText(guide));
+
   const former = withheld.isEmpty ? undefined : tryParse(guide.path, bytes, READING_0_10);
   if (former === undefined || getText(former) === getText(guide)) return findings;
+
   const found = new Set(findings.map(({ text }) => text));
   return [...findings, ...find(getText(former)).filter(({ cause, text }) => cause !== 'secret' && !found.has(text))];
 }
@@ -60,14 +64,19 @@ function createFormerReleaseTest(
   allowed: ReadonlySet<string>,
 ): (finding: Finding) => boolean {
   if (allowed.size === 0 || findings.length === 0 || redactions.length > 0) return () => false;
+
   const former = parseGuide(path, bytes, READING_0_9);
   const formerText = former === undefined ? '' : getText(former);
   const lines = findings.filter(({ cause }) => cause !== 'secret').map(({ text }) => text);
   const hasLineRelease = allowed.has(toReleaseKey(path, lines.join('\n')));
   const hasSecretRelease = allowed.has(toReleaseKey(path, formerText));
-  // It didn't read the description, so its release doesn't cover a secret there.
-  return ({ cause, text }) =>
-    cause === 'secret' ? hasSecretRelease && formerText.includes(text.split('\n', 1).join()) : hasLineRelease;
+
+  return ({ cause, text }) => {
+    if (cause !== 'secret') return hasLineRelease;
+    // Version 0.9.0 didn't read the description, so its release doesn't cover a secret there.
+    const [firstLine = ''] = text.split('\n', 1);
+    return hasSecretRelease && formerText.includes(firstLine);
+  };
 }
 
 /**
@@ -81,22 +90,28 @@ export function findGuideHold(changed: ChangedGuide, facts: PassFacts, kept: Kep
   const text = toCheckedText(guide);
   if (isUncleaned(changed, facts))
     return { file, reason: WITHHELD, message: 'It was redacted. Once it is cleaned, an operator can release it.' };
+
   const findings = listFindings(changed, facts);
   const allowed = new Set(request.allowed);
   const toKey = (finding: Finding): string => toFindingKey(file, redactions, finding);
-  const closed = redactions.filter((hold) => !isReleasedHold(hold, request.allowed));
+  const unreleased = redactions.filter((hold) => !isReleasedHold(hold, request.allowed));
   // An operator may have redacted the guide because of a line that it had kept.
   const isKept = ({ cause, text: line }: Finding): boolean =>
-    cause !== 'secret' && closed.length === 0 && kept.has(file, line);
+    cause !== 'secret' && unreleased.length === 0 && kept.has(file, line);
   const wasReleased = createFormerReleaseTest(changed, findings, allowed);
   const isExcused = (finding: Finding): boolean =>
     allowed.has(toKey(finding)) || wasReleased(finding) || isKept(finding);
   const open = findings.filter((finding) => finding.isFinal === true || !isExcused(finding));
+
+  const redactionKeys = unreleased.map(toPathReleaseKey);
   // If the hub doesn't know what was redacted, every version needs a release.
   const isUnknown = redactions.some(({ hasErasedLines }) => hasErasedLines !== true);
-  const textKeys = isUnknown ? [toReleaseKey(file, `\0text ${formatRedactionTimes(redactions)}\n${text}`)] : [];
-  const redactionKeys = [...closed.map(toPathReleaseKey), ...textKeys.filter((key) => !allowed.has(key))];
-  if (open.length + redactionKeys.length === 0) {
+  if (isUnknown) {
+    const textKey = toReleaseKey(file, `\0text ${formatRedactionTimes(redactions)}\n${text}`);
+    if (!allowed.has(textKey)) redactionKeys.push(textKey);
+  }
+
+  if (open.length === 0 && redactionKeys.length === 0) {
     const keptLines = findings.filter(isKept).map((finding) => finding.text);
     kept.publish(guide, keptLines);
     return undefined;
@@ -108,7 +123,10 @@ export function findGuideHold(changed: ChangedGuide, facts: PassFacts, kept: Kep
     ? "It was redacted, and the hub can't tell whether it was cleaned."
     : 'It was redacted.';
   const problem = [isRedacted ? redactionNote : '', describeFindings(open)].join(' ').trim();
+
+  // No release excuses a final finding, so the hold gets no key.
   if (open.some(({ isFinal }) => isFinal)) return { file, reason, message: problem, isWaiting: !isRedacted };
+
   const key = [...new Set([...redactionKeys, ...open.map(toKey)])].join(' ');
   const message = addReleaseAdvice(problem, request.settings.project, file, key);
   return { file, reason, message, key, isWaiting: !isRedacted };

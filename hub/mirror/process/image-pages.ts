@@ -52,11 +52,14 @@ export async function listPublishedPages(
 ): Promise<readonly IllustratedPage[]> {
   const { items, chains, versions, unpublishedFiles } = facts;
   const planned = new Map<string, PublishedEntry>(versions.map((version) => [version.content, version]));
-  const records = items.flatMap(({ kind, id, file, content }) => {
+
+  const records: IllustratedPage[] = [];
+  for (const { kind, id, file, content } of items) {
+    if (kind !== 'record' || unpublishedFiles.has(file)) continue;
     const version = planned.get(content) ?? chains.find(id)?.counting;
-    const isPublished = kind === 'record' && version?.content === content && !unpublishedFiles.has(file);
-    return isPublished ? readRecord(version.id, content) : [];
-  });
+    if (version?.content === content) records.push(...readRecord(version.id, content));
+  }
+
   return [...(await readGuides(facts, guidePaths)), ...records].filter(({ sources }) => sources.length > 0);
 }
 
@@ -73,18 +76,22 @@ export async function listWithheldPages(
   const { items, chains, withheld } = facts;
   const needsReading = (page: PageKey): boolean => !isKnown(page) && !knowsImagesOf(withheld.erased, page);
   const tipContents = new Map(items.map(({ id, content }) => [chains.find(id)?.counting?.id, content]));
+
   // Any writer can share a draft, and retract it.
   const versions = chains.versions.filter(({ isWithheld, meta }) => isWithheld && meta?.draft === undefined);
-  const records = versions.flatMap(({ id, hiddenContent = '' }) => {
+  const records: IllustratedPage[] = [];
+  for (const { id, hiddenContent = '' } of versions) {
     const key = `entry ${id}` as const;
     const content = hiddenContent === '' ? tipContents.get(id) : hiddenContent;
-    return content !== undefined && needsReading(key) ? readRecord(id, content) : { key, path: '', sources: [] };
-  });
+    if (content !== undefined && needsReading(key)) records.push(...readRecord(id, content));
+    else records.push({ key, path: '', sources: [] });
+  }
+
   const guides = [...new Set(holds.map(({ path }) => path))].map(
     (path) => ({ key: `guide ${path}`, path, sources: [] }) as const,
   );
   const { allowed } = facts.request;
-  const activePaths = new Set(holds.flatMap((hold) => (isReleasedHold(hold, allowed) ? [] : hold.path)));
+  const activePaths = new Set(holds.filter((hold) => !isReleasedHold(hold, allowed)).map(({ path }) => path));
   const unknownPaths = [...activePaths].filter((path) => needsReading(`guide ${path}`));
   return [...records, ...guides, ...(await readGuides(facts, unknownPaths))];
 }

@@ -27,8 +27,10 @@ async function listCurrentPaths({ request, withheld }: PassFacts, known: GuideRe
   const { hashes, keptLines } = known;
   // After a pass of 0.10.0, only the index knows what readers have.
   if (keptLines === undefined || withheld.isEmpty || hashes.size === 0) return new Set(hashes.keys());
+
   const { guideCommit, folder } = settings;
   if (guideCommit === undefined || !(await hasCommittedPath(clone, guideCommit, folder))) return new Set();
+
   const published = await TipFiles.open(clone, folder, guideCommit);
   const held = new Set(keptLines.heldPaths);
   const isCurrent = (path: string): boolean => hashes.get(path)?.split(' ')[1] === published.getBlob(path);
@@ -108,8 +110,10 @@ export class KeptLineTracker {
   private addMissedErasures(known: GuideRequest): void {
     const basis = hashWithheld(this.facts.request.log);
     if (basis === this.basis) return;
+
     const guides = this.facts.withheld.isEmpty || this.currentPaths.size === 0 ? [] : readStoredGuides(known);
     if (guides === undefined) return;
+
     for (const guide of guides.filter(({ path }) => this.currentPaths.has(path)))
       this.pages.set(guide.path, new Set([...(this.pages.get(guide.path) ?? []), ...this.hashWithheldLines(guide)]));
     this.basis = basis;

@@ -17,7 +17,11 @@ export function createLegacyLayout(
   readText: (file: string) => string | undefined,
   exists: (file: string) => boolean,
 ): (item: TipItem) => readonly string[] {
-  const ids = new Map(items.flatMap(({ record, id }) => (record ? [[formatLocation(record), id] as const] : [])));
+  const ids = new Map<string, string>();
+  for (const { record, id } of items) {
+    if (record !== undefined) ids.set(formatLocation(record), id);
+  }
+
   // An entry's date isn't part of its content.
   const options = { now: formatLocalDate(new Date()), commitDates: new Map<string, string>(), sha256 };
   const convert = (files: readonly string[]) => {
@@ -32,6 +36,7 @@ export function createLegacyLayout(
       });
     return linkReplacements(drafts).drafts;
   };
+
   // The records of a decision log share their file.
   const converted = new Map<string, ReturnType<typeof convert>>();
   return ({ record }) => {
@@ -39,8 +44,10 @@ export function createLegacyLayout(
     const files = [...new Set([record, ...record.replaces, ...record.replacedBy].map(({ path }) => path))].sort();
     const drafts = converted.get(files.join('\n')) ?? convert(files);
     converted.set(files.join('\n'), drafts);
+
     return drafts
       .filter(({ source, key }) => source === record.path && (record.key === '' || key === record.key))
-      .flatMap(({ draft }) => parseContext(draft.type, renderDraft(draft)).entries[0]?.content ?? []);
+      .map(({ draft }) => parseContext(draft.type, renderDraft(draft)).entries[0]?.content)
+      .filter((content) => content !== undefined);
   };
 }

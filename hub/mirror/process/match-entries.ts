@@ -32,14 +32,15 @@ interface MatchInput {
 
 /** Finds each record's imported copy, and the IDs of all copies that give way to their files. */
 function matchCopies({ entries, copyPaths, records, chains, isReadable }: MatchInput) {
-  const copies = entries.flatMap(({ id, content }) => {
+  const copies: { id: string; ids: string[]; path: string; title: string }[] = [];
+  for (const { id, content } of entries) {
     const path = copyPaths.get(id);
-    return path === undefined ? [] : { id, ids: [id], path, title: getTitle(content) };
-  });
+    if (path !== undefined) copies.push({ id, ids: [id], path, title: getTitle(content) });
+  }
   const copiesByRecord = matchRecords(records, copies, sha256);
-  const wholeFiles = new Set(
-    records.flatMap(({ path, key, formerPaths = [] }) => (key === '' ? [path, ...formerPaths] : [])),
-  );
+
+  const wholeRecords = records.filter(({ key }) => key === '');
+  const wholeFiles = new Set(wholeRecords.flatMap(({ path, formerPaths = [] }) => [path, ...formerPaths]));
   // Earlier versions also made copies of a record's parts, and of files that aren't records.
   const leftovers = copies.filter(
     ({ id, path }) =>
@@ -53,6 +54,20 @@ export interface Identities {
   readonly entries: readonly TipItem[];
   /** In the order of the records. */
   readonly recordIds: readonly string[];
+}
+
+/**
+ * If two entries lead to one chain, the one with the lower rank gets it. An entry ranks lower if readers have its text,
+ * and if it has the chain's first ID. Entries without a chain come last.
+ */
+function rankEntry({ id, content }: TipItem, chains: ProjectChains): number {
+  const chain = chains.find(id);
+  if (chain === undefined) return 3;
+
+  let rank = 0;
+  if (chain.shown?.content !== content) rank++;
+  if (chain.id !== id) rank++;
+  return rank;
 }
 
 export function matchEntries(input: MatchInput): Identities {
@@ -71,12 +86,8 @@ export function matchEntries(input: MatchInput): Identities {
   };
 
   const ownEntries = tipEntries.filter(({ id }) => !replacedIds.has(id));
-  const rank = ({ id, content }: TipItem): number => {
-    const chain = chains.find(id);
-    return chain === undefined ? 3 : Number(chain.shown?.content !== content) + Number(chain.id !== id);
-  };
   const entryIds = new Map<TipItem, string>();
-  for (const item of ownEntries.toSorted((a, b) => rank(a) - rank(b))) {
+  for (const item of ownEntries.toSorted((a, b) => rankEntry(a, chains) - rankEntry(b, chains))) {
     const formerIds = chains.find(item.id) === undefined ? item.formerIds : undefined;
     entryIds.set(item, claim(formerIds?.find((id) => chains.find(id) !== undefined && isFree(id)) ?? item.id));
   }
@@ -89,6 +100,8 @@ export function matchEntries(input: MatchInput): Identities {
     for (const [record, { id }] of matchRecords(unmatched, candidates, sha256, records))
       recordIds.set(record, claim(id));
   };
+
+  // A record continues, in this order: a published entry, its imported copy, a retired entry, or a draft.
   continueChains(({ counting, shown }) => counting !== undefined && !isRemoval(shown?.content));
   // Other entries refer to a copy by its ID.
   for (const [record, { id }] of copiesByRecord)

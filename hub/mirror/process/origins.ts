@@ -16,11 +16,14 @@ export async function findOrigins(
   readHistory: HistoryReader,
 ): Promise<ReadonlyMap<string, FileOrigin>> {
   if (files.length === 0) return new Map();
+
   const cacheFile = await resolveGitPath(clone, 'ctx-origins.json');
   const text = await fsp.readFile(cacheFile, 'utf8').catch(() => '');
   const cached = new Map(cacheSchema.safeParse(tryParseJson(text)).data);
+
   const history = await readHistory(files.filter((file) => !cached.has(file)));
   const origins = new Map(files.map((file) => [file, cached.get(file) ?? history.origins.get(file) ?? {}]));
+
   const newText = JSON.stringify([...origins]);
   if (newText !== text) await fsp.writeFile(cacheFile, newText);
   return origins;

@@ -74,6 +74,16 @@ function describeHold({ project, path, cause }: GuideHold): string {
   return `It is hidden. To undo that: ${shellCommand`ctx hub unhide ${`${project}/${path}`}`}`;
 }
 
+/** Lists the guides that are held back whatever their text is. A redacted one isn't, because it may be cleaned. */
+function listWithheldGuides(holdsByPath: ReadonlyMap<string, readonly GuideHold[]>): readonly HeldGuide[] {
+  const withheld: HeldGuide[] = [];
+  for (const [file, holds] of holdsByPath) {
+    const hold = holds.findLast(({ cause }) => cause !== 'redacted');
+    if (hold !== undefined) withheld.push({ file, reason: WITHHELD, message: describeHold(hold) });
+  }
+  return withheld;
+}
+
 async function readChanged(
   facts: PassFacts,
   paths: readonly string[],
@@ -89,10 +99,14 @@ async function readChanged(
       () => parseGuide(file, read()),
       (problem) => (message = problem),
     );
-    if (guide !== undefined) await kept.addFormerLines(guide);
-    const hold = guide && findGuideHold({ guide, bytes: read(), redactions: holds.get(file) ?? [] }, facts, kept);
-    if (guide === undefined) skipped.push({ file, message });
-    else if (hold === undefined) guides.push(guide);
+    if (guide === undefined) {
+      skipped.push({ file, message });
+      continue;
+    }
+
+    await kept.addFormerLines(guide);
+    const hold = findGuideHold({ guide, bytes: read(), redactions: holds.get(file) ?? [] }, facts, kept);
+    if (hold === undefined) guides.push(guide);
     else held.push(hold);
   }
   return { guides, held, skipped };
@@ -140,6 +154,7 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
   const { request, tip } = facts;
   const pages = await listMirroredPages(facts);
   if (pages.errors.length > 0) return publishNone(known, pages.errors);
+
   const guard = await createRecordGuard(facts, pages);
   const chosen = await chooseGuides(facts, pages, guard, known);
   const paths = chosen.paths.filter((file) => !BAD_PATH.test(file));
@@ -161,21 +176,22 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
   const getHash = (file: string): string => `${READER_VERSION} ${tip.files.getBlob(file) ?? ''}${urlHash}`;
   const isIndexed = (file: string): boolean => known.hashes.get(file) === getHash(file);
   const changedPaths = paths.filter((file) => !isIndexed(file));
+
   const { active, sources } = await traceGuides(facts, paths, new Set(changedPaths), known);
-  const withheld = [...active].flatMap(([file, holds]): HeldGuide | [] => {
-    const hold = holds.findLast(({ cause }) => cause !== 'redacted');
-    return hold === undefined ? [] : { file, reason: WITHHELD, message: describeHold(hold) };
-  });
+  const withheld = listWithheldGuides(active);
   const withheldFiles = new Set(withheld.map(({ file }) => file));
+
   const kept = await KeptLineTracker.open(facts, known, active);
   // A redacted guide may have been cleaned and released, which every pass checks.
   const needsReading = (file: string): boolean => !isIndexed(file) || !kept.currentPaths.has(file) || active.has(file);
   const openPaths = paths.filter((file) => !withheldFiles.has(file));
   const { guides, held, skipped } = await readChanged(facts, openPaths.filter(needsReading), active, kept);
+
   const published = new Set([...openPaths.filter((file) => !needsReading(file)), ...guides.map(({ path }) => path)]);
   const changed = guides.filter(({ path }) => !isIndexed(path));
   const chapters = listChapters(facts, [...published].sort(), guard);
   const images = await findImages([...published]);
+
   return {
     guides: {
       ...report,

@@ -15,7 +15,15 @@ import { addReleaseAdvice } from '../../withholding/release-command';
 import { toSvgText } from '../../withholding/svg-text';
 import { listWithholdingPages, type PageBlobs, toImageReleaseKey } from '../../withholding/withheld-images';
 import { MAX_IMAGES, MAX_SVG_BYTES, MIB } from '../limits';
-import { HELD_IMAGE, type HeldGuide, type ImagePlan, type ImageReport, type ImageRequest, WITHHELD } from '../messages';
+import {
+  type FileProblem,
+  HELD_IMAGE,
+  type HeldGuide,
+  type ImagePlan,
+  type ImageReport,
+  type ImageRequest,
+  WITHHELD,
+} from '../messages';
 import type { ChosenGuides } from './choose-guides';
 import type { PassFacts } from './guide-sources';
 import { readImageFormat } from './image-format';
@@ -63,6 +71,8 @@ function listUses(
   return uses;
 }
 
+const listPaths = (uses: readonly Use[]): string[] => uses.map(({ path }) => path).filter((path) => path !== undefined);
+
 /** Reads the blobs that no earlier pass has accepted, and every SVG, whose text may have been erased since. */
 async function readContents(
   { request, withheld }: PassFacts,
@@ -71,6 +81,8 @@ async function readContents(
 ): Promise<ReadonlyMap<string, Content>> {
   const contents = new Map<string, Content>(blobs.map((blob) => [blob, { file: known.get(blob) }]));
   const unread = blobs.filter((blob) => [undefined, 'image/svg+xml'].includes(known.get(blob)?.type));
+  if (unread.length === 0) return contents;
+
   let svgBytes = 0;
   const inspect = (blob: string, bytes: Buffer, size: number): Content => {
     const format = size > MAX_IMAGE_BYTES ? `larger than ${MAX_IMAGE_BYTES / MIB} MiB` : readImageFormat(bytes);
@@ -82,8 +94,9 @@ async function readContents(
     const svg = bytes.toString();
     return { file, findings: findHolds({ kind: 'guide', text: toSvgText(svg), readFile: () => svg }, withheld) };
   };
+
   let index = 0;
-  for await (const { bytes, size } of unread.length === 0 ? [] : readGitBlobs(request.clone, unread, MAX_IMAGE_BYTES)) {
+  for await (const { bytes, size } of readGitBlobs(request.clone, unread, MAX_IMAGE_BYTES)) {
     const blob = unread[index++] ?? '';
     contents.set(blob, inspect(blob, bytes, size));
   }
@@ -106,10 +119,12 @@ function findImageHold(
     .filter(isOpen);
   const open = findings.filter((finding) => finding.isFinal === true || isOpen(toKey(finding)));
   if (pageKeys.length + open.length === 0) return undefined;
+
   const reason = pageKeys.length > 0 || open.some(({ cause }) => cause !== 'secret') ? WITHHELD : 'secret';
   const pageNote = pageKeys.length > 0 ? 'A page that showed it was retracted, redacted or hidden.' : '';
   const message = `${pageNote} ${describeFindings(open)}`.trim();
   if (open.some(({ isFinal }) => isFinal)) return { file, reason, message };
+
   const key = [...new Set([...pageKeys, ...open.map(toKey)])].join(' ');
   return { file, reason, key, message: addReleaseAdvice(message, request.settings.project, file, key) };
 }
@@ -130,7 +145,8 @@ export async function planImages(
   const shadowed = new ShadowedImages(files, facts.request.settings.shadowedImages);
   const publishedPages = await listPublishedPages(facts, choice.paths);
   const uses = listUses(facts, choice, finder, shadowed, publishedPages);
-  const paths = [...new Set(uses.flatMap(({ path, problem }) => (problem === undefined ? (path ?? []) : [])))];
+
+  const paths = [...new Set(listPaths(uses.filter(({ problem }) => problem === undefined)))];
   // The folder that `excludeGuides` has lost may have images too.
   const isPinned = choice.chosen.pinnedPaths !== undefined;
   const blobs = [...new Set(paths.map(getBlob))].filter((blob) => !isPinned || known.files.has(blob));
@@ -139,13 +155,17 @@ export async function planImages(
   const withheldPages = await listWithheldPages(facts, choice.holds, (page) => known.withheld.has(page));
   const withheld: PageBlobs = new Map(
     withheldPages.map(({ key, path, sources }) => {
-      const shown = sources.flatMap((src) => finder.find(src, path) ?? []);
+      const shown = sources.map((src) => finder.find(src, path)).filter((file) => file !== undefined);
       return [key, known.withheld.get(key) ?? shown.map(getBlob)];
     }),
   );
-  const held = paths.flatMap(
-    (path) => findImageHold(facts, path, contents.get(getBlob(path)) ?? {}, withheld, choice.holds) ?? [],
-  );
+
+  const held: HeldGuide[] = [];
+  for (const path of paths) {
+    const hold = findImageHold(facts, path, contents.get(getBlob(path)) ?? {}, withheld, choice.holds);
+    if (hold !== undefined) held.push(hold);
+  }
+
   const heldPaths = new Set(held.map(({ file }) => file));
   const toListed = ({ src, path = '', problem }: Use): ListedImage => {
     if (problem !== undefined || heldPaths.has(path)) return { src, problem: problem ?? HELD_IMAGE };
@@ -153,21 +173,23 @@ export async function planImages(
     return content.file === undefined ? { src, problem: content.problem } : { src, file: content.file };
   };
   const decided = uses.map((use) => ({ ...use, listed: toListed(use) }));
-  const skipped = decided.flatMap(({ page, src, listed: { problem } }) =>
-    problem === undefined || problem === HELD_IMAGE
-      ? []
-      : { file: page.path, message: `${toSingleLine(src, 200)} (${problem})` },
-  );
+
+  const skipped: FileProblem[] = [];
+  for (const { page, src, listed } of decided) {
+    if (listed.problem === undefined || listed.problem === HELD_IMAGE) continue;
+    skipped.push({ file: page.path, message: `${toSingleLine(src, 200)} (${listed.problem})` });
+  }
+
   const pages = Array.from(
     groupBy(decided, ({ page }) => page),
     ([{ key, record }, own]) => ({
       key,
       record,
       images: own.map(({ listed }) => listed),
-      blobs: own.flatMap(({ path }) => (path === undefined ? [] : getBlob(path))),
+      blobs: listPaths(own).map(getBlob),
     }),
   );
-  const count = new Set(decided.flatMap(({ path, listed }) => (listed.file === undefined ? [] : path))).size;
+  const count = new Set(decided.filter(({ listed }) => listed.file !== undefined).map(({ path }) => path)).size;
   const shadowedImages = shadowed.listKeys(finder, publishedPages);
   return { report: { count, held, skipped }, plan: { pages, withheld }, shadowedImages };
 }

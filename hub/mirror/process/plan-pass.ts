@@ -57,19 +57,26 @@ function identifyVersion(text: Text, chain: Chain | undefined, { chains, now }: 
     if (kind === 'adoption') return { id: toAdoptionId(id, '', text.content, sha256Hex), timestamp };
     return { id, timestamp: toEntryTimestamp(text, now) };
   }
+
   // After a restore, a rule's draft may follow a version that was lost. Readers don't link that draft to the others.
   const ruleChains = kind === 'rule' ? buildVersionChains(chain.versions) : undefined;
   const linked = ruleChains?.get(chain.counting?.id ?? '') ?? chain.versions;
   let supersedes = (linked.findLast(({ isWithheld }) => !isWithheld) ?? linked.at(-1))?.id ?? id;
+
   // Clones look a renamed entry up by this ID, and so does a later pass if the entry's text has been erased.
   if (ownId !== undefined && chains.find(ownId) === undefined) return { id: ownId, supersedes, timestamp };
+
   const deriveId = (): string =>
     kind === 'adoption' ? toAdoptionId(id, supersedes, text.content, sha256Hex) : deriveVersionId(text, supersedes);
   let versionId = deriveId();
   for (let count = 2; chains.isUsed(versionId); count++) {
     const isOwn = chain.versions.some((version) => version.id === versionId);
-    if (isOwn) supersedes = versionId;
-    versionId = isOwn ? deriveId() : deriveVersionId(text, `${supersedes} ${count}`);
+    if (isOwn) {
+      supersedes = versionId;
+      versionId = deriveId();
+    } else {
+      versionId = deriveVersionId(text, `${supersedes} ${count}`);
+    }
   }
   return { id: versionId, supersedes, timestamp };
 }
@@ -86,10 +93,13 @@ function buildMirrorVersion(text: Text, chain: Chain | undefined, input: PassInp
     ...(findSecret(content) !== undefined && { allow_secret: true }),
   };
   if (text.isOverdue === true) return addBacklogMark(version);
+
   // Repeating a text isn't an edit, so it keeps its date and doesn't count as unread.
-  const repeated = isReread || chain?.shown?.content === content ? chain?.shown : undefined;
-  if (repeated === undefined) return version;
-  return (isReread ? addBacklogMark : addRepeatMark)({ ...version, timestamp: repeated.timestamp });
+  const shown = chain?.shown;
+  if (shown === undefined) return version;
+  if (isReread) return addBacklogMark({ ...version, timestamp: shown.timestamp });
+  if (shown.content === content) return addRepeatMark({ ...version, timestamp: shown.timestamp });
+  return version;
 }
 
 function isPublished(
@@ -99,6 +109,7 @@ function isPublished(
 ): boolean {
   const { counting, versions = [] } = chain ?? {};
   if (counting === undefined || counting.isWithheld || !isReviewedVersion(counting)) return false;
+
   const hasNewHeading = kind === 'entry' && ownId !== undefined && chains.find(ownId) === undefined;
   // Version 0.6.0 would try to make such a draft count after every sync.
   const hasOpenDraft = versions.slice(versions.indexOf(counting) + 1).some((draft) => draft.content === content);
@@ -159,6 +170,7 @@ function listReaderNotes(item: TipItem, chain: Chain | undefined): readonly Read
     const isSame = [item.content, ...(item.formerContents ?? [])].includes(shown.content);
     return isSame ? [] : [{ id: shown.id, type: shown.type, state: 'changed' }];
   }
+
   const draft = versions.findLast(({ isWithheld }) => !isWithheld);
   // A record's ID is a hash, whereas any other may be words that its author chose.
   const id = draft?.id ?? (item.kind === 'record' ? item.ownId : undefined);
@@ -171,20 +183,37 @@ function planItems(input: PassInput, steps: Steps): void {
   // Oldest first, so that entries get their numbers in the order in which they were written.
   for (const item of items.toSorted((a, b) => compareNewestFirst(b, a))) {
     const chain = chains.find(item.id, item.kind);
-    if (isPublished(item, chain, chains) || (item.isGuideline === true && chain === undefined)) continue;
-    // Nothing is held back from readers who have the record.
-    const isKept = item.waits === true && item.kind === 'record' && chain?.counting?.isWithheld === false;
-    const problem = isKept ? undefined : findContentProblem(item);
-    const hold = isKept || problem !== undefined ? undefined : findHold(item, chain);
-    const isHeld = hold !== undefined && !allowed.has(hold.key);
-    if (isHeld || problem !== undefined) steps.readerNotes.push(...listReaderNotes(item, chain));
-    if (problem !== undefined) steps.problems.push(problem);
-    else if (isHeld) steps.held.push(hold);
-    else if (hold === undefined && item.waits === true) keepText(item.file, chain, input, steps);
-    else {
-      steps.versions.push(buildMirrorVersion(item, chain, input));
-      steps.publishedIds.push(item.id);
+    const isUnsharedGuideline = item.isGuideline === true && chain === undefined;
+    if (isPublished(item, chain, chains) || isUnsharedGuideline) continue;
+
+    // Readers have this record and keep its text, so the new text needs no checks yet.
+    if (item.waits === true && item.kind === 'record' && chain?.counting?.isWithheld === false) {
+      keepText(item.file, chain, input, steps);
+      continue;
     }
+
+    const problem = findContentProblem(item);
+    if (problem !== undefined) {
+      steps.readerNotes.push(...listReaderNotes(item, chain));
+      steps.problems.push(problem);
+      continue;
+    }
+
+    const hold = findHold(item, chain);
+    if (hold !== undefined && !allowed.has(hold.key)) {
+      steps.readerNotes.push(...listReaderNotes(item, chain));
+      steps.held.push(hold);
+      continue;
+    }
+
+    // An item that an operator has released doesn't wait for a reread.
+    if (hold === undefined && item.waits === true) {
+      keepText(item.file, chain, input, steps);
+      continue;
+    }
+
+    steps.versions.push(buildMirrorVersion(item, chain, input));
+    steps.publishedIds.push(item.id);
   }
 }
 
@@ -194,25 +223,36 @@ function planRetirements(input: PassInput, steps: Steps): void {
   const unpublishedFiles = new Set([...steps.held, ...steps.problems].map(({ file }) => file));
   for (const chain of chains.all) {
     const { id, shown } = chain;
-    const removal = shown && !presentChains.has(chain) ? formatRemoval(chain, shown, project) : undefined;
-    if (shown === undefined || removal === undefined) continue;
+    if (shown === undefined || presentChains.has(chain)) continue;
+    const removal = formatRemoval(chain, shown, project);
+    if (removal === undefined) continue;
+
     const { file = '', waits = false, wasNeverRecord = false } = upgrade.findLeftover(chain) ?? {};
-    const doubt = waits || wasNeverRecord ? undefined : input.findDoubt(chain, shown);
-    if (waits) keepText(file, chain, input, steps);
-    else if (doubt !== undefined) {
+    if (waits) {
+      keepText(file, chain, input, steps);
+      continue;
+    }
+
+    if (wasNeverRecord) {
+      // Readers keep a record's parts until they get the whole.
+      if (unpublishedFiles.has(file)) continue;
+      const version = buildStatusVersion(chain, shown, setStatusField(shown.content, NOT_A_RECORD_STATUS), input);
+      steps.versions.push(addBacklogMark({ ...version, timestamp: shown.timestamp }));
+      steps.retired.push({ id, title: getTitle(shown.content), file });
+      continue;
+    }
+
+    const doubt = input.findDoubt(chain, shown);
+    if (doubt !== undefined) {
       const { isMissing = false, ...problem } = doubt;
       steps.problems.push(problem);
       if (chain.kind !== 'adoption')
         steps.readerNotes.push({ id: shown.id, type: shown.type, state: isMissing ? 'missing' : 'unreadable' });
-    } else if (!wasNeverRecord) {
-      steps.versions.push(buildStatusVersion(chain, shown, removal, input));
-      steps.retired.push({ id, title: getTitle(shown.content) });
-    } else if (!unpublishedFiles.has(file)) {
-      // Readers keep a record's parts until they get the whole.
-      const version = buildStatusVersion(chain, shown, setStatusField(shown.content, NOT_A_RECORD_STATUS), input);
-      steps.versions.push(addBacklogMark({ ...version, timestamp: shown.timestamp }));
-      steps.retired.push({ id, title: getTitle(shown.content), file });
+      continue;
     }
+
+    steps.versions.push(buildStatusVersion(chain, shown, removal, input));
+    steps.retired.push({ id, title: getTitle(shown.content) });
   }
 }
 
@@ -220,6 +260,7 @@ function planRetirements(input: PassInput, steps: Steps): void {
 function markArrivals(versions: readonly PublishedEntry[], input: PassInput): readonly PublishedEntry[] {
   const { chains, hasPassed, now } = input;
   if (!hasPassed && !chains.versions.some((version) => parseMirrorMeta(version))) return versions.map(addBacklogMark);
+
   const isNew = ({ supersedes = '' }: PublishedEntry): boolean => chains.find(supersedes)?.counting === undefined;
   // Once a project has records, new ones are news, however many a pass finds after an outage.
   const hasRecords = chains.versions.some((version) => parseMirrorMeta(version)?.isRecord);
@@ -240,8 +281,10 @@ export function planPass(input: PassInput): Pick<PassPlan, keyof Steps> {
     problems: [],
     waiting: [],
   };
+
   planItems(input, steps);
   planRetirements(input, steps);
+
   const untoldCount = steps.readerNotes.splice(MAX_READER_NOTES).length;
   if (untoldCount > 0)
     steps.problems.push({

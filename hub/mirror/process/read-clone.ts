@@ -33,6 +33,7 @@ import type { CallRequest, FileProblem, PassPlan, PlanRequest, ProjectInfo, Proj
 import { readBaseline } from './baseline';
 import { findWithheldRecords, listUnpublishedRecords, markFormerChapters } from './deleted-records';
 import { createDoubtFinder, type FormerPaths, type Tip } from './doubts';
+import type { PassFacts } from './guide-sources';
 import { createLegacyLayout } from './legacy-layout';
 import { matchEntries } from './match-entries';
 import { findOrigins } from './origins';
@@ -81,8 +82,22 @@ function parseLog({ lines, withheldIds }: ProjectLog): ProjectChains {
   return new ProjectChains(versions);
 }
 
-const listKnownPaths = ({ all }: ProjectChains): ReadonlySet<string> =>
-  new Set(all.flatMap(({ shown }) => (shown && !isRemoval(shown.content) ? (findRecordPath(shown) ?? []) : [])));
+/** Lists the files of the records that readers have. */
+function listKnownPaths({ all }: ProjectChains): ReadonlySet<string> {
+  const paths = new Set<string>();
+  for (const { shown } of all) {
+    if (shown === undefined || isRemoval(shown.content)) continue;
+    const file = findRecordPath(shown);
+    if (file !== undefined) paths.add(file);
+  }
+  return paths;
+}
+
+/** Lists the files of the records that the hub has only as drafts. */
+function listDraftPaths({ all }: ProjectChains): readonly string[] {
+  const drafts = all.filter(({ counting }) => counting === undefined).flatMap(({ versions }) => versions);
+  return drafts.map((draft) => findRecordPath(draft)).filter((file) => file !== undefined);
+}
 
 /** Reads Git's history only if something that the hub or a copy knows may have been renamed. */
 async function readRenames(
@@ -95,19 +110,20 @@ async function readRenames(
   const hasErasedEntry = chains.all.some(
     ({ counting, versions }) => (counting ?? versions.at(-1))?.isWithheld === true,
   );
+
   // A draft's file may have been renamed in review. That matters only in the pass that first sees the record.
   const knownPaths = listKnownPaths(chains);
   const hasNewRecord = records.all.some((record) => !knownPaths.has(record.path));
-  const draftPaths = chains.all.flatMap(({ counting, versions }) =>
-    hasNewRecord && counting === undefined ? versions.flatMap((version) => findRecordPath(version) ?? []) : [],
-  );
+  const draftPaths = hasNewRecord ? listDraftPaths(chains) : [];
   const isPathGone = [...knownPaths, ...draftPaths, ...entries.copyPaths.values()].some((file) => !files.exists(file));
+
   const tipPaths = [
     ...records.all.map((record) => record.path),
     ...records.failures.keys(),
     ...rules.items.map(({ file }) => file),
   ];
   const { formerPaths } = await readHistory(hasErasedEntry || isPathGone ? tipPaths : []);
+
   const newEntries = entries.items.filter(({ id }) => chains.all.length > 0 && isDerivedId(id) && !chains.find(id));
   const formerIds = await readFormerIds(clone, toPrefix(settings.folder), settings.project, newEntries);
   return { formerPaths, formerIds };
@@ -133,6 +149,7 @@ function identifyItems(
     chains,
     isReadable,
   });
+
   const recordIds = new Map(named.map((record, index) => [formatLocation(record), matches.recordIds[index]]));
   const getId = (location: RecordLocation): string =>
     recordIds.get(formatLocation(location)) ?? deriveRecordId(location, sha256);
@@ -153,9 +170,13 @@ function identifyItems(
       record,
     };
   });
+
   const ruleItems = rules.items.map((item) => ({
     ...item,
-    formerIds: formerPaths.get(item.file)?.flatMap((file) => rules.findRuleId(file) ?? []),
+    formerIds: formerPaths
+      .get(item.file)
+      ?.map(rules.findRuleId)
+      .filter((id) => id !== undefined),
   }));
   return [...matches.entries, ...recordItems, ...ruleItems];
 }
@@ -191,6 +212,7 @@ async function readTip({ clone, settings }: PlanRequest, readHistory: HistoryRea
   const rules = await readTipRules(files, project);
   const records = await readTipRecords(files, namedPaths, (paths) => findOrigins(clone, paths, readHistory));
   requireItemCount(entries.items.length - entries.copyPaths.size + rules.items.length + records.all.length);
+
   const paths = new Set(files.paths);
   const brokenFiles = new Set(records.problems.map(({ file }) => file));
   const isNamed = (file: string): boolean =>
@@ -202,19 +224,22 @@ async function readTip({ clone, settings }: PlanRequest, readHistory: HistoryRea
 function describeTip({ files, records }: Tip, items: readonly TipItem[], chains: ProjectChains, folder: string) {
   const count = (kind: TipItem['kind']): number => items.filter((item) => item.kind === kind).length;
   const guidelineCount = items.filter(({ id, isGuideline }) => isGuideline === true && !chains.find(id)).length;
-  const guidelineNote = {
-    file: CONTEXT_DIR,
-    message: `Imported guidelines stay in their project until a user shares them (${guidelineCount}).`,
-  };
+
   const nestedNotes = files.nestedProjects.map((file) => ({
     file,
     message: `It is a nested project, and is left out. To mirror it too, use --folder ${toPrefix(folder)}${file}.`,
   }));
+  const notes: FileProblem[] = [...nestedNotes, ...records.notes];
+  if (guidelineCount > 0) {
+    const message = `Imported guidelines stay in their project until a user shares them (${guidelineCount}).`;
+    notes.push({ file: CONTEXT_DIR, message });
+  }
+
   return {
     found: { entries: count('entry') - guidelineCount, records: count('record'), rules: count('rule') },
     recordFolders: records.folders,
     leftOut: records.leftOut,
-    notes: omitRepeats([...nestedNotes, ...records.notes, ...(guidelineCount > 0 ? [guidelineNote] : [])]),
+    notes: omitRepeats(notes),
   };
 }
 
@@ -223,20 +248,19 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
   const { project, folder, url, repository } = settings;
   const prefix = toPrefix(folder);
   await requireRelatedHistory(request, prefix);
+
   const readHistory = createHistoryReader(clone, prefix);
   const listVersions = createVersionLister(clone, prefix);
   const tip = await readTip(request, readHistory);
   const { files, entries, records, rules, isReadable } = tip;
   const chains = parseLog(request.log);
   if (request.mayLackRecords === true) requireSameFolders(tip, listKnownPaths(chains));
+
   const { formerPaths, formerIds } = await readRenames(request, tip, chains, readHistory);
   const items = identifyItems(tip, chains, formerPaths, formerIds);
-  const facts = await readBaseline(
-    request,
-    files,
-    items.flatMap(({ record }) => record ?? []),
-    chains,
-  );
+
+  const namedRecords = items.map(({ record }) => record).filter((record) => record !== undefined);
+  const facts = await readBaseline(request, files, namedRecords, chains);
   const upgrade = new Upgrade({
     ...facts,
     items,
@@ -245,19 +269,22 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     nonRecords: records.nonRecords,
     isReadable,
   });
+
   const { withheld, templateLines } = await readWithheldText(request, tip, chains, items);
   const readText = (file: string): string | undefined =>
     tryRead(
       () => decodeSource(files.loaded.get(file) ?? Buffer.of()),
       () => undefined,
     );
+
   const withheldRecords = await findWithheldRecords({ readHistory, listVersions }, tip, chains, items);
   const missingRecords = (settings.unpublishedRecords ?? []).filter((file) => !files.exists(file));
+  const goneRecords = [...new Set([...withheldRecords, ...missingRecords])];
+  const markedItems = await markFormerChapters(request, tip, chains, upgrade.markItems(), goneRecords);
+
   const plan = planPass({
     project,
-    items: await markFormerChapters(request, tip, chains, upgrade.markItems(), [
-      ...new Set([...withheldRecords, ...missingRecords]),
-    ]),
+    items: markedItems,
     chains,
     upgrade,
     findDoubt: createDoubtFinder(tip, settings, formerPaths),
@@ -272,11 +299,13 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     now: new Date(),
     hasPassed: request.lastCommit !== undefined,
   });
+
   const { versions } = plan;
   const unpublishedFiles = new Set([...plan.held, ...plan.problems].map(({ file }) => file));
   const unpublishedRecords = await listUnpublishedRecords(tip, readHistory, unpublishedFiles, missingRecords);
   const deletedRecords = [...withheldRecords, ...unpublishedRecords.filter((file) => !files.exists(file))];
-  return {
+
+  const entryPlan: PassPlan = {
     ...plan,
     ...describeTip(tip, items, chains, folder),
     baseline: facts.baseline,
@@ -293,22 +322,22 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
         plan.problems,
       ].flat(),
     ),
-    ...(request.guides &&
-      (await planGuides(
-        {
-          request,
-          prefix,
-          tip,
-          items,
-          chains,
-          withheld,
-          readHistory,
-          listVersions,
-          versions,
-          unpublishedFiles,
-          deletedRecords,
-        },
-        request.guides,
-      ))),
   };
+  if (request.guides === undefined) return entryPlan;
+
+  // Guides come last, because a record that this pass holds back must not reach readers as a guide.
+  const passFacts: PassFacts = {
+    request,
+    prefix,
+    tip,
+    items,
+    chains,
+    withheld,
+    readHistory,
+    listVersions,
+    versions,
+    unpublishedFiles,
+    deletedRecords,
+  };
+  return { ...entryPlan, ...(await planGuides(passFacts, request.guides)) };
 }

@@ -65,6 +65,7 @@ function parseEntryFile(type: EntryType, bytes: Buffer, report: (message: string
   const [conflict] = document.conflicts;
   if (conflict !== undefined)
     throw new HubError('bad_data', `Line ${getLine(conflict.start)}: Unresolved merge conflict.`);
+
   const problems = findHiddenTextProblems(document, text, outline);
   const problem = problems.find(({ code }) => code !== 'loose-section');
   // Nobody can be asked about a section, so its entry is published without it.
@@ -74,6 +75,7 @@ function parseEntryFile(type: EntryType, bytes: Buffer, report: (message: string
   const reportSection = sections.length > 0 && findUnparsedText(document, text, outline).length > 0 ? report : note;
   for (const { span, message } of sections) reportSection(`Line ${getLine(span.start)}: ${message}`);
   if (problem !== undefined) report(`Line ${getLineNumberAt(text, problem.span.start)}: ${problem.message}`);
+
   // The entry that has an unclosed fence or comment would be published with all the entries below it.
   const end = problem?.code.startsWith('unclosed') === true ? problem.span.start : Infinity;
   return document.entries.filter(({ span }) => span.end <= end);
@@ -92,22 +94,34 @@ async function createMoveFinder(files: TipFiles, unreadFiles: readonly string[])
   };
 }
 
+function findCopyPaths(items: readonly TipItem[], history: ImportHistory): ReadonlyMap<string, string> {
+  const copyPaths = new Map<string, string>();
+  for (const item of items) {
+    const file = history.get(item.id)?.source ?? (isDerivedId(item.id) ? findRecordPath(item) : undefined);
+    if (item.type === 'decision' && file !== undefined) copyPaths.set(item.id, file);
+  }
+  return copyPaths;
+}
+
 export async function readTipEntries(files: TipFiles, project: string): Promise<TipEntries> {
   const historyFile = await files.readOne(`${CONTEXT_DIR}/imported.jsonl`, MAX_TIP_BYTES);
   const problems: FileProblem[] = [];
   const reportHistory = (message: string): number => problems.push({ file: `${CONTEXT_DIR}/imported.jsonl`, message });
   const history = parseImportHistory((historyFile && tryRead(historyFile, reportHistory)?.toString()) ?? '');
+
   const doubts = new Map<EntryType, FileProblem>();
   const reportDoubt = (type: EntryType, problem: FileProblem): void => {
     problems.push(problem);
     doubts.set(type, problem);
   };
+
   const unreadFiles = new Set(files.paths.filter((file) => isInFolder(file, ENTRIES_DIR) && !file.includes('/.')));
   const allItems: TipItem[] = [];
   for (const type of ENTRY_TYPES) {
     const folder = getEntryFolder(type);
     const link = files.findLink(folder);
     if (link !== undefined) reportDoubt(type, { file: link, message: LINK_MESSAGE });
+
     const entryFiles = [...unreadFiles].filter(
       (file) => file.startsWith(`${folder}/`) && (isEntryFileName(path.posix.basename(file)) || files.isLink(file)),
     );
@@ -132,20 +146,18 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
       }
     }
   }
+
   const misplacedFiles = [...unreadFiles].filter((file) => /(?<!\/readme)\.(?:md|markdown|mdx|txt)$/i.test(file));
   for (const file of misplacedFiles) problems.push({ file, message: MISPLACED_MESSAGE });
   const findMove = await createMoveFinder(files, [...misplacedFiles, ...files.paths.filter(isInThemeFolder)]);
 
-  const items = [...groupBy(allItems, ({ id }) => id).values()].flatMap((group) => {
-    if (new Set(group.map(({ type, content }) => `${type} ${content}`)).size === 1) return group.slice(0, 1);
-    for (const { type, file } of group) reportDoubt(type, { file, message: describeDuplicateId(group) });
-    return [];
-  });
-  const copyPaths = new Map(
-    items.flatMap((item) => {
-      const file = history.get(item.id)?.source ?? (isDerivedId(item.id) ? findRecordPath(item) : undefined);
-      return item.type === 'decision' && file !== undefined ? [[item.id, file] as const] : [];
-    }),
-  );
+  const items: TipItem[] = [];
+  for (const group of groupBy(allItems, ({ id }) => id).values()) {
+    const isSameText = new Set(group.map(({ type, content }) => `${type} ${content}`)).size === 1;
+    if (isSameText) items.push(...group.slice(0, 1));
+    else for (const { type, file } of group) reportDoubt(type, { file, message: describeDuplicateId(group) });
+  }
+
+  const copyPaths = findCopyPaths(items, history);
   return { items, copyPaths, importHistory: history, problems, doubts, findMove };
 }

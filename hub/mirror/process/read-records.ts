@@ -44,10 +44,14 @@ export function findRecordFolder(file: string, namedPaths: readonly string[]): s
 function listLinkedFolders(files: TipFiles, namedPaths: readonly string[]): FileProblem[] {
   const isLinkedFolder = (file: string): boolean =>
     files.isLink(file) && /(?:^|[/._-])(?:adrs?|decisions)$/i.test(file);
-  return (namedPaths.length > 0 ? namedPaths : files.paths.filter(isLinkedFolder)).flatMap((folder) => {
+  const folders = namedPaths.length > 0 ? namedPaths : files.paths.filter(isLinkedFolder);
+
+  const problems: FileProblem[] = [];
+  for (const folder of folders) {
     const link = files.findLink(folder);
-    return link === undefined ? [] : { file: link, message: LINK_MESSAGE };
-  });
+    if (link !== undefined) problems.push({ file: link, message: LINK_MESSAGE });
+  }
+  return problems;
 }
 
 const toProblem = ({ path: file, message }: RecordNote): FileProblem => ({ file, message });
@@ -66,12 +70,14 @@ export async function readTipRecords(
     files: found,
   } = await readRecords({ ...files.toTree(), findOrigins }, { folders: namedPaths });
   requireItemCount(records.length);
+
   const links = listLinkedFolders(files, namedPaths);
   const errors = skipped.filter((skip) => skip.isError && !links.some(({ file }) => file === skip.path));
   const otherFiles = skipped.filter((skip) => !skip.isError && !isIndexFile(path.posix.basename(skip.path)));
   const recordFiles = new Set(records.map((record) => record.path));
   const failures = skipped.filter((skip) => skip.isError || !recordFiles.has(skip.path));
   const templates = skipped.filter(({ isTemplate }) => isTemplate).map((skip) => skip.path);
+
   return {
     all: records,
     files: found,

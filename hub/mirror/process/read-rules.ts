@@ -61,6 +61,7 @@ async function readRuleFolder(files: TipFiles, folder: string, problems: FilePro
       file: folder,
       message: `${RULES_CONFIG_FILE} names this folder, but the project doesn't have it.`,
     });
+
   const toPathInFolder = (file: string): string => file.slice(folder.length + 1);
   const paths = files.paths.filter((file) => file.startsWith(`${folder}/`) && !HIDDEN_PATH.test(toPathInFolder(file)));
   for (const file of paths.filter(files.isLink)) problems.push({ file, message: LINK_MESSAGE });
@@ -74,11 +75,13 @@ export async function readTipRules(files: TipFiles, project: string): Promise<Ti
   const config = await readConfig(files, configProblems);
   const ruleProblems = [...configProblems];
   const adoptionProblems = [...configProblems];
+
   const folders = [...new Set([RULES_DIR, ...config.folders.map(({ path }) => path)])];
   const ruleFiles = new Map<string, RuleFolderFile>();
   for (const folder of folders)
     for (const ruleFile of await readRuleFolder(files, folder, ruleProblems))
       if (!ruleFiles.has(ruleFile.file)) ruleFiles.set(ruleFile.file, ruleFile);
+
   const { rules, problems } = parseRuleFolders([...ruleFiles.values()]);
   ruleProblems.push(...listErrors(problems));
   const items = rules.map((rule): TipItem => {

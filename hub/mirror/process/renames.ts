@@ -19,15 +19,18 @@ function findRenames(type: EntryType, hunk: readonly string[], project: string):
     return lines.length === 0 ? [] : parseContext(type, lines.join('\n')).entries.filter(({ id }) => id === undefined);
   });
   if (removed.length > MAX_HUNK_ENTRIES || added.length > MAX_HUNK_ENTRIES) return [];
+
   const isOnlyLine = hunk.length === 2;
-  return added.flatMap((entry) => {
+  const renames: [id: string, oldId: string][] = [];
+  for (const entry of added) {
     const oldEntry = removed.find(
       ({ title, date }) =>
         computeSimilarity(title, entry.title) >= MIN_TITLE_SIMILARITY ||
         (date !== undefined && date === entry.date && (isOnlyLine || date.length > 'YYYY-MM-DD'.length)),
     );
-    return oldEntry === undefined ? [] : [[getLocalId(entry, project), getLocalId(oldEntry, project)]];
-  });
+    if (oldEntry !== undefined) renames.push([getLocalId(entry, project), getLocalId(oldEntry, project)]);
+  }
+  return renames;
 }
 
 /** Returns the former IDs of entries that have no ID comment, and so get a new ID with each new heading. */
@@ -43,9 +46,10 @@ export async function readFormerIds(
     let hunk: string[] | undefined;
     const endHunk = (): void => {
       const isReplacement = hunk?.[0]?.startsWith('-') === true && hunk.at(-1)?.startsWith('+') === true;
-      for (const [id, oldId] of isReplacement ? findRenames(type, hunk ?? [], project) : [])
-        if (id !== oldId) formerIds.add(id, oldId);
+      if (!isReplacement) return;
+      for (const [id, oldId] of findRenames(type, hunk ?? [], project)) if (id !== oldId) formerIds.add(id, oldId);
     };
+
     for await (const line of streamPatchLines(clone, pathspecs)) {
       if (/^[-+]/.test(line)) hunk?.push(line);
       else if (!line.startsWith('\\')) {

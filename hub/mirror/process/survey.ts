@@ -25,12 +25,13 @@ function listNeededFiles(paths: readonly string[]): ReadonlySet<string> {
 export async function surveyTip({ clone, hasBlobs }: CallRequest<'survey'>): Promise<Survey> {
   const files = await TipFiles.open(clone, '');
   if (files.hasFolder(CONTEXT_DIR)) return { isProject: true };
+
   const neededFiles = listNeededFiles(files.paths);
-  if (!hasBlobs && neededFiles.size > 0)
-    return {
-      isProject: false,
-      missingBlobs: [...new Set([...neededFiles].flatMap((file) => files.getBlob(file) ?? []))],
-    };
+  if (!hasBlobs && neededFiles.size > 0) {
+    const blobs = [...neededFiles].map(files.getBlob).filter((blob) => blob !== undefined);
+    return { isProject: false, missingBlobs: [...new Set(blobs)] };
+  }
+
   const read: FileTree['read'] = (paths, maxBytes) =>
     files.read(
       paths.filter((file) => neededFiles.has(file)),
@@ -39,11 +40,13 @@ export async function surveyTip({ clone, hasBlobs }: CallRequest<'survey'>): Pro
   const tree = { ...files.toTree(), read };
   const { records, doubtful, skipped, files: recordFiles } = await readRecords(tree);
   if (records.length > 0) return { isProject: true };
+
   const [hint] = [
     ...files.nestedProjects.map((folder) => `${folder} is a nested project. Mirror it with --folder.`),
     ...skipped.filter(({ isError }) => isError).map(({ path, message }) => `${path}: ${message}`),
     ...doubtful.map(({ path }) => `${path} may hold decision records. Mirror it with --records.`),
   ];
+
   const pages = await listPages(tree, recordFiles.taken);
   const { findReason } = new RecordGuard([recordFiles], new Set());
   const hasEnough = (paths: readonly string[]): boolean =>

@@ -30,7 +30,12 @@ export class TipFiles {
       for (let folder = path.posix.dirname(file); !folders.has(folder); folder = path.posix.dirname(folder))
         folders.add(folder);
     this.folders = folders;
-    const nestedProjects = new Set([...folders].flatMap((folder) => /^(.+)\/\.context$/.exec(folder)?.[1] ?? []));
+
+    const nestedProjects = new Set<string>();
+    for (const folder of folders) {
+      const project = /^(.+)\/\.context$/.exec(folder)?.[1];
+      if (project !== undefined) nestedProjects.add(project);
+    }
     this.nestedProjects = [...nestedProjects];
     this.paths =
       nestedProjects.size === 0
@@ -73,6 +78,7 @@ export class TipFiles {
     const existingFiles = files.filter((file) => this.entries.has(file));
     const blobs = existingFiles.map((file) => this.entries.get(file)?.blob ?? '');
     if (blobs.length === 0) return contents;
+
     let index = 0;
     for await (const { bytes, size } of readGitBlobs(this.clone, blobs, maxBytes)) {
       const file = existingFiles[index++] ?? '';
@@ -83,6 +89,7 @@ export class TipFiles {
         if (!this.loaded.has(file)) this.totalBytes += size;
         this.loaded.set(file, bytes);
       }
+
       if (this.totalBytes > MAX_TIP_BYTES) {
         throw new HubError('too_large', `The entries, records and rules take more than ${MAX_TIP_BYTES / MIB} MiB.`, {
           advice: 'Select fewer with --records or --folder.',

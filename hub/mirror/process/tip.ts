@@ -69,10 +69,11 @@ export interface Chain {
 }
 
 /** Returns the file of an entry that readers have as an import or a mirror of 0.7.0 wrote it. */
-export const findLegacyPath = ({ shown }: Chain): string | undefined =>
-  shown === undefined || parseRecordContent(shown.content) !== undefined || isRemoval(shown.content)
-    ? undefined
-    : findRecordPath(shown);
+export function findLegacyPath({ shown }: Chain): string | undefined {
+  if (shown === undefined) return undefined;
+  if (parseRecordContent(shown.content) !== undefined || isRemoval(shown.content)) return undefined;
+  return findRecordPath(shown);
+}
 
 function toChain(kind: Chain['kind'], id: string, versions: readonly LoggedVersion[]): Chain {
   // Adoption reports aren't marked, because only the repository's count.
@@ -94,8 +95,12 @@ export class ProjectChains {
     const adoptions = new Map<string, LoggedVersion[]>();
     for (const version of versions) {
       const key = getAdoptionKey(version);
-      if (key !== undefined) (adoptions.get(key) ?? adoptions.set(key, []).get(key))?.push(version);
+      if (key === undefined) continue;
+      const reports = adoptions.get(key) ?? [];
+      reports.push(version);
+      adoptions.set(key, reports);
     }
+
     const rules = groupRuleVersions(versions);
     const otherVersions = new Set([...adoptions.values(), ...rules.values()].flat());
     const entries = new Set(buildVersionChains(versions.filter((version) => !otherVersions.has(version))).values());
@@ -104,6 +109,7 @@ export class ProjectChains {
       ...[...rules].map(([id, chain]) => toChain('rule', id, chain)),
       ...[...adoptions].map(([key, chain]) => toChain('adoption', key, chain)),
     ];
+
     for (const chain of this.all) {
       if (chain.kind === 'adoption') this.adoptionsByKey.set(chain.id, chain);
       else for (const { id, supersedes = id } of chain.versions) this.entriesById.set(id, chain).set(supersedes, chain);

@@ -49,12 +49,12 @@ export class Upgrade {
     const records = items.filter(({ kind }) => kind === 'record');
     this.itemsByChain = new Map(items.map((item) => [chains.find(item.id, item.kind), item]));
     this.recordsByPath = new Map(records.flatMap((item) => listPaths(item).map((file) => [file, item])));
+
     const derivedChains = chains.all.filter(({ id }) => isDerivedId(id));
     this.chainsByPath = groupBy(derivedChains, findShownPath);
     this.newFolderItems = new Set(this.listNewFolderItems(records));
-    this.orphanIds = derivedChains.flatMap((chain) =>
-      this.itemsByChain.has(chain) ? [] : this.listWithheldIds(chain),
-    );
+    const orphans = derivedChains.filter((chain) => !this.itemsByChain.has(chain));
+    this.orphanIds = orphans.flatMap((chain) => this.listWithheldIds(chain));
   }
 
   /** Says how each item may be published. */
@@ -66,6 +66,7 @@ export class Upgrade {
       const chain = chains.find(item.id, item.kind);
       if (this.mustWait(item, chain)) return { ...item, waits: true };
       if (item.record === undefined) return item;
+
       const isReread =
         chain?.shown !== undefined &&
         (item.formerContents?.includes(chain.shown.content) === true ||
@@ -81,17 +82,20 @@ export class Upgrade {
     // A template could pass for record 0, and an explanation has no number. Any other record may have been overwritten.
     if (published !== undefined && nonRecords.has(published.path) && !isOwnNumber(parseLabel(published.label ?? '')))
       return { file: published.path, waits: false, wasNeverRecord: true };
+
     const file = findLegacyPath(chain);
     const meta = parseMirrorMeta(chain.shown ?? {});
     // A mirror of 0.7.0 left what users had shared alone while the branch had no `.context`.
     if (baseline.keepsText && meta === undefined)
       return { file: file ?? '.context', waits: true, wasNeverRecord: false };
     if (file === undefined) return undefined;
+
     const { record } = this.recordsByPath.get(file) ?? {};
-    if (record === undefined)
-      return meta?.isRecord === true && isReadable(file)
-        ? { file, waits: baseline.keepsText, wasNeverRecord: true }
-        : undefined;
+    if (record === undefined) {
+      if (meta?.isRecord !== true || !isReadable(file)) return undefined;
+      return { file, waits: baseline.keepsText, wasNeverRecord: true };
+    }
+
     // A handwritten entry may name a record as its `Source`.
     if (meta?.isRecord !== true && !isDerivedId(chain.id)) return undefined;
     const isSame = isSameFile(file);
@@ -103,9 +107,11 @@ export class Upgrade {
     const { shown, counting } = chain;
     const file = findLegacyPath(chain);
     if (file === undefined || shown === undefined || shown !== counting) return undefined;
+
     const whole = this.recordsByPath.get(file);
     const item = this.itemsByChain.get(chain) ?? (whole?.record?.key === '' ? whole : undefined);
     if (item?.record === undefined) return undefined;
+
     const [oldId, newId] = [shown, item].map(({ content }) => findSuccessorReference(content)?.id);
     const [before, after] = [oldId, newId].map((id) => this.input.chains.find(id ?? '') ?? id);
     const isReplaced = item.record.replacedBy.slice(0, 1).some(({ path }) => this.hasChanged(path));
@@ -126,6 +132,7 @@ export class Upgrade {
   private mustWait(item: TipItem, chain: Chain | undefined): boolean {
     const { baseline, isSameFile, isSameRecord } = this.input;
     if (!baseline.keepsText) return false;
+
     const { shown, versions = [] } = chain ?? {};
     if (item.record !== undefined) {
       if (this.newFolderItems.has(item)) return true;
@@ -133,6 +140,7 @@ export class Upgrade {
       const isBack = isRemoval(shown.content) && shown.sequence > baseline.sequence;
       return !isBack && isSameFile(item.file) && parseRecordContent(shown.content) === undefined;
     }
+
     // This is an entry that 0.7.0 held back, because its scanner took more for a secret.
     const isUntouched = isSameFile(item.file) && versions.every(({ sequence }) => sequence <= baseline.sequence);
     return (
@@ -174,6 +182,7 @@ export class Upgrade {
     if (this.orphanIds.length === 0 || record === undefined) return false;
     if (chain?.shown === undefined) return this.input.hadRecord(record);
     if (parseRecordContent(chain.shown.content) !== undefined) return false;
+
     const wasWhole = chain.versions.some(({ id }) => id === ownId || formerIds.includes(id));
     const hasSiblings = record.key === '' && (this.chainsByPath.get(findShownPath(chain))?.length ?? 0) > 1;
     return !wasWhole || hasSiblings || isRemoval(chain.shown.content);
