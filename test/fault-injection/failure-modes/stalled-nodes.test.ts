@@ -46,6 +46,8 @@ interface Way<Node, Nodes> {
   readonly stall: (node: Node, deployment: Nodes, publish: (count: number, bytes: number) => Promise<void>) => unknown;
   /** Whether the node's process ends, so that it answers nothing. */
   readonly exits?: true;
+  /** The node may apply the revocation, although it stays behind. */
+  readonly mayReadRevocation?: true;
 }
 
 const RAFT_WAYS: readonly Way<RaftNode, RaftDeployment>[] = [
@@ -76,8 +78,9 @@ const RAFT_WAYS: readonly Way<RaftNode, RaftDeployment>[] = [
 const POSTGRES_WAYS: readonly Way<PostgresNode, Deployment<PostgresNode>>[] = [
   {
     title: 'a long catch-up',
+    mayReadRevocation: true,
     stall: async ({ proxy }, _hubs, publish) => {
-      // Each round of a catch-up starts with the changes to access, so the hub must stay in one round throughout.
+      // Each round of a catch-up starts with the changes to access, so the revocation must come during a round.
       const { faults } = proxy;
       proxy.trickles = true;
       await publish(1, 1_000_000);
@@ -187,6 +190,7 @@ function describeWay<Node extends StallingNode, Nodes extends Deployment<Node>>(
     let revoked: RegisteredClient;
     let revocation: Finished;
     let browser: PageVisitor;
+    let revokedBrowser: PageVisitor;
     let agentToken: string;
     let projects: Readonly<Record<'reader' | 'retracting' | 'writer', CliProject>>;
     let listener: Running;
@@ -219,7 +223,8 @@ function describeWay<Node extends StallingNode, Nodes extends Deployment<Node>>(
       await publishAnywhere([healthy], author.token, published(`old-${round}`, `The ${retractedWord} is secret`));
       revoked = await register(healthy, `revoked-${round}`);
       await untilGreets(node.hub, revoked.token, 'current');
-      browser = await untilAccepted(() => visitPage(node.hub.address, revoked.token));
+      browser = await untilAccepted(() => visitPage(node.hub.address, author.token));
+      revokedBrowser = await untilAccepted(() => visitPage(node.hub.address, revoked.token));
       agentToken = splitTrust(revoked.token).token;
       // A full disk has no room for a new search index.
       const isIndexed = async (): Promise<boolean> =>
@@ -367,7 +372,10 @@ function describeWay<Node extends StallingNode, Nodes extends Deployment<Node>>(
       });
 
       itIfRunning('revocation: rejects the token', async () => {
-        assert.equal(await greet(node.hub, revoked.token), 'no_leader');
+        // A hub that has read the revocation lacks the token, so it refuses the connection with a 503.
+        const refusals = way.mayReadRevocation === true ? ['no_leader', 'unreachable'] : ['no_leader'];
+        const answer = await greet(node.hub, revoked.token);
+        assert.ok(refusals.includes(answer), answer);
         for (const route of ['/v1/hello', '/v1/status'])
           assert.equal(await requestStatusCode(node.hub, route, revoked.token), 503, route);
       });
@@ -391,6 +399,7 @@ function describeWay<Node extends StallingNode, Nodes extends Deployment<Node>>(
         const response = await requestData(node.hub, browser, '/v1/entries');
         assert.equal(response.status, 503);
         assert.match(await response.text(), /--max-auth-age/);
+        assert.equal((await requestData(node.hub, revokedBrowser, '/v1/entries')).status, 503);
       });
 
       itIfRunning('/mcp: rejects the token', async () => {
