@@ -15,14 +15,13 @@ export interface RequestedGuide extends GuideView, PagePlace {}
 export function formatGuideSummary(hit: Hit<GuideView>, position: number): string {
   const { id, origin, title } = hit.entry;
   const passage = findGuidePassage(hit, position);
-  const fields = [
-    offerGuideSection(hit.entry, passage) ?? `${escapeLine(id)}:${passage.line}`,
-    'guide',
-    // Another project's ID starts with its name.
-    ...(origin === undefined ? ['this project'] : []),
-    ...listGuideDetails(hit.entry),
-    ...(hit.via === 'meaning' ? ['related by meaning'] : []),
-  ];
+
+  const fields = [offerGuideSection(hit.entry, passage) ?? `${escapeLine(id)}:${passage.line}`, 'guide'];
+  // Another project's ID starts with its name.
+  if (origin === undefined) fields.push('this project');
+  fields.push(...listGuideDetails(hit.entry));
+  if (hit.via === 'meaning') fields.push('related by meaning');
+
   const lines = [fields.join(' · '), toSingleLine(title), ...listPassageLines(passage).map(({ text }) => text)];
   return `${lines.join('\n  ')}\n`;
 }
@@ -39,6 +38,7 @@ export function formatFullGuide(guide: RequestedGuide, maxBytes = Infinity): str
   const { id, origin, title, document, lineMap, facts } = guide;
   const line = guide.line && toDocumentLine(lineMap, guide.line);
   const { section, outline, note } = findPagePart(title, document, { heading: guide.heading, line }, maxBytes);
+
   const heading = origin === undefined ? "This project's guide" : `Guide · \`${toSafeName(origin)}\``;
   const warning = facts?.deprecated ? `${DEPRECATED_NOTICE}\n\n` : '';
   const opening = `${[`${toSingleLine(title)} (${toSingleLine(id, 200)})`, ...describeFacts(facts)].join('\n')}\n\n`;
@@ -47,14 +47,17 @@ export function formatFullGuide(guide: RequestedGuide, maxBytes = Infinity): str
     `## ${heading}\n\n${warning}${wrapInFence(opening + text + closing)}\n\n${note}`;
   // Both fences grow with the longest run of backticks.
   const measure = (text: string): number => utf8Length(render(text));
+
   const whole = escapeInvisible(document.slice(section?.start, section?.end).trimEnd());
   if (measure(whole) <= maxBytes) return render(whole);
+
   const lines = whole.split('\n');
   const firstLine = section?.line ?? 1;
   const start = section === undefined ? Math.min(Math.max(line ?? 1, 1), lines.length) - 1 : 0;
   const room = maxBytes - measure('');
   const part = takeLines(lines.slice(start).join('\n'), room);
   const text = measure(part) <= maxBytes ? part : takeLines(part, Math.floor(room / 3));
+
   const next = start + text.split('\n').length;
   const advice = next >= lines.length ? '' : ` To read on, end its ID with :${toFileLine(lineMap, firstLine + next)}.`;
   const cutNote = text.length < (lines[start]?.length ?? 0) ? ' That line is too long, and was cut off.' : '';

@@ -29,9 +29,11 @@ function formatViolation(violation: Violation): string {
   const prefix = message === undefined ? '' : `${toSingleLine(message, MAX_REASON_LENGTH)}: `;
   if ('commit' in violation)
     return `  commit ${describeCommit(violation.commit)}: ${prefix}${toSingleLine(violation.detail, MAX_REASON_LENGTH)}`;
+
   const { file, line, column, detail, lineText, followingLines = [] } = violation;
   const path = toSingleLine(file, 200);
   if (detail !== undefined) return `  ${path}: ${prefix}${toSingleLine(detail, MAX_REASON_LENGTH)}`;
+
   const excerptStart = lineText.length > MAX_EXCERPT_LENGTH ? Math.max(0, column - MAX_EXCERPT_LENGTH / 3) : 0;
   const excerpt = lineText.slice(excerptStart, excerptStart + 2 * MAX_EXCERPT_LENGTH).toWellFormed();
   return `  ${path}:${line}: ${prefix}${toSingleLine([excerpt, ...followingLines].join(' '), MAX_EXCERPT_LENGTH)}`;
@@ -42,19 +44,21 @@ export function formatStopMessage(violations: readonly Violation[]): string {
   const groups = [...groupBy(violations, ({ rule }) => rule)].sort(
     ([a], [b]) => Number(b.severity === 'error') - Number(a.severity === 'error'),
   );
+
   const sections: string[] = [];
   let listedCount = 0;
   for (const [{ id, severity, title, body, file }, ruleViolations] of groups) {
     const shownViolations = ruleViolations.slice(0, MAX_VIOLATIONS_PER_RULE);
-    const section = [
-      `${id} (${severity}, in ${toSingleLine(file, 200)}): ${toSingleLine(title, MAX_REASON_LENGTH)}`,
-      ...(body === '' ? [] : [toSingleLine(body, MAX_REASON_LENGTH)]),
-      ...shownViolations.map(formatViolation),
-    ].join('\n');
+    const lines = [`${id} (${severity}, in ${toSingleLine(file, 200)}): ${toSingleLine(title, MAX_REASON_LENGTH)}`];
+    if (body !== '') lines.push(toSingleLine(body, MAX_REASON_LENGTH));
+    lines.push(...shownViolations.map(formatViolation));
+
+    const section = lines.join('\n');
     if (sections.length > 0 && utf8Length([...sections, section].join('\n\n')) > MAX_LIST_BYTES) break;
     sections.push(section);
     listedCount += shownViolations.length;
   }
+
   const moreHint =
     listedCount === violations.length ? '' : `Run \`ctx check\` to see ${violations.length - listedCount} more.\n`;
   const advice = violations.some((violation) => 'commit' in violation) ? `${FIX_ADVICE} ${COMMIT_ADVICE}` : FIX_ADVICE;

@@ -94,9 +94,8 @@ const describeRule = ({ file, isFollowed }: RuleProvenance): string[] => [
 /** Returns the sentences that explain how to treat these entries. */
 function describeTrust(entries: readonly ResultEntry[], reportHint: string): string {
   const rulesNote = entries.some(({ rule }) => rule !== undefined) ? RULES_EXCEPTION_NOTE : '';
-  return (
-    UNTRUSTED_DATA_NOTE + rulesNote + (entries.some(isOtherProjectConvention) ? `${PRACTICE_NOTE} ` : '') + reportHint
-  );
+  const practiceNote = entries.some(isOtherProjectConvention) ? `${PRACTICE_NOTE} ` : '';
+  return UNTRUSTED_DATA_NOTE + rulesNote + practiceNote + reportHint;
 }
 
 /** Another project's rule always gets that project's name, because rule names often recur. */
@@ -115,21 +114,24 @@ function formatSummary(
   const { type, origin = 'this project', date, title, superseded_by: newerId, flag, replaced_for } = entry;
   const stageLabel = getStageLabel(entry);
   const staleNote = getStaleNote(entry.content);
-  const fields = [
-    name,
-    ...(entry.rule === undefined ? [type, origin, date?.slice(0, 10) ?? 'no date'] : describeRule(entry.rule)),
-    ...(isOtherProjectConvention(entry) ? [formatPractice(origin)] : []),
-    ...remarks,
-    ...(newerId === undefined ? [] : [`newer: ${newerId}`]),
-    ...(stageLabel === undefined || newerId !== undefined ? [] : [stageLabel]),
-    ...(staleNote === undefined ? [] : [`not confirmed: ${toSingleLine(staleNote)}`]),
-    ...(flag === undefined ? [] : [formatFlag(flag)]),
-    ...(replaced_for === undefined ? [] : [formatReplacedBy(replaced_for)]),
-  ];
+
+  const fields = [name];
+  if (entry.rule === undefined) fields.push(type, origin, date?.slice(0, 10) ?? 'no date');
+  else fields.push(...describeRule(entry.rule));
+  if (isOtherProjectConvention(entry)) fields.push(formatPractice(origin));
+  fields.push(...remarks);
+  if (newerId !== undefined) fields.push(`newer: ${newerId}`);
+  else if (stageLabel !== undefined) fields.push(stageLabel);
+  if (staleNote !== undefined) fields.push(`not confirmed: ${toSingleLine(staleNote)}`);
+  if (flag !== undefined) fields.push(formatFlag(flag));
+  if (replaced_for !== undefined) fields.push(formatReplacedBy(replaced_for));
+
   const label = entry.label === undefined || name.endsWith(entry.label) ? '' : `${entry.label}: `;
   const lines = [label + toTitleLine(title), ...excerpts].filter(Boolean);
+
   const shareNote = getShareNote(entry, RELEASED_WORDING);
-  const notes = [...getStageNotes(entry, RELEASED_WORDING), ...(shareNote === undefined ? [] : [shareNote])];
+  const notes = [...getStageNotes(entry, RELEASED_WORDING)];
+  if (shareNote !== undefined) notes.push(shareNote);
   const noteLine = notes.map((note) => `\n  Note: ${formatWarning(note)}`).join('');
   return `${fields.join(' · ')}${noteLine}\n  ${lines.join('\n  ')}\n`;
 }
@@ -140,9 +142,12 @@ function formatHit(hit: Hit<ResultEntry>, name: string, position: number): strin
   // A match in a newer version or a draft has no place in the text that the agent would get.
   const line = match.content === entry.content ? excerpts.line : undefined;
   const section = line === undefined ? undefined : offerSection(name, getRecordBody(entry.content) ?? '', line);
-  const remarks = [via === 'meaning' ? 'related by meaning' : [], section === undefined ? [] : `section: ${section}`];
+
+  const remarks: string[] = [];
+  if (via === 'meaning') remarks.push('related by meaning');
+  if (section !== undefined) remarks.push(`section: ${section}`);
   const lines = listEntryLines(excerpts, position).map(({ text }) => text);
-  return formatSummary(entry, name, lines, remarks.flat());
+  return formatSummary(entry, name, lines, remarks);
 }
 
 interface ListItem {
@@ -163,13 +168,16 @@ interface ListNotes {
 function formatList(items: readonly ListItem[], notes: ListNotes): string {
   const { order, reportHint = FLAG_HINT, remarks = [], corrections = '' } = notes;
   const parts = fitToBudget(items.map(({ text }) => text));
-  const entries = items.slice(0, parts.length).flatMap(({ entry }) => entry ?? []);
+  const entries = items
+    .slice(0, parts.length)
+    .map(({ entry }) => entry)
+    .filter((entry) => entry !== undefined);
   const guideCount = parts.length - entries.length;
   const omittedCount = items.length - parts.length;
-  const counts = [
-    ...(entries.length > 0 || guideCount === 0 ? [pluralize(entries.length, 'entry', 'entries')] : []),
-    ...(guideCount > 0 ? [pluralize(guideCount, 'guide')] : []),
-  ];
+
+  const counts: string[] = [];
+  if (entries.length > 0 || guideCount === 0) counts.push(pluralize(entries.length, 'entry', 'entries'));
+  if (guideCount > 0) counts.push(pluralize(guideCount, 'guide'));
   const sentences = [
     `${counts.join(' and ')}, ${order}.`,
     omittedCount === 0 ? '' : `${omittedCount} more did not fit. Narrow the search.`,
@@ -177,7 +185,9 @@ function formatList(items: readonly ListItem[], notes: ListNotes): string {
     'Read them by ID with get_team_entries.',
     describeTrust(entries, entries.length === 0 ? '' : reportHint).trimEnd(),
   ];
-  const texts = [...(corrections === '' ? [] : [`${toSingleLine(corrections, MAX_NOTE_LENGTH)}\n`]), ...parts];
+
+  const texts = [...parts];
+  if (corrections !== '') texts.unshift(`${toSingleLine(corrections, MAX_NOTE_LENGTH)}\n`);
   return `${sentences.filter(Boolean).join(' ')}\n\n${wrapInFence(texts.join('\n').trimEnd())}`;
 }
 
@@ -209,6 +219,7 @@ export function formatSearchAnswer<E extends ResultEntry>(
         : { entry: result.entry, text: formatHit(result, getId(result.entry), fileHits.length + index) },
     ),
   ];
+
   const isReordered = results.some(({ relevance }, index) => relevance > (results[index - 1]?.relevance ?? Infinity));
   let first = '';
   if (fileHits.length > 0) first = 'those about this file first, then ';
@@ -263,20 +274,15 @@ export function formatFullEntries(
 ): string {
   const entries = results.filter((result) => result.type !== 'guide');
   const bytesPerEntry = Math.floor(MAX_ENTRIES_BYTES / Math.max(1, results.length)) - 300;
-  const outdatedLines = entries.flatMap(describeEarlierVersion);
-  const missingLines =
-    missingIds.length === 0
-      ? []
-      : [`No entry has the ID ${missingIds.map((id) => toSingleLine(id, 40)).join(', ')}.`, ''];
-  return [
-    describeTrust(entries, reportHint),
-    '',
-    ...missingLines,
-    ...outdatedLines,
-    ...results.map((result) =>
+
+  const lines = [describeTrust(entries, reportHint), ''];
+  if (missingIds.length > 0)
+    lines.push(`No entry has the ID ${missingIds.map((id) => toSingleLine(id, 40)).join(', ')}.`, '');
+  lines.push(...entries.flatMap(describeEarlierVersion));
+  for (const result of results) {
+    lines.push(
       result.type === 'guide' ? formatFullGuide(result, bytesPerEntry) : formatEntrySection(result, bytesPerEntry),
-    ),
-  ]
-    .join('\n')
-    .trimEnd();
+    );
+  }
+  return lines.join('\n').trimEnd();
 }

@@ -42,37 +42,40 @@ export const hasUpdateMarker = (body: string): boolean => /<!-- ctx update [\da-
 export const formatUpdateTitle = (suffix: string): string =>
   suffix === '' ? 'Update followed rules' : `Update followed rules (${suffix.slice(1)})`;
 
+function formatRuleChange(change: SourceUpdateSummary['changes'][number]): string {
+  const { kind, rule, previous_rule: previousRule, title, author, reason } = change;
+  let text = `${kind.charAt(0).toUpperCase()}${kind.slice(1)} `;
+  if (previousRule !== null) text += `${quoteForHost(previousRule)} to `;
+  text += quoteForHost(rule);
+  if (title !== null) text += `: ${quoteForHost(title)}`;
+  if (author !== null) text += ` by ${quoteForHost(formatAuthor(author))}`;
+  if (reason !== null && reason !== 'deleted') text += ` (${quoteForHost(reason)})`;
+  return text;
+}
+
 export function formatRuleChanges({ sources }: Pick<ProposedUpdate, 'sources'>): string[] {
-  return sources
-    .flatMap(({ changes }) => changes)
-    .map(({ kind, rule, previous_rule: previousRule, title, author, reason }) => {
-      const verb = `${kind.charAt(0).toUpperCase()}${kind.slice(1)}`;
-      const ruleLabel = `${previousRule === null ? '' : `${quoteForHost(previousRule)} to `}${quoteForHost(rule)}`;
-      return [
-        `${verb} ${ruleLabel}${title === null ? '' : `: ${quoteForHost(title)}`}`,
-        ...(author === null ? [] : [`by ${quoteForHost(formatAuthor(author))}`]),
-        ...(reason === null || reason === 'deleted' ? [] : [`(${quoteForHost(reason)})`]),
-      ].join(' ');
-    });
+  return sources.flatMap(({ changes }) => changes).map(formatRuleChange);
 }
 
 const isGeneratedFile = (file: string): boolean => file.startsWith(`${FOLLOWED_RULES_DIR}/`) || isInstructionFile(file);
 
 /** Lists the reasons why a person should review the update. An update without any may merge automatically. */
 export function listReviewReasons({ sources, files }: ProposedUpdate): string[] {
-  return [
-    ...files.filter((file) => !isGeneratedFile(file)).map((file) => `${quoteForHost(file)} isn't a generated file.`),
-    ...sources.flatMap(({ name, reviewed, flags, changes }) => [
-      ...changes
-        .filter((change) => change.changes_fix)
-        .map(({ rule }) => `${quoteForHost(rule)} has a new or changed fix, which writes text into your code.`),
-      ...(reviewed ? [] : [`The rules of ${quoteForHost(name)} were shared from a working copy, without a review.`]),
-      ...flags.map(
-        ({ rule, kind, reason }) =>
-          `${quoteForHost(rule)} is flagged as ${quoteForHost(reason === '' ? kind : `${kind}: ${reason}`)}.`,
-      ),
-    ]),
-  ];
+  const otherFiles = files.filter((file) => !isGeneratedFile(file));
+  const reasons = otherFiles.map((file) => `${quoteForHost(file)} isn't a generated file.`);
+
+  for (const { name, reviewed, flags, changes } of sources) {
+    for (const { rule, changes_fix: changesFix } of changes) {
+      if (changesFix) reasons.push(`${quoteForHost(rule)} has a new or changed fix, which writes text into your code.`);
+    }
+    if (!reviewed)
+      reasons.push(`The rules of ${quoteForHost(name)} were shared from a working copy, without a review.`);
+    for (const { rule, kind, reason } of flags) {
+      const flag = reason === '' ? kind : `${kind}: ${reason}`;
+      reasons.push(`${quoteForHost(rule)} is flagged as ${quoteForHost(flag)}.`);
+    }
+  }
+  return reasons;
 }
 
 export function formatUpdateDescription(update: ProposedUpdate): string {
@@ -81,10 +84,13 @@ export function formatUpdateDescription(update: ProposedUpdate): string {
   const projectLabel = folder === '' ? 'this repository' : quoteForHost(folder);
   const formatSection = (heading: string, items: readonly string[]): string[] =>
     items.length === 0 ? [] : [`**${heading}**`, formatHostList(items, 10)];
-  const paragraphs = [
-    ...(changes.length === 0
+
+  const opening =
+    changes.length === 0
       ? [`The generated rule files in ${projectLabel} are out of date. No rule has changed.`]
-      : [`The rules that ${projectLabel} follows have changed:`, formatHostList(changes)]),
+      : [`The rules that ${projectLabel} follows have changed:`, formatHostList(changes)];
+  const paragraphs = [
+    ...opening,
     ...formatSection('Needs review', listReviewReasons(update)),
     ...formatSection('Warnings', sources.flatMap(({ warnings }) => warnings).map(quoteForHost)),
     'After you merge, these rules apply to your AI agents and to `ctx check`. To skip this update, close it. ' +

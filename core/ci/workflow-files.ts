@@ -105,79 +105,104 @@ export function readEnabledFeatures(
   };
 }
 
-/** @param currentText the workflow file that this one replaces, or '' if there is none */
-export function formatActionsWorkflow(host: 'github' | 'gitea', options: WorkflowOptions, currentText: string): string {
-  const {
-    origin,
-    folder,
-    name,
-    defaultBranch,
-    sharesEntries,
-    shareSecretName,
-    autoMerge,
-    scheduleMinute,
-    runnerLabels,
-  } = options;
-  if (host === 'github') requireGitHubOrOwnHost(origin);
-  const serverPrefix = host === 'gitea' && origin.server !== undefined ? `${origin.server}/` : '';
-  // A required check that doesn't run in the merge queue would block every merge.
-  const checkEvents = host === 'github' ? ['pull_request', 'merge_group'] : ['pull_request'];
-  const formatEventCondition = (events: readonly string[]): string =>
-    events.map((event) => `github.event_name == '${event}'`).join(' || ');
-  const getRunner = (job: string): string =>
-    runnerLabels === undefined
-      ? (readSetting(currentText, ['jobs', job, 'runs-on']) ??
-        readSetting(currentText, ['jobs', 'check', 'runs-on']) ??
-        'ubuntu-latest')
-      : toFlowYaml(runnerLabels.length === 1 ? runnerLabels[0] : runnerLabels);
-  const formatSecretReference = (key: string): string => `\${{ secrets.${key} }}`;
-  const formatJob = (job: string, condition: string, permissions: string, inputs: readonly string[]): string[] => [
-    `  ${job}:`,
+interface ActionsJob {
+  readonly name: 'check' | 'share' | 'update';
+  readonly events: readonly string[];
+  readonly permissions: string;
+  readonly inputs: readonly string[];
+}
+
+const formatSecretReference = (key: string): string => `\${{ secrets.${key} }}`;
+
+function formatHubInput({ hubAddress }: WorkflowOptions, secretName: string): string {
+  if (hubAddress === undefined) return `hub-token: ${formatSecretReference(secretName)}`;
+  return `hub: ${formatHubAddress(hubAddress)}`;
+}
+
+function listActionsJobs(checkEvents: readonly string[], options: WorkflowOptions): ActionsJob[] {
+  const readTokenInput = formatHubInput(options, 'CTX_JOIN');
+  const jobs: ActionsJob[] = [
+    {
+      name: 'check',
+      events: checkEvents,
+      permissions: 'contents: read, pull-requests: write',
+      inputs: [readTokenInput],
+    },
+  ];
+
+  if (options.sharesEntries) {
+    // The scheduled run also shares, because a merge by the workflow's own token doesn't trigger a push event.
+    const events = ['push', 'schedule', 'workflow_dispatch'];
+    jobs.push({
+      name: 'share',
+      events,
+      permissions: 'contents: read',
+      inputs: [formatHubInput(options, options.shareSecretName)],
+    });
+  }
+
+  const inputs = [
+    `token: ${formatSecretReference('CTX_UPDATE_TOKEN || github.token')}`,
+    readTokenInput,
+    `source-token: ${formatSecretReference('CTX_SOURCE_TOKEN')}`,
+  ];
+  if (options.autoMerge) inputs.push('auto-merge: true');
+  jobs.push({
+    name: 'update',
+    events: ['schedule', 'workflow_dispatch'],
+    permissions: 'contents: write, pull-requests: write',
+    inputs,
+  });
+  return jobs;
+}
+
+function chooseRunner(job: string, { runnerLabels }: WorkflowOptions, currentText: string): string {
+  if (runnerLabels !== undefined) return toFlowYaml(runnerLabels.length === 1 ? runnerLabels[0] : runnerLabels);
+  return (
+    readSetting(currentText, ['jobs', job, 'runs-on']) ??
+    readSetting(currentText, ['jobs', 'check', 'runs-on']) ??
+    'ubuntu-latest'
+  );
+}
+
+function formatActionsJob(job: ActionsJob, action: string, options: WorkflowOptions, currentText: string): string[] {
+  const condition = job.events.map((event) => `github.event_name == '${event}'`).join(' || ');
+  const permissions = options.hubAddress === undefined ? job.permissions : `${job.permissions}, id-token: write`;
+
+  const inputs = [`job: ${job.name}`];
+  if (options.folder !== '') inputs.push(`directory: ${toYamlString(options.folder)}`);
+  inputs.push(...job.inputs);
+
+  return [
+    `  ${job.name}:`,
     `    if: ${condition}`,
-    `    runs-on: ${getRunner(job)}`,
-    `    permissions: { ${permissions}${options.hubAddress === undefined ? '' : ', id-token: write'} }`,
-    `    concurrency: ${name}-${job}-\${{ github.ref }}`,
+    `    runs-on: ${chooseRunner(job.name, options, currentText)}`,
+    `    permissions: { ${permissions} }`,
+    `    concurrency: ${options.name}-${job.name}-\${{ github.ref }}`,
     '    steps:',
     '      - uses: actions/checkout@v6',
     '        with: { persist-credentials: false }',
-    `      - uses: ${serverPrefix}${origin.path}@${origin.ref}`,
+    `      - uses: ${action}`,
     '        with:',
-    ...[`job: ${job}`, ...(folder === '' ? [] : [`directory: ${toYamlString(folder)}`]), ...inputs].map(
-      (input) => `          ${input}`,
-    ),
+    ...inputs.map((input) => `          ${input}`),
   ];
-  const formatHubInput = (secretName: string): string =>
-    options.hubAddress === undefined
-      ? `hub-token: ${formatSecretReference(secretName)}`
-      : `hub: ${formatHubAddress(options.hubAddress)}`;
-  const readTokenInput = formatHubInput('CTX_JOIN');
-  return joinLines([
-    `name: ${name}`,
-    'on:',
-    ...checkEvents.map((event) => `  ${event}:`),
-    ...(sharesEntries ? [formatPushEvent(defaultBranch)] : []),
-    `  schedule: [{ cron: '${scheduleMinute} 5 * * 1' }]`,
-    '  workflow_dispatch:',
-    'jobs:',
-    ...formatJob('check', formatEventCondition(checkEvents), 'contents: read, pull-requests: write', [readTokenInput]),
-    // The scheduled run also shares, because a merge by the workflow's own token doesn't trigger a push event.
-    ...(sharesEntries
-      ? formatJob('share', formatEventCondition(['push', 'schedule', 'workflow_dispatch']), 'contents: read', [
-          formatHubInput(shareSecretName),
-        ])
-      : []),
-    ...formatJob(
-      'update',
-      formatEventCondition(['schedule', 'workflow_dispatch']),
-      'contents: write, pull-requests: write',
-      [
-        `token: ${formatSecretReference('CTX_UPDATE_TOKEN || github.token')}`,
-        readTokenInput,
-        `source-token: ${formatSecretReference('CTX_SOURCE_TOKEN')}`,
-        ...(autoMerge ? ['auto-merge: true'] : []),
-      ],
-    ),
-  ]);
+}
+
+/** @param currentText the workflow file that this one replaces, or '' if there is none */
+export function formatActionsWorkflow(host: 'github' | 'gitea', options: WorkflowOptions, currentText: string): string {
+  const { origin, name, defaultBranch, sharesEntries, scheduleMinute } = options;
+  if (host === 'github') requireGitHubOrOwnHost(origin);
+  const serverPrefix = host === 'gitea' && origin.server !== undefined ? `${origin.server}/` : '';
+  const action = `${serverPrefix}${origin.path}@${origin.ref}`;
+  // A required check that doesn't run in the merge queue would block every merge.
+  const checkEvents = host === 'github' ? ['pull_request', 'merge_group'] : ['pull_request'];
+  const jobs = listActionsJobs(checkEvents, options);
+
+  const lines = [`name: ${name}`, 'on:', ...checkEvents.map((event) => `  ${event}:`)];
+  if (sharesEntries) lines.push(formatPushEvent(defaultBranch));
+  lines.push(`  schedule: [{ cron: '${scheduleMinute} 5 * * 1' }]`, '  workflow_dispatch:', 'jobs:');
+  for (const job of jobs) lines.push(...formatActionsJob(job, action, options, currentText));
+  return joinLines(lines);
 }
 
 /** Returns the settings in a `.gitlab-ci.yml`. They are in the last document, after an optional header. */
@@ -187,6 +212,18 @@ function parsePipeline(text: string) {
   const [error] = document?.errors ?? [];
   if (error !== undefined) throw new HubError('bad_data', `.gitlab-ci.yml is invalid: ${toSingleLine(error.message)}`);
   return isMap(document?.contents) ? document.contents : undefined;
+}
+
+/** Lists a pipeline's own stages, without built-in ones such as `.pre`. */
+function listStages(pipelineText: string): string[] {
+  const stagesNode = parsePipeline(pipelineText)?.get('stages', true);
+  if (!isSeq(stagesNode)) return [];
+
+  const stages: string[] = [];
+  for (const item of stagesNode.items) {
+    if (isScalar(item) && typeof item.value === 'string' && !item.value.startsWith('.')) stages.push(item.value);
+  }
+  return stages;
 }
 
 /**
@@ -199,29 +236,23 @@ export function formatGitLabInclude(options: WorkflowOptions, pipelineText: stri
   const { path, ref, server } = origin;
   const tags =
     runnerLabels === undefined ? readSetting(currentText, [`.${name}-job`, 'tags']) : toFlowYaml(runnerLabels);
-  const stagesNode = parsePipeline(pipelineText)?.get('stages', true);
-  const stages = (isSeq(stagesNode) ? stagesNode.items : []).flatMap((item) =>
-    isScalar(item) && typeof item.value === 'string' && !item.value.startsWith('.') ? [item.value] : [],
-  );
+  const stages = listStages(pipelineText);
   const stage = stages.includes('test') ? undefined : stages[0];
-  const inputs = [
-    `repository: ${server ?? '$CI_SERVER_URL'}/${path}.git`,
-    `ref: ${toYamlString(ref)}`,
-    ...(folder === '' ? [] : [`name: ${name}`, `directory: ${toYamlString(folder)}`]),
-    ...(stage === undefined ? [] : [`stage: ${toYamlString(stage)}`]),
-    ...(options.hubAddress === undefined ? [] : [`hub: ${formatHubAddress(options.hubAddress)}`]),
-    ...(sharesEntries ? ['share: true'] : []),
-    ...(autoMerge ? ['auto-merge: true'] : []),
-  ];
-  return joinLines([
-    'include:',
-    ...(server === GITHUB_URL
-      ? [`  - remote: https://raw.githubusercontent.com/${path}/${ref}/templates/ctx.yml`]
-      : [`  - project: ${path}`, `    ref: ${toYamlString(ref)}`, '    file: /templates/ctx.yml']),
-    '    inputs:',
-    ...inputs.map((input) => `      ${input}`),
-    ...(tags === undefined ? [] : [`.${name}-job:`, `  tags: ${tags}`]),
-  ]);
+
+  const inputs = [`repository: ${server ?? '$CI_SERVER_URL'}/${path}.git`, `ref: ${toYamlString(ref)}`];
+  if (folder !== '') inputs.push(`name: ${name}`, `directory: ${toYamlString(folder)}`);
+  if (stage !== undefined) inputs.push(`stage: ${toYamlString(stage)}`);
+  if (options.hubAddress !== undefined) inputs.push(`hub: ${formatHubAddress(options.hubAddress)}`);
+  if (sharesEntries) inputs.push('share: true');
+  if (autoMerge) inputs.push('auto-merge: true');
+
+  const lines = ['include:'];
+  if (server === GITHUB_URL)
+    lines.push(`  - remote: https://raw.githubusercontent.com/${path}/${ref}/templates/ctx.yml`);
+  else lines.push(`  - project: ${path}`, `    ref: ${toYamlString(ref)}`, '    file: /templates/ctx.yml');
+  lines.push('    inputs:', ...inputs.map((input) => `      ${input}`));
+  if (tags !== undefined) lines.push(`.${name}-job:`, `  tags: ${tags}`);
+  return joinLines(lines);
 }
 
 /**
@@ -242,16 +273,19 @@ export function addGitLabInclude(pipelineText: string, file: string, name: strin
       '    - if: $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH',
     ]);
   }
+
   const newline = pipelineText.includes('\r\n') ? '\r\n' : '\n';
   const includeNode = parsePipeline(pipelineText)?.get('include', true);
   if (!isNode(includeNode) || !includeNode.range) {
     return [pipelineText.trimEnd(), '', 'include:', `  - ${includeItem}`, ''].join(newline);
   }
+
   const [start, end] = includeNode.range;
   const textBefore = pipelineText.slice(0, start);
   const value = pipelineText.slice(start, end);
   const textAfter = pipelineText.slice(end);
   if (JSON.stringify(includeNode).includes(`${file}"`)) return pipelineText;
+
   const indent = textBefore.slice(textBefore.lastIndexOf('\n') + 1);
   if (isSeq(includeNode) && includeNode.flow !== true)
     return `${textBefore}- ${includeItem}${newline}${indent}${value}${textAfter}`;
@@ -260,5 +294,8 @@ export function addGitLabInclude(pipelineText: string, file: string, name: strin
     const indentedValue = value.replaceAll(/\n(?=[^\r\n])/g, '\n  ');
     return `${textBefore}- ${includeItem}${newline}${indent}- ${indentedValue}${textAfter}`;
   }
-  return `${textBefore}${textBefore.endsWith(':') ? ' ' : ''}[{ ${includeItem} }${value === '' ? '' : `, ${value}`}]${textAfter}`;
+
+  const space = textBefore.endsWith(':') ? ' ' : '';
+  const otherItem = value === '' ? '' : `, ${value}`;
+  return `${textBefore}${space}[{ ${includeItem} }${otherItem}]${textAfter}`;
 }

@@ -13,9 +13,12 @@ const MAX_LISTED_LINES = 5;
 const formatRange = ({ start, end }: LineRange): string => (start === end ? String(start) : `${start}–${end}`);
 
 function formatLines(links: readonly FileLink[]): string {
-  const ranges = [...new Set(links.flatMap(({ lines }) => (lines === undefined ? [] : formatRange(lines))))];
+  const lineRanges = links.map(({ lines }) => lines).filter((lines) => lines !== undefined);
+  const ranges = [...new Set(lineRanges.map(formatRange))];
+
   const overflow = ranges.length > MAX_LISTED_LINES ? ` and ${ranges.length - MAX_LISTED_LINES} more` : '';
-  return `${/^\d+$/.test(ranges.join()) ? 'line' : 'lines'} ${ranges.slice(0, MAX_LISTED_LINES).join(', ')}${overflow}`;
+  const noun = /^\d+$/.test(ranges.join()) ? 'line' : 'lines';
+  return `${noun} ${ranges.slice(0, MAX_LISTED_LINES).join(', ')}${overflow}`;
 }
 
 function describeLinksOfKind({ kind, text }: FileLink, links: readonly FileLink[]): string {
@@ -37,10 +40,14 @@ function describeLinksOfKind({ kind, text }: FileLink, links: readonly FileLink[
 }
 
 /** Says why an entry applies to a file, such as `about this file; cited on lines 3, 10`. */
-export const describeLinks = (links: readonly FileLink[]): string =>
-  [...groupBy(links, ({ kind }) => kind).values()]
-    .flatMap((linksOfKind) => (linksOfKind[0] === undefined ? [] : describeLinksOfKind(linksOfKind[0], linksOfKind)))
-    .join('; ');
+export function describeLinks(links: readonly FileLink[]): string {
+  const reasons: string[] = [];
+  for (const linksOfKind of groupBy(links, ({ kind }) => kind).values()) {
+    const [firstLink] = linksOfKind;
+    if (firstLink !== undefined) reasons.push(describeLinksOfKind(firstLink, linksOfKind));
+  }
+  return reasons.join('; ');
+}
 
 /** Puts a record's label before its title, as in `ADR-41: Use a queue`. */
 export const formatLabeledTitle = ({ label, title }: Pick<EntryView, 'label' | 'title'>): string =>
@@ -63,14 +70,13 @@ function formatPlaces(links: readonly ChangeLink[], quote = (text: string): stri
     const line = firstLink?.lines?.start ?? 0;
     return line < 1 ? file : `${file}:${line}`;
   });
-  const overflow =
-    places.length > MAX_LISTED_PLACES ? ` and ${pluralize(places.length - MAX_LISTED_PLACES, 'more file')}` : '';
-  return (
-    places
-      .slice(0, MAX_LISTED_PLACES)
-      .map((place) => quote(place))
-      .join(', ') + overflow
-  );
+
+  const listed = places
+    .slice(0, MAX_LISTED_PLACES)
+    .map((place) => quote(place))
+    .join(', ');
+  if (places.length <= MAX_LISTED_PLACES) return listed;
+  return `${listed} and ${pluralize(places.length - MAX_LISTED_PLACES, 'more file')}`;
 }
 
 /** Says why an entry applies to a change, by its strongest kind of link, such as `Cited in src/pool.ts:5`. */

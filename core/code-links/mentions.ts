@@ -83,11 +83,13 @@ export class Mentions<E extends EntryView = EntryView> {
   private *findMentioned({ content, path = '', origin }: MentioningEntry, search?: Search): Generator<E> {
     const document = parseRecordContent(content)?.document;
     const lines = splitIntoParts(blankFencedCode(document ?? content));
-    const distinctLines = new Map(
-      lines.flatMap((line, index) => (search?.mayMention(line) === false ? [] : [[line, index + 1] as const])),
-    );
+    const distinctLines = new Map<string, number>();
+    for (const [index, line] of lines.entries()) {
+      if (search?.mayMention(line) !== false) distinctLines.set(line, index + 1);
+    }
     const text = [...distinctLines.keys()].join('\n');
     if (search !== undefined) search.remainingWork -= content.length * SKIP_COST + text.length;
+
     // With the file's name, the other records of a decision log would count as the citing one.
     const folder = path.slice(0, path.lastIndexOf('/') + 1);
     const { filesUrl } = this.project;
@@ -102,12 +104,15 @@ export class Mentions<E extends EntryView = EntryView> {
       if (search !== undefined && !this.shouldResolve(citation, search)) continue;
       yield* keepCertain([...new Set(this.records.find(citation, folder, { lines }))] as E[]);
     }
-    for (const link of findLinkedPaths(
-      text.replaceAll(URL_LABEL, '[]'),
-      document === undefined ? undefined : folder,
-    ).values())
-      yield* this.findByPath(link.path);
-    yield* (text.match(ID_WORD) ?? []).flatMap((word) => this.entriesById.get(word) ?? []);
+
+    const linkFolder = document === undefined ? undefined : folder;
+    const links = findLinkedPaths(text.replaceAll(URL_LABEL, '[]'), linkFolder);
+    for (const link of links.values()) yield* this.findByPath(link.path);
+
+    for (const word of text.match(ID_WORD) ?? []) {
+      const entry = this.entriesById.get(word);
+      if (entry !== undefined) yield entry;
+    }
   }
 
   private findByPath(path: string | undefined): readonly E[] {
@@ -137,12 +142,13 @@ function toNamePattern(path: string): string {
 /** Creates a quick test that rules out most of the texts that don't mention an entry. */
 export function createMentionTest(target: EntryView): (content: string) => boolean {
   const number = parseLabel(target.label ?? '')?.value;
-  const patterns = [
-    ...(number === undefined
-      ? []
-      : [String.raw`(?:(?:${buildSeriesPattern([target.label ?? ''])})\D{0,12}|(?<!\d)0)0{0,4}${number}(?!\d)`]),
-    ...(target.path ? [toNamePattern(target.path)] : []),
-  ];
+  const patterns: string[] = [];
+  if (number !== undefined) {
+    const series = buildSeriesPattern([target.label ?? '']);
+    patterns.push(String.raw`(?:(?:${series})\D{0,12}|(?<!\d)0)0{0,4}${number}(?!\d)`);
+  }
+  if (target.path) patterns.push(toNamePattern(target.path));
+
   const pattern = patterns.length === 0 ? undefined : new RegExp(patterns.join('|'), 'i');
   const ids = listIds(target);
   return (content) => pattern?.test(content) === true || ids.some((id) => content.includes(id));

@@ -52,17 +52,15 @@ export function getWarnings(
   const shareNote = getShareNote(entry, wording);
   const sortedReplacements = replacements.toSorted((a, b) => a.date.localeCompare(b.date));
   const latestByProject = new Map(sortedReplacements.map((replacement) => [replacement.project, replacement]));
-  return [
-    ...getStageNotes(entry, wording),
-    ...(shareNote === undefined ? [] : [shareNote]),
-    ...(flag === undefined ? [] : [{ label: flag.kind, text: formatFlag(flag) }]),
-    ...Array.from(latestByProject.values(), (replacement) => ({
-      label: `replaced by ${replacement.project}`,
-      text: formatReplacedBy([replacement]),
-      replacement,
-    })),
-    ...(skewMs === undefined ? [] : [{ label: CLOCK_SKEW_LABEL, text: describeFutureSkew(skewMs) }]),
-  ];
+
+  const warnings: EntryWarning[] = [...getStageNotes(entry, wording)];
+  if (shareNote !== undefined) warnings.push(shareNote);
+  if (flag !== undefined) warnings.push({ label: flag.kind, text: formatFlag(flag) });
+  for (const replacement of latestByProject.values()) {
+    warnings.push({ label: `replaced by ${replacement.project}`, text: formatReplacedBy([replacement]), replacement });
+  }
+  if (skewMs !== undefined) warnings.push({ label: CLOCK_SKEW_LABEL, text: describeFutureSkew(skewMs) });
+  return warnings;
 }
 
 /** Lists the labels for a row: the entry's stage, unless it is current, and then its warnings. */
@@ -78,11 +76,9 @@ export function renderSharedEntry(entry: UntrustedEntry & StagedEntry & Lifecycl
   const { number, author = '', imported, edited, proposed, draft } = entry;
   const notes = getStageNotes(entry, RELEASED_WORDING);
   const isEarlier = entry.superseded_by !== undefined;
-  const labels = [
-    ...(imported === true && !isDocument(entry) ? ['imported'] : []),
-    ...listCredits({ edited }),
-    ...listLabels(entry, notes, RELEASED_WORDING),
-  ];
+  const labels = [...listCredits({ edited }), ...listLabels(entry, notes, RELEASED_WORDING)];
+  if (imported === true && !isDocument(entry)) labels.unshift('imported');
+
   const showsProposal = proposed !== undefined && draft !== undefined;
   const bytesPerText = maxBytes !== undefined && showsProposal ? Math.floor(maxBytes / 2) - 200 : maxBytes;
   const identity = number === undefined || isEarlier ? {} : { sequence: number, client: author };

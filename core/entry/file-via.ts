@@ -28,7 +28,8 @@ export function addLinkFolder(via: string, linkFolder: string | undefined): stri
   if (linkFolder === undefined || !FILE_VIA.test(via)) return via;
   const names = linkFolder.split('/').slice(0, -1);
   const detour = `${names.map(encodeURIComponent).join('/')}/${'../'.repeat(names.length)}`;
-  const longerVia = `${via}${via.includes(' at ') ? '' : ' at '}${detour}`;
+  const separator = via.includes(' at ') ? '' : ' at ';
+  const longerVia = via + separator + detour;
   return longerVia.length <= MAX_META_VALUE_BYTES ? longerVia : via;
 }
 
@@ -63,9 +64,11 @@ const BRANCH_PATHS = [
 
 /** Returns the page of a draft's branch on its code host, which leads to its pull request. */
 export function findBranchUrl({ via, draft: branch = '' }: EntryMeta = {}): string | undefined {
-  const { filesUrl = '' } = (branch === '' ? undefined : parseFileVia(via)) ?? {};
+  if (branch === '') return undefined;
+  const filesUrl = parseFileVia(via)?.filesUrl ?? '';
   const [filesPath, branchPath] = BRANCH_PATHS.find(([path]) => filesUrl.includes(path)) ?? [];
   if (filesPath === undefined) return undefined;
+
   // Parentheses would end a Markdown link.
   const name = encodeURIComponent(branch).replaceAll('%2F', '/').replaceAll('(', '%28').replaceAll(')', '%29');
   return filesUrl.slice(0, filesUrl.indexOf(filesPath)) + branchPath + name;

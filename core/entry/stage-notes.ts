@@ -30,8 +30,10 @@ export const formatBranchSuffix = (branch: string, prefix = ' on'): string =>
   branch === '' ? '' : `${prefix} ${formatBranch(branch)}`;
 
 /** Tells the author of a draft when it will count. */
-export const formatDraftNote = (branch: string): string =>
-  `as a draft until ${branch === '' ? 'it' : formatBranch(branch).replace('the branch ', '')} is merged`;
+export function formatDraftNote(branch: string): string {
+  const subject = branch === '' ? 'it' : formatBranch(branch).replace('the branch ', '');
+  return `as a draft until ${subject} is merged`;
+}
 
 /** @param isElsewhere whether the reader's own files lack the entry, so that a label needs its project */
 function formatName({ project, number, label }: RelatedEntry, isElsewhere: boolean): string {
@@ -40,7 +42,8 @@ function formatName({ project, number, label }: RelatedEntry, isElsewhere: boole
 }
 
 function formatDraftEnd({ expired, withdrawn }: DraftEnd): string | undefined {
-  return withdrawn === undefined ? expired && 'expired' : `withdrawn by ${toName(withdrawn.client)}`;
+  if (withdrawn !== undefined) return `withdrawn by ${toName(withdrawn.client)}`;
+  return expired ? 'expired' : undefined;
 }
 
 const ABANDONMENT_LABELS: Readonly<Record<Abandonment, string>> = {
@@ -66,6 +69,7 @@ function describeDraft({ stage, draft, proposed }: LifecycleFields, wording: Wor
     const text = `${toName(client)} retired this in favor of a draft or proposal, so it still applies.`;
     return { label: 'retirement proposed', text };
   }
+
   const source = `by ${toName(client)}${formatBranchSuffix(branch)}`;
   const end = formatDraftEnd(draft);
   if (end !== undefined && stage !== 'obsolete')
@@ -91,28 +95,33 @@ export function getStageNotes(
 ): readonly StageNote[] {
   const { held, successor, doubt, retired_by: claimant, conflicts_with: rival } = entry;
   const isElsewhere = entry.source === 'hub' && entry.isRecord !== true;
-  const notes = [
-    entry.archived && ARCHIVED_NOTE,
-    held && { label: HELD_LABELS[held], text: HELD_TEXTS[held] },
-    held === 'unpublished' ? undefined : describeDraft(entry, wording),
-    successor && {
+
+  const notes: StageNote[] = [];
+  if (entry.archived) notes.push(ARCHIVED_NOTE);
+  if (held !== undefined) notes.push({ label: HELD_LABELS[held], text: HELD_TEXTS[held] });
+  const draftNote = held === 'unpublished' ? undefined : describeDraft(entry, wording);
+  if (draftNote !== undefined) notes.push(draftNote);
+
+  if (successor) {
+    const ending = entry.isSuccessorRetired ? wording.retiredSince : '';
+    notes.push({
       label: 'obsolete',
-      text: `Replaced by ${formatName(successor, isElsewhere)}${entry.isSuccessorRetired ? wording.retiredSince : ''}`,
+      text: `Replaced by ${formatName(successor, isElsewhere)}${ending}`,
       replacement: successor,
-    },
-    claimant && {
-      label: 'obsolete',
-      text: `${formatName(claimant, isElsewhere)} says that it replaces this ${wording.adr}, whose own file isn't marked as ${wording.replaced}.`,
-    },
-    doubt === undefined ? undefined : { label: 'check status', text: `The ${wording.adr} says: "${doubt}"` },
-    entry.forgotten && { label: 'proposed', text: describeForgotten(entry.forgotten, wording) },
-    rival && {
-      label: 'conflict',
-      text: `Restored, but its replacement ${formatName(rival, isElsewhere)} is still current too`,
-      replacement: rival,
-    },
-  ];
-  return notes.filter((note) => note !== undefined);
+    });
+  }
+  if (claimant) {
+    const claim = `${formatName(claimant, isElsewhere)} says that it replaces this ${wording.adr}`;
+    notes.push({ label: 'obsolete', text: `${claim}, whose own file isn't marked as ${wording.replaced}.` });
+  }
+
+  if (doubt !== undefined) notes.push({ label: 'check status', text: `The ${wording.adr} says: "${doubt}"` });
+  if (entry.forgotten) notes.push({ label: 'proposed', text: describeForgotten(entry.forgotten, wording) });
+  if (rival) {
+    const text = `Restored, but its replacement ${formatName(rival, isElsewhere)} is still current too`;
+    notes.push({ label: 'conflict', text, replacement: rival });
+  }
+  return notes;
 }
 
 export function formatTimeAgo(time: string, now: Date): string {

@@ -35,6 +35,9 @@ const ESCAPE_CANDIDATE = new RegExp(
   'gv',
 );
 
+/** Any other match of {@link ESCAPE_CANDIDATE} is one character. */
+const isFlagEmoji = (match: string): boolean => match.length > 2;
+
 /** A fast path for the common case of plain text. This check is ten times faster than the full pattern. */
 const UNUSUAL_CHARACTER = /[^\n\t -~\xA0-\xAC\xAE-\u024F\u2010-\u2027\u2190-\u27BF]/;
 
@@ -49,16 +52,14 @@ function toEscapeCode(char: string): string {
 
 /** Replaces invisible characters with escape codes, except for newlines and tabs. */
 export function escapeInvisible(text: string): string {
-  return !UNUSUAL_CHARACTER.test(text)
-    ? text
-    : text.replaceAll(ESCAPE_CANDIDATE, (match) => (match.length > 2 ? match : toEscapeCode(match)));
+  if (!UNUSUAL_CHARACTER.test(text)) return text;
+  return text.replaceAll(ESCAPE_CANDIDATE, (match) => (isFlagEmoji(match) ? match : toEscapeCode(match)));
 }
 
 /** Removes invisible characters from text that is being copied into the project. */
 export function removeInvisible(text: string): string {
-  return !UNUSUAL_CHARACTER.test(text)
-    ? text
-    : text.replaceAll(ESCAPE_CANDIDATE, (match) => (match.length > 2 ? match : ''));
+  if (!UNUSUAL_CHARACTER.test(text)) return text;
+  return text.replaceAll(ESCAPE_CANDIDATE, (match) => (isFlagEmoji(match) ? match : ''));
 }
 
 const INVISIBLE_RUNS = new RegExp(`${INVISIBLE_CHARACTER.source}+`, 'gv');
@@ -134,11 +135,11 @@ function formatAttribution(entry: UntrustedEntry): string {
   const client = record !== undefined && isRepositoryClient(entry.client) ? '' : entry.client;
   const names = [entry.origin, client].filter((name) => name !== '').map((name) => `\`${toSafeName(name)}\``);
   const day = record?.date ?? /^\d{4}-\d{2}-\d{2}/.exec(entry.timestamp)?.[0] ?? 'no date';
-  const warnings = [
-    ...(entry.labels ?? []),
-    ...(getStaleNote(entry.content) === undefined ? [] : ['not confirmed']),
-    ...(entry.flag === undefined ? [] : [entry.flag.kind]),
-  ];
+
+  const warnings = [...(entry.labels ?? [])];
+  if (getStaleNote(entry.content) !== undefined) warnings.push('not confirmed');
+  if (entry.flag !== undefined) warnings.push(entry.flag.kind);
+
   const name = entry.headingName ?? `${getKindInfo(entry.kind ?? entry.type).name} ${entry.sequence}`;
   return [name, ...names, day, ...warnings].join(' · ');
 }
@@ -172,11 +173,12 @@ export function renderFencedEntry(
   const text = escapeInvisible([...notes, toReadableText(content)].join('\n\n'));
   // A UTF-16 code unit takes at most three UTF-8 bytes.
   const isWithinLimit = maxBytes === undefined || text.length * 3 <= maxBytes || utf8Length(text) <= maxBytes;
-  const shownText = isWithinLimit
-    ? text
-    : truncateText(text, new TextEncoder().encodeInto(text, new Uint8Array(maxBytes)).read);
-  const truncationNote = isWithinLimit ? [] : [`${countOmittedKib(text, shownText)} KiB more: \`ctx show ${id}\``, ''];
-  return [`## ${heading}`, '', wrapInFence(shownText), '', ...truncationNote, ''].join('\n');
+  if (isWithinLimit) return `## ${heading}\n\n${wrapInFence(text)}\n\n`;
+
+  const { read: fittingLength } = new TextEncoder().encodeInto(text, new Uint8Array(maxBytes));
+  const shownText = truncateText(text, fittingLength);
+  const truncationNote = `${countOmittedKib(text, shownText)} KiB more: \`ctx show ${id}\``;
+  return `## ${heading}\n\n${wrapInFence(shownText)}\n\n${truncationNote}\n\n`;
 }
 
 /**
@@ -199,6 +201,6 @@ export const formatFlag = ({ kind, client, reason }: Flag): string =>
 
 export function renderUntrustedEntry(entry: UntrustedEntry, maxBytes?: number): string {
   const { flag, content, sequence, notes = [] } = entry;
-  const allNotes = [...(flag === undefined ? [] : [formatFlag(flag)]), ...notes];
+  const allNotes = flag === undefined ? notes : [formatFlag(flag), ...notes];
   return renderFencedEntry(formatAttribution(entry), content, sequence, maxBytes, allNotes);
 }

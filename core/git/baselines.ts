@@ -35,18 +35,22 @@ async function adviseOnMissingBase(repository: string, base: string, isShallow: 
     const matches = await readGitLines(repository, ['rev-parse', `--disambiguate=${base}`]);
     return matches.length > 1 ? 'This short ID is ambiguous. Use more of its digits.' : undefined;
   }
+
   const remotes = await readGitLines(repository, ['remote']);
   const namedRemote = remotes.find((name) => base.startsWith(`${name}/`));
   const remote = namedRemote ?? (await findMainRemote(repository));
   if (remote === undefined || !PLAIN_REF.test(remote)) return undefined;
+
   const branch = namedRemote === undefined ? base : base.slice(remote.length + 1);
   const remoteAdvice = namedRemote === undefined ? ` Then use --base ${shellQuote(`${remote}/${branch}`)}.` : '';
   if ((await resolveCommit(repository, `refs/remotes/${remote}/${branch}`)) !== undefined) {
     return `There is no local branch with that name. Use --base ${shellQuote(`${remote}/${branch}`)}.`;
   }
+
   const refspecs = await listFetchRefspecs(repository, remote);
   const isSingleBranch = !refspecs.some((refspec) => refspec.includes('*'));
   if (!isSingleBranch && !isShallow) return undefined;
+
   // A CI system may fetch one commit by its ID, whatever the refspecs say.
   const cloneKind = isSingleBranch ? 'single-branch' : 'shallow';
   const fetchCommand = shellCommand`git fetch ${isShallow ? ['--unshallow'] : []} ${remote} ${`${branch}:refs/remotes/${remote}/${branch}`}`;
@@ -70,6 +74,7 @@ export async function resolveBaselines(repository: string, selection: ChangeSele
   if (commit !== undefined) return baselines ?? readGitLines(repository, ['rev-parse', `${commit}^@`]);
   if (base === '' || base?.startsWith('-') === true)
     throw new HubError('usage', `"${base}" is not a commit or branch.`);
+
   const resolveRef = (ref: string): Promise<string | undefined> => resolveCommit(repository, ref);
   const isMerging = fs.existsSync(path.join(findGitDir(repository), 'MERGE_HEAD'));
   const [head, mergeHead, baseCommit] = await Promise.all([
@@ -79,12 +84,12 @@ export async function resolveBaselines(repository: string, selection: ChangeSele
   ]);
   const heads = [...(baselines ?? [head]), mergeHead].filter((id) => id !== undefined);
   if (base === undefined) return heads;
+
   const mergeBase = head && baseCommit && (await findMergeBase(repository, [baseCommit, ...heads]));
   if (mergeBase !== undefined) return [mergeBase];
   const error = await createBaseError(repository, base, baseCommit !== undefined);
-  throw head === undefined
-    ? new HubError('config', 'This branch has no commits yet. Run the check without --base.')
-    : error;
+  if (head === undefined) throw new HubError('config', 'This branch has no commits yet. Run the check without --base.');
+  throw error;
 }
 
 /** Like `hasShallowHistory`, but without the time limit of a query, as a check has none. */

@@ -91,18 +91,20 @@ async function markModeChanges(
   // An unreadable file is reported when its text is checked.
   const output = input === '' ? '' : await readGit(repository, hashArgs, { input }).catch(onHubError(() => ''));
   const blobIdsByRecord = new Map(output.split('\n').map((id, index) => [unhashedRecords[index], id]));
-  return records.map((record) =>
-    record.hasNewMode && (record.blob ?? blobIdsByRecord.get(record)) === record.previousVersions[0]?.blob
-      ? { ...record, isModeOnly: true }
-      : record,
-  );
+
+  return records.map((record) => {
+    const blob = record.blob ?? blobIdsByRecord.get(record);
+    const isModeOnly = record.hasNewMode && blob === record.previousVersions[0]?.blob;
+    return isModeOnly ? { ...record, isModeOnly } : record;
+  });
 }
 
 const toPathspec = (folder: string): string[] => (folder === '' ? [] : ['--', `:(literal)${folder}`]);
 
 /** Lists the non-ignored files in one of the repository's folders. */
 export async function listRepositoryFiles(repository: string, folder: string, scope: 'all' | 'untracked') {
-  const flags = ['--others', '--exclude-standard', ...(scope === 'all' ? ['--cached'] : [])];
+  const flags = ['--others', '--exclude-standard'];
+  if (scope === 'all') flags.push('--cached');
   const paths = splitNul(await readGit(repository, ['ls-files', '-z', ...flags, ...toPathspec(folder)]));
   // Git lists a conflicted file once per stage, and lists a nested repository with a trailing slash.
   return [...new Set(paths)].filter((file) => !file.endsWith('/'));
@@ -172,6 +174,7 @@ async function addUntrackedFiles(
     ? await diffWithUntracked(repository, diffArgs, untrackedFiles, placeholderBlob)
     : [];
   const moves = recordsWithUntracked.filter(({ status }) => status === 'renamed');
+
   // After `git rm --cached`, a path is both deleted and untracked.
   const previousVersionsByPath = new Map(
     [...moves, ...deletedFiles].map(({ path: file, previousVersions }) => [file, previousVersions]),
@@ -188,6 +191,7 @@ async function addUntrackedFiles(
       ...(editedMovePaths.has(file) && { isEdited: true }),
     };
   });
+
   const presentPaths = new Set(addedFiles.map(({ previousVersions }) => previousVersions[0]?.path));
   // In a sparse checkout, a changed file may be missing from the working tree.
   const preferWorkingTree = (file: ChangedFile): ChangedFile =>
@@ -210,11 +214,14 @@ export async function findCommittedBlobs(repository: string, file: string): Prom
 function intersectDiffs([firstDiff = [], ...remainingDiffs]: readonly (readonly ChangedFile[])[]): ChangedFile[] {
   const indexByPath = (files: readonly ChangedFile[]) => new Map(files.map((file) => [file.path, file]));
   const otherDiffs = remainingDiffs.map(indexByPath);
-  return [...indexByPath(firstDiff).values()].flatMap((file) => {
-    const versions = otherDiffs.flatMap((diff) => diff.get(file.path) ?? []);
-    if (versions.length < otherDiffs.length) return [];
-    return [{ ...file, previousVersions: [file, ...versions].flatMap(({ previousVersions }) => previousVersions) }];
-  });
+
+  const files: ChangedFile[] = [];
+  for (const file of indexByPath(firstDiff).values()) {
+    const versions = otherDiffs.map((diff) => diff.get(file.path));
+    if (!versions.every((version) => version !== undefined)) continue;
+    files.push({ ...file, previousVersions: [file, ...versions].flatMap(({ previousVersions }) => previousVersions) });
+  }
+  return files;
 }
 
 /**
@@ -233,15 +240,10 @@ export async function listChangedFiles(
     selection.commit === undefined ? buildNoFilterArgs(repository) : [],
     diffTarget === undefined ? listRepositoryFiles(repository, folder, 'untracked') : [],
   ]);
+
   const diffAgainst = async (baseline: string): Promise<ChangedFile[]> => {
-    const diffArgs = [
-      ...configArgs,
-      ...RAW_DIFF,
-      ...DIFF_OPTIONS,
-      baseline,
-      ...(diffTarget === undefined ? [] : [diffTarget]),
-      '--',
-    ];
+    const sides = diffTarget === undefined ? [baseline] : [baseline, diffTarget];
+    const diffArgs = [...configArgs, ...RAW_DIFF, ...DIFF_OPTIONS, ...sides, '--'];
     const records = await markModeChanges(repository, configArgs, parseRawDiff(await readGit(repository, diffArgs)));
     if (diffTarget === undefined) return addUntrackedFiles(repository, diffArgs, records, untrackedFiles);
     const unmergedRecord = records.find(({ isUnmerged }) => isUnmerged);
@@ -251,6 +253,7 @@ export async function listChangedFiles(
       `${unmergedRecord.path} has a merge conflict. Resolve and stage it, then check again.`,
     );
   };
+
   const readEmptyTree = async () => (await readGit(repository, ['hash-object', '-t', 'tree', '--stdin'])).trim();
   const trees = baselines.length > 0 ? baselines : [await readEmptyTree()];
   const diffs = await Promise.all(trees.map(diffAgainst)).catch(explainPartialClone(repository, baselines));
@@ -285,6 +288,7 @@ export async function* readGitBlobs(
         header = '';
         chunk = chunk.subarray(end + 1);
       }
+
       // Git prints a line feed after each blob's content.
       const part = chunk.subarray(0, blob.size + 1 - blob.receivedBytes);
       if (blob.receivedBytes < maxBytes) blob.parts.push(part);

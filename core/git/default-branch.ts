@@ -96,25 +96,32 @@ async function readBranchFacts(cwd: string): Promise<BranchFacts> {
   return { refs, remoteUrls, initialName };
 }
 
+/** A setting such as `origin/main` may also mean `main`. */
+function listSettingNames(settingName: string, remotes: readonly string[]): string[] {
+  const prefixes = remotes.map((remote) => `${remote}/`).filter((prefix) => settingName.startsWith(prefix));
+  return [settingName, ...prefixes.map((prefix) => settingName.slice(prefix.length))];
+}
+
 async function chooseBranch(
   cwd: string,
   { refs, remoteUrls, initialName }: BranchFacts,
   settingName: string | undefined,
   askGit: AskGit = askAfresh,
 ): Promise<DefaultBranch | undefined> {
-  const listWithoutRemote = (name: string): string[] =>
-    [...remoteUrls.keys()].flatMap((remote) => (name.startsWith(`${remote}/`) ? name.slice(remote.length + 1) : []));
+  const settingNames = settingName === undefined ? undefined : listSettingNames(settingName, [...remoteUrls.keys()]);
   const findAmong = (prefix: string, candidates: readonly string[]): DefaultBranch | undefined => {
-    const ref = (settingName === undefined ? candidates : [settingName, ...listWithoutRemote(settingName)])
+    const ref = (settingNames ?? candidates)
       .map((name) => refs.get(prefix + name)?.target)
       .find((target) => target?.startsWith(prefix));
     return ref === undefined ? undefined : { ref, name: ref.slice(prefix.length), isInWorkingCopy: false };
   };
+
   const names = initialName === undefined ? USUAL_BRANCHES : [initialName, ...USUAL_BRANCHES];
   if (remoteUrls.size === 0) {
     const allNames = [...refs.keys()].map((ref) => ref.slice(LOCAL_PREFIX.length));
     return findAmong(LOCAL_PREFIX, allNames.length === 1 ? allNames : names);
   }
+
   const findOnRemote = (remote: string | undefined): DefaultBranch | undefined => {
     const remoteUrl = remoteUrls.get(remote ?? '');
     if (remoteUrl === undefined) return undefined;
@@ -123,13 +130,14 @@ async function chooseBranch(
     const branch = findAmong(`refs/remotes/${remote}/`, isInWorkingCopy ? [...names, 'HEAD'] : ['HEAD', ...names]);
     return branch && { ...branch, remoteUrl, isInWorkingCopy };
   };
+
   const local = findAmong(LOCAL_PREFIX, names);
   const cloned = findOnRemote(chooseMainRemote([...remoteUrls.keys()]));
   const upstream = findOnRemote('upstream') ?? findOnRemote(refs.get(local?.ref ?? '')?.trackedRemote);
   if (upstream === undefined || cloned === undefined || upstream.ref === cloned.ref) return cloned ?? upstream ?? local;
-  return (await askGit(isOtherProject, cwd, upstream.ref, cloned.ref))
-    ? { ...cloned, otherRef: upstream.ref }
-    : { ...upstream, otherRef: cloned.ref };
+
+  const isUpstreamUnrelated = await askGit(isOtherProject, cwd, upstream.ref, cloned.ref);
+  return isUpstreamUnrelated ? { ...cloned, otherRef: upstream.ref } : { ...upstream, otherRef: cloned.ref };
 }
 
 /**
@@ -184,13 +192,14 @@ export async function isBehindDefaultBranch(cwd: string): Promise<boolean> {
 export async function listFetchedBranches(cwd: string, remoteUrl: string) {
   const gitDirs = new Set(await readGitLines(cwd, ['rev-parse', '--git-common-dir', '--git-dir']));
   const files = [...gitDirs].map((dir) => path.resolve(cwd, dir, 'FETCH_HEAD')).filter((file) => fs.existsSync(file));
-  return files.map((file) => ({
-    // A fork has branches of the same names.
-    names: [...fs.readFileSync(file, 'utf8').matchAll(/\tbranch '(\S+)' of (.*)/g)].flatMap(([, name = '', url = '']) =>
-      normalizeRemoteUrl(url) === normalizeRemoteUrl(remoteUrl) ? name : [],
-    ),
-    timeMs: fs.statSync(file).mtimeMs,
-  }));
+  return files.map((file) => {
+    const names: string[] = [];
+    for (const [, name = '', url = ''] of fs.readFileSync(file, 'utf8').matchAll(/\tbranch '(\S+)' of (.*)/g)) {
+      // A fork has branches of the same names.
+      if (normalizeRemoteUrl(url) === normalizeRemoteUrl(remoteUrl)) names.push(name);
+    }
+    return { names, timeMs: fs.statSync(file).mtimeMs };
+  });
 }
 
 /**
@@ -199,15 +208,15 @@ export async function listFetchedBranches(cwd: string, remoteUrl: string) {
  */
 export async function readLastFetchTime(cwd: string, { ref, name, remoteUrl }: DefaultBranch): Promise<number> {
   if (remoteUrl === undefined) return Date.now();
-  const readSeconds = async (...args: string[]): Promise<number> =>
-    Number(
-      /(?:^|\{)(\d+)\}?$/.exec((await tryGit(cwd, [...PLAIN_LOG, '-1', '--date=unix', ...args, '--'])) ?? '')?.[1] ?? 0,
-    );
+  const readSeconds = async (...args: string[]): Promise<number> => {
+    const output = await tryGit(cwd, [...PLAIN_LOG, '-1', '--date=unix', ...args, '--']);
+    return Number(/(?:^|\{)(\d+)\}?$/.exec(output ?? '')?.[1] ?? 0);
+  };
+
   // A clone is logged only for the remote's HEAD, and a fetch that brings nothing new isn't logged at all.
   const remoteHead = `${ref.slice(0, -name.length)}HEAD`;
-  const fetchTimes = (await listFetchedBranches(cwd, remoteUrl)).flatMap(({ names, timeMs }) =>
-    names.includes(name) ? timeMs : [],
-  );
+  const fetches = await listFetchedBranches(cwd, remoteUrl);
+  const fetchTimes = fetches.filter(({ names }) => names.includes(name)).map(({ timeMs }) => timeMs);
   const logTimes = await Promise.all([
     readSeconds('--format=%ct', ref),
     ...[ref, remoteHead].map((loggedRef) => readSeconds('--walk-reflogs', '--format=%gd', loggedRef)),

@@ -43,6 +43,7 @@ function toArgument(tokens: readonly string[]): Argument {
     .join('');
   const parts = tokens.slice(name === undefined ? 0 : 1).filter((token) => !JOINING_TOKEN.test(token));
   if (!WHOLE_STRING.test(parts[0] ?? '')) return { name, text: undefined };
+
   const otherIndex = parts.findIndex((token) => !WHOLE_STRING.test(token));
   const strings = otherIndex === -1 ? parts : parts.slice(0, otherIndex);
   const text = strings.map(readString).join('') + (otherIndex === -1 ? '' : '…');
@@ -91,9 +92,11 @@ function printCall(helper: string, args: readonly Argument[], before: string): s
   const [, alert] = ALERTS.find(([name]) => name.test(kind)) ?? [];
   if (alert !== undefined) {
     const named = args.filter(({ name = '' }) => TEXT_NAME.test(name)).map(({ text }) => text);
-    const text = [...(isPartial ? [] : [first]), ...named].filter(Boolean).join(' ');
+    const parts = isPartial ? named : [first, ...named];
+    const text = parts.filter(Boolean).join(' ');
     return text === '' ? '' : writeAlert(alert, text, before);
   }
+
   switch (kind) {
     case 'link_to':
       return first === undefined || second === undefined ? (first ?? '') : writeLink(first, second);
@@ -143,12 +146,14 @@ export function createHelperPrinter(page: string): TagPrinter {
   return (code, before, isNested) => {
     if (isNested || isOff(code)) return '';
     if (!code.startsWith('=') || code.length > MAX_CODE_LENGTH || PRINTS_NOTHING.test(code)) return '';
+
     const call = code.replaceAll(/^=+|[-=]$/g, '').trim();
     const [, field] = PAGE_FIELD.exec(call) ?? [];
     if (field === undefined) {
       const [helper = ''] = /^[\w.]*/.exec(call) ?? [];
       return printCall(helper, parseArguments(call.slice(helper.length)), before);
     }
+
     // A guide starts with both fields anyway, so only a sentence needs them, and one copy keeps the size linear.
     if (/\n#* *$/.test(before.slice(-9)) || printedFields.has(field)) return '';
     printedFields.add(field);

@@ -26,8 +26,10 @@ export function toFolderPage({ project, path }: GuideReadRequest): string {
  * Returns what `ctx show` takes.
  * @param id see `GuideView`
  */
-export const toPlaceId = (id: string, { line, heading }: PagePlace): string =>
-  escapeLine(heading === undefined ? id + (line === undefined ? '' : `:${line}`) : `${id}#${heading}`);
+export function toPlaceId(id: string, { line, heading }: PagePlace): string {
+  if (heading !== undefined) return escapeLine(`${id}#${heading}`);
+  return escapeLine(line === undefined ? id : `${id}:${line}`);
+}
 
 export function toPlaceQuery({ line, heading }: PagePlace): string {
   if (heading !== undefined) return `?${SECTION_PARAM}=${encodeLinkPart(heading)}`;
@@ -36,9 +38,8 @@ export function toPlaceQuery({ line, heading }: PagePlace): string {
 
 export function buildGuideLink({ hubId, webAddress }: LinkedHub, guide: GuideReadRequest, place: PagePlace): string {
   const query = toPlaceQuery(place);
-  return webAddress === undefined
-    ? `vscode://ctx-hub.ctx-hub/guide/${encodeURIComponent(hubId)}/${encodeName(guide)}${query}`
-    : webAddress + toGuidePage(guide) + query;
+  if (webAddress !== undefined) return webAddress + toGuidePage(guide) + query;
+  return `vscode://ctx-hub.ctx-hub/guide/${encodeURIComponent(hubId)}/${encodeName(guide)}${query}`;
 }
 
 /** Builds the text to paste into a chat. See `formatEntryLink`. */

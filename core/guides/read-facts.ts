@@ -25,8 +25,11 @@ const NOT_SET = /^(?:false|no?|off|0|none|n\/a|tbd|-)$/i;
 
 /** A list of reviews has several days, of which the latest counts. `05/02/2026` could be two days, so it is neither. */
 function toDay(text = ''): string | undefined {
-  const dates = text.split(/, (?=\d{4}-)/).flatMap((item) => findDate(item) ?? []);
-  const days = dates.flatMap(({ day, alternativeDay }) => (alternativeDay ? [] : day.slice(0, 'YYYY-MM-DD'.length)));
+  const days: string[] = [];
+  for (const item of text.split(/, (?=\d{4}-)/)) {
+    const date = findDate(item);
+    if (date !== undefined && !date.alternativeDay) days.push(date.day.slice(0, 'YYYY-MM-DD'.length));
+  }
   return days.sort().at(-1);
 }
 
@@ -34,6 +37,7 @@ function toDay(text = ''): string | undefined {
 function addInterval(day: string | undefined, interval = ''): string | undefined {
   const [, count, unit = ''] = /^(\d{1,3}) ?(day|week|month|year)s?$/.exec(interval.toLowerCase()) ?? [];
   if (day === undefined || count === undefined) return undefined;
+
   const date = new Date(day);
   const dayOfMonth = date.getUTCDate();
   if (unit === 'day' || unit === 'week') date.setUTCDate(dayOfMonth + Number(count) * (unit === 'week' ? 7 : 1));
@@ -58,8 +62,9 @@ export function readFacts(fields: ReadonlyMap<string, string>): GuideFacts | und
   const listValues = (names: string): string[] =>
     names
       .split(' ')
-      .flatMap((name) => values.get(name) ?? [])
+      .map((name) => values.get(name) ?? '')
       .filter((value) => value !== '');
+
   const [status] = listValues(NAMES.status);
   const isDeprecated =
     listValues(NAMES.deprecation).some((value) => !NOT_SET.test(value)) ||
@@ -73,6 +78,7 @@ export function readFacts(fields: ReadonlyMap<string, string>): GuideFacts | und
     review_due: toDay(listValues(NAMES.due)[0]) ?? addInterval(reviewed, listValues(NAMES.interval)[0]),
     review_date: toDay(listValues(NAMES.date)[0]),
   };
+
   const stated = Object.entries(facts).filter(([, value]) => value !== undefined);
   return stated.length === 0 ? undefined : Object.fromEntries(stated);
 }

@@ -3,6 +3,7 @@
 import { type MarkdownBlock, type ItemBlock, scanBlocks } from '../base/blocks';
 import { splitContent } from '../markdown/draft';
 import { applySplices } from '../markdown/insert';
+import type { Splice } from '../markdown/model';
 import { isIndexSection } from '../markdown/outline';
 import { parseContext } from '../markdown/parse';
 import { introducesRules } from '../markdown/unparsed-text';
@@ -79,16 +80,15 @@ function findItemPrefix(
 ): string | undefined {
   const hasLeadIn = LEAD_IN_END.test(textAbove);
   const contextText = hasLeadIn ? `${headingPath} ${textAbove}` : headingPath;
-  if (
-    isNumbered &&
-    (STEPS_HEADING.test(contextText) ||
-      (hasLeadIn && !introducesRules(contextText) && !RULES_HEADING.test(contextText)))
-  )
-    return undefined;
+  const announcesRules = (): boolean => introducesRules(contextText) || RULES_HEADING.test(contextText);
+  const areSteps = isNumbered && (STEPS_HEADING.test(contextText) || (hasLeadIn && !announcesRules()));
+  if (areSteps) return undefined;
+
   // A single word can't stand alone as a rule. Chinese and Japanese don't use spaces, so count characters in those
   // languages.
   const areItemsSentences = items.every((item) => /\S\s+\S|\p{Lo}{4}/u.test(item));
   if (!areItemsSentences && (isNumbered || textAbove !== '')) return undefined;
+
   if (!hasLeadIn || isIntroduction(textAbove)) return '';
   const [, leadIn] = LIST_HEADING.exec(textAbove) ?? [];
   return leadIn && `${leadIn}: `;
@@ -119,6 +119,7 @@ function extractRuleLists(text: string, headingPath: string) {
   let listText = '';
   let introduction = '';
   let isPassageOpen = false;
+
   for (const group of groupBlocks(text)) {
     const [firstBlock] = group;
     const items = group.filter(isItem);
@@ -127,11 +128,13 @@ function extractRuleLists(text: string, headingPath: string) {
     const end = firstBlock.kind === 'heading' ? firstBlock.textEnd : (group.at(-1) ?? firstBlock).end;
     const isProse = (firstBlock.kind === 'paragraph' || firstBlock.kind === 'heading') && firstBlock.depth === 0;
     const isParagraph = isProse && !isTableDelimiterRow(text.slice(start, end).split('\n', 2)[1] ?? '');
+
     const openPassage = isPassageOpen ? passages.at(-1) : undefined;
     // A paragraph can be a list's lead-in only if no code, table or steps are attached to it.
     const isPlainParagraph = openPassage?.paragraph.length === (openPassage?.end ?? 0) - (openPassage?.start ?? 0);
     let textAbove = '';
     if (openPassage !== undefined) textAbove = isPlainParagraph ? openPassage.paragraph : '…';
+
     const itemTexts = items.map((item) => text.slice(item.contentStart, item.end).replace(/^\[[ xX]\][ \t]+/, ''));
     const itemPrefix = items[0] && findItemPrefix(itemTexts, items[0].isOrdered, textAbove, headingPath);
     if (itemPrefix !== undefined) {
@@ -150,6 +153,7 @@ function extractRuleLists(text: string, headingPath: string) {
       isPassageOpen = true;
     } else openPassage.end = end;
   }
+
   const fullPassages = passages.map((passage) => ({
     paragraph: passage.paragraph,
     fullText: text.slice(passage.start, passage.end),
@@ -160,11 +164,13 @@ function extractRuleLists(text: string, headingPath: string) {
 /** Infers headings for text that has none. */
 function inferHeadings(text: string): string {
   const blocks = scanBlocks(text).filter(({ depth }) => depth === 0);
-  const splices = blocks.flatMap(({ kind, start, end }, index) => {
+  const splices: Splice[] = [];
+  for (const [index, { kind, start, end }] of blocks.entries()) {
     const isAboveList = kind === 'paragraph' && blocks[index + 1]?.kind === 'item';
-    const [, title] = (isAboveList ? LIST_HEADING.exec(text.slice(start, end)) : undefined) ?? [];
-    return title === undefined ? [] : [{ span: { start, end }, text: `## ${title}\n\n` }];
-  });
+    if (!isAboveList) continue;
+    const title = LIST_HEADING.exec(text.slice(start, end))?.[1];
+    if (title !== undefined) splices.push({ span: { start, end }, text: `## ${title}\n\n` });
+  }
   return applySplices(text, splices);
 }
 
@@ -235,6 +241,7 @@ export function readGuidelines(
       skippedTexts.push({ description: 'the table of contents', text: sectionText });
       return;
     }
+
     const { listText, passages, introduction } = extractRuleLists(sectionText, `${parentTitle ?? ''} ${title}`);
     if (introduction !== '') skippedTexts.push({ description: 'the introduction to a list', text: introduction });
     const ruleListText = convertToRuleList(passages);
@@ -255,6 +262,7 @@ export function readGuidelines(
         headings: parentTitles,
       });
     }
+
     // Some section names are reserved in CONVENTIONS.md.
     const section = nameSection(title, parentTitle, isRepeatedTitle);
     for (const { ownContent, id } of parseContext('convention', `${ruleListText ?? ''}${listText}`).entries) {
@@ -284,10 +292,12 @@ export function readGuidelines(
     return '';
   });
   const textWithoutIncludes = lines.join('\n');
+
   const originalTree = buildSectionTree(textWithoutIncludes);
   const textWithHeadings =
     originalTree.sections.length === 0 ? inferHeadings(textWithoutIncludes) : textWithoutIncludes;
   const root = textWithHeadings === textWithoutIncludes ? originalTree : buildSectionTree(textWithHeadings);
+
   const [firstSection] = root.sections;
   // A sole top-level heading is the file's title, and the text below it is the introduction.
   const titleSection =
@@ -308,6 +318,7 @@ export function readGuidelines(
     const skippedText = [introduction, ...passages.map(({ fullText }) => fullText)].join('\n\n').trim();
     if (!isRuleText) skippedTexts.push({ description: 'the text above the first section', text: skippedText });
   }
+
   for (const subsection of (titleSection ?? root).sections) readSection(subsection);
   return { entries, skippedTexts };
 }

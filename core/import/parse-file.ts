@@ -73,6 +73,7 @@ function readDecisions(
   const text = addFieldHeadings(rawText.replaceAll(/^\[[\w -]+\]: #\S*$/gm, ''));
   const record = splitRecord(text, settings);
   if (record.title === undefined && record.parts.length === 0 && record.body === '') return NO_ENTRIES;
+
   const isIndex = isIndexFile(fileName);
   const isFolderRecord = isIndex && isNumberedName(`${folder}-`);
   const isNamedAsLog = !isIndex && isDecisionsName(fileName);
@@ -81,6 +82,7 @@ function readDecisions(
   const decisionLog = isSingleDecision ? undefined : readDecisionLog(text, isNamedAsLog, isNumberedName(fileName));
   if (!isOneRecord && decisionLog === undefined && isTemplate(isFolderRecord ? folder : fileName, record))
     return { entries: [], skippedTexts: [{ description: 'a template', text }] };
+
   const isDecisionRecord = isIndex
     ? isFolderRecord || countStandardFields(record) > 2
     : isNumberedName(fileName) || record.parts.some((part) => isStandardFieldName(part.name));
@@ -91,10 +93,10 @@ function readDecisions(
       skippedTexts: toSkippedSettings(settings.filter(isNavigationField)),
     };
   }
+
   const parsedLog = decisionLog ?? (isIndex ? undefined : readDecisionChapter(text));
-  return parsedLog === undefined
-    ? NO_ENTRIES
-    : { ...parsedLog, skippedTexts: [...parsedLog.skippedTexts, ...toSkippedSettings(settings)] };
+  if (parsedLog === undefined) return NO_ENTRIES;
+  return { ...parsedLog, skippedTexts: [...parsedLog.skippedTexts, ...toSkippedSettings(settings)] };
 }
 
 /** Removes the instructions and the rule index that ctx wrote, which aren't the project's guidelines. */
@@ -120,12 +122,14 @@ export function parseImportFile(file: string, text: string, isOneRecord = false)
     fileName,
     normalizeText(isGuidelineFile(file) ? stripAgentBlock(text) : text),
   );
+
   const isThemeFile = isInThemeFolder(file);
   // A theme's name says nothing about the type, as in `decisions/machine-learning.md`.
   const type = /learning/i.test(isThemeFile ? folder : `${folder}/${fileName}`) ? 'learning' : 'decision';
   const contextFile = readContextEntries(type, markdown, isThemeFile);
   if (contextFile.entries.length > 0)
     return { ...contextFile, skippedTexts: [...contextFile.skippedTexts, ...hiddenTexts] };
+
   const { settings, text: body } = readFrontMatter(markdown);
   const { text: visibleText, comments } = removeHtmlComments(body, true);
   const { entries, skippedTexts } = isGuidelineFile(file)

@@ -29,7 +29,8 @@ export function isWrittenAsLink({ raw, href }: Tokens.Link, before = '', isDocum
   // A site's address may be a single word.
   const isAddress = /[./:#]/.test(href) || !raw.endsWith(')');
   if (/^https?:/.test(href)) return true;
-  return !/[*[\]^$|]/.test(href) && (isDocument ? isAddress || !isAttached : isAddress && !isAttached);
+  if (/[*[\]^$|]/.test(href)) return false;
+  return isDocument ? isAddress || !isAttached : isAddress && !isAttached;
 }
 
 /** A doubled backslash stays, because it is more often part of a Windows path than an escape. */

@@ -33,6 +33,7 @@ async function send(
     handshake: isTls ? (tcpSocket, routeSignal) => openCertifiedTls(address, routeSignal, tcpSocket) : undefined,
     signal,
   });
+
   const isForwarded = isProxied && !isTls;
   const proxyLogin = isForwarded ? proxy?.login?.authorization : undefined;
   const allHeaders = {
@@ -43,6 +44,7 @@ async function send(
     ...(proxyLogin !== undefined && { 'proxy-authorization': proxyLogin }),
   };
   const path = (isForwarded ? url.origin : '') + url.pathname + url.search;
+
   const message = await sendRequest(socket, { method, path, headers: allHeaders, body }, signal);
   if (!isForwarded || proxy === undefined || message.statusCode !== 407) return message;
   message.destroy();
@@ -69,6 +71,7 @@ function toResponse(message: IncomingMessage, signal: AbortSignal): Response {
     message.destroy();
     return new Response(null, { status, headers });
   }
+
   const chunks = message[Symbol.asyncIterator]() as AsyncIterator<Buffer, undefined>;
   const body = new ReadableStream<Uint8Array>({
     async pull(controller) {
@@ -91,6 +94,7 @@ export async function fetchUrl(
 ): Promise<Response> {
   // Only the `fetch` that VS Code provides knows the system's proxy.
   if (mayNeedSystemProxy(toAddress(new URL(url)))) return fetch(url, options);
+
   const { signal, alwaysUsesProxy = false, ...init } = options;
   const original = new Request(url, init);
   const body = original.body === null ? undefined : Buffer.from(await original.arrayBuffer());
@@ -101,6 +105,7 @@ export async function fetchUrl(
     body,
     alwaysUsesProxy,
   };
+
   for (let redirectCount = 0; redirectCount <= MAX_REDIRECTS; redirectCount++) {
     const message = await send(request, signal);
     const { statusCode: status = 0 } = message;

@@ -19,9 +19,11 @@ function findStringEnd(text: string, start: number, quote: string): number {
 }
 
 /** Like `protectHashes`, this takes `#31` for an issue, and `#word` in a title or description for text. */
-const startsYamlComment = (value: string, offset: number, name: string): boolean =>
-  /\s/.test(value[offset - 1] ?? ' ') &&
-  !(/^(?:title|description)\b/i.test(name) ? /[^\s#]/ : /\d/).test(value.charAt(offset + 1));
+function startsYamlComment(value: string, offset: number, name: string): boolean {
+  if (!/\s/.test(value[offset - 1] ?? ' ')) return false;
+  const textStart = /^(?:title|description)\b/i.test(name) ? /[^\s#]/ : /\d/;
+  return !textStart.test(value.charAt(offset + 1));
+}
 
 /** Finds where a value's comment starts, or else the quote that is still open at the end of the line. */
 function scanValue(value: string, name: string, isToml: boolean): { end: number; openQuote?: string } {
@@ -44,20 +46,30 @@ function removeComments(lines: readonly string[], isToml: boolean): string[] {
   let quote = '';
   /** In a block of text, the indent that its lines have at least. */
   let textIndent = Infinity;
-  return lines.flatMap((line) => {
+
+  const keptLines: string[] = [];
+  for (const line of lines) {
     const indent = line.search(/\S/);
-    if (indent === -1 || indent >= textIndent) return line;
+    if (indent === -1 || indent >= textIndent) {
+      keptLines.push(line);
+      continue;
+    }
+
     // A YAML string continues only on indented lines, so a missing quote doesn't protect the comments below it.
     if (indent === 0 && quote.length === 1) quote = '';
     textIndent = Infinity;
-    if (quote === '' && line[indent] === '#') return [];
+    if (quote === '' && line[indent] === '#') continue;
+
     const [start = '', dashes = '', name = ''] = (quote === '' ? VALUE_START.exec(line) : null) ?? [];
     const value = quote + line.slice(start.length);
     const { end, openQuote = '' } = scanValue(value, name, isToml);
     quote = openQuote;
     if (BLOCK_TEXT.test(value.slice(0, end).trimEnd())) textIndent = (name === '' ? indent : dashes.length) + 1;
-    return end === value.length ? line : line.slice(0, end - value.length).trimEnd();
-  });
+
+    const commentLength = value.length - end;
+    keptLines.push(commentLength === 0 ? line : line.slice(0, -commentLength).trimEnd());
+  }
+  return keptLines;
 }
 
 /** Whether the lines are Markdown between two horizontal rules, where `#` starts a heading. */
@@ -66,6 +78,7 @@ function isProse(lines: readonly string[], body: string): boolean {
   const hasSettings = lines.some(hasName);
   const hasSentence = lines.some((line) => /^[^\s#[\]{}-]/.test(line) && !hasName(line));
   if (hasSentence) return !hasSettings || lines.includes('');
+
   const hasTitle = /^\s*(?:[#=] |\S.*\n=+$)/my.test(body) || lines.some((line) => /^title:/i.test(line));
   return !hasTitle && (!hasSettings || lines[0] === '');
 }
@@ -79,9 +92,11 @@ export function removeFrontMatterComments(text: string): string {
   const { frontMatter = '', isToml = false, body = '' } = splitFrontMatter(text.slice(header.length)) ?? {};
   const lines = frontMatter.split('\n');
   if (!frontMatter.includes('#') || (!isToml && isProse(lines, body))) return text;
+
   const settings = removeComments(lines, isToml).join('\n');
   if (settings === frontMatter) return text;
   if (settings.trim() === '') return header === '' ? body : `${header}\n${body}`;
+
   const start = text.indexOf(frontMatter, header.length);
   // Pages take an opening line with a blank line below it for a horizontal rule.
   return text.slice(0, start) + settings.replace(/^\s*\n/, '') + text.slice(start + frontMatter.length);

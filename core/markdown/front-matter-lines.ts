@@ -24,9 +24,12 @@ function readScalar(text: string): string {
 
 /** @param lines the rest of the field's line, and the lines that continue it */
 function readValue([first = '', ...others]: readonly string[]): string {
+  if (first === '') {
+    const itemLines = others.filter((line) => line.startsWith('- '));
+    return itemLines.map((line) => readScalar(line.slice(2))).join(', ');
+  }
+
   const isBlock = /^[>|][-+\d]*$/.test(first);
-  if (first === '')
-    return others.flatMap((line) => (line.startsWith('- ') ? readScalar(line.slice(2)) : [])).join(', ');
   const text = (isBlock ? others : [first, ...others]).join(' ').trim().slice(0, MAX_VALUE_LENGTH);
   const [, list] = /^\[([^[\]]*)\]$/.exec(text) ?? [];
   if (list === undefined) return isBlock ? text : readScalar(text);

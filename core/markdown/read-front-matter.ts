@@ -59,9 +59,11 @@ function findBlock(text: string): Block | undefined {
     // To other generators, these lines are text, so they stay in the body.
     return frontMatter === undefined ? undefined : { frontMatter, body: text };
   }
+
   const uniform = opening === '' ? text : `---\n${text.slice(opening.length)}`;
   const parts = splitFrontMatter(uniform) ?? splitFrontMatter(uniform.replace(CLOSING_COMMENT, '$1'));
   if (parts === undefined) return undefined;
+
   const { frontMatter, isToml } = parts;
   const isPlain =
     opening === '---\n' &&
@@ -78,13 +80,19 @@ function toText(value: unknown): string {
 
 /** Goes only one level down, because aliases can form a cycle. */
 function listValues(values: FrontMatterValues, prefix = ''): (readonly [name: string, text: string])[] {
-  return Object.entries(values).flatMap(([key, value]) =>
-    [value].flat().flatMap((item) => {
-      const name = prefix + key.toLowerCase();
+  const pairs: (readonly [name: string, text: string])[] = [];
+  for (const [key, value] of Object.entries(values)) {
+    const name = prefix + key.toLowerCase();
+    for (const item of [value].flat()) {
       const isNested = prefix === '' && isMapping(item) && !(item instanceof Date);
-      return isNested ? listValues(item, `${name}.`) : [[name, toText(item)] as const];
-    }),
-  );
+      if (!isNested) {
+        pairs.push([name, toText(item)]);
+        continue;
+      }
+      for (const pair of listValues(item, `${name}.`)) pairs.push(pair);
+    }
+  }
+  return pairs;
 }
 
 /** @param written the fields as they are written. YAML would end `Fix #31 first` early, and take `{{ name }}` for a mapping. */
@@ -96,6 +104,7 @@ function toFields(values: FrontMatterValues, written: PageParts['fields']): Page
     const joined = earlier === '' ? text : `${earlier}, ${text}`;
     fields.set(name, isSkipped ? earlier : joined);
   }
+
   for (const name of ['title', 'description', 'tags']) {
     const text = written.get(name);
     const parsed = fields.get(name);

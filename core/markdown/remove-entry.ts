@@ -38,6 +38,7 @@ function findRemovedSpan({ text, document }: ParsedText, entry: ContextEntry): S
   if (entry.footer !== undefined && followsSeparator && THEMATIC_BREAK.test(nextLine))
     return { start: previousEnd, end: text.slice(0, end).trimEnd().length };
   if (end === text.length) return { start: followsSeparator ? previousEnd : previousTextEnd, end: span.end };
+
   // Keep the wider gap, so that the last item of a list leaves the blank line before the next heading.
   const isGapAfterWider =
     separator === '' &&
@@ -53,21 +54,24 @@ function listRemovals(source: ParsedText, entry: ContextEntry): Splice[] {
   const keptTexts = keptSpans.map(({ start, end }) => text.slice(start, end));
   const keptText = keptTexts.join(lineEnding.repeat(2));
   if (!hasHeadingEntries(type)) {
+    if (keptText === '') return [{ span: findRemovedSpan(source, entry), text: '' }];
+
     // Without a blank line above it, a link definition would continue the previous item.
     const start = text.slice(0, span.start).trimEnd().length;
     const end = skipBlankLines(text, span.end);
-    const keepingSplice = {
-      span: { start, end },
-      text: lineEnding.repeat(start === 0 ? 0 : 2) + keptText + lineEnding.repeat(end === text.length ? 1 : 2),
-    };
-    return [keptText === '' ? { span: findRemovedSpan(source, entry), text: '' } : keepingSplice];
+    const gapBefore = lineEnding.repeat(start === 0 ? 0 : 2);
+    const gapAfter = lineEnding.repeat(end === text.length ? 1 : 2);
+    return [{ span: { start, end }, text: gapBefore + keptText + gapAfter }];
   }
+
   const withSeparator = { span, text: ['---', ...keptTexts].join(lineEnding.repeat(2)) };
   if (keptText !== '') return [{ span, text: keptText }, withSeparator];
+
   const removedSpan = findRemovedSpan(source, entry);
   const onlyEntry = { span: { start: span.start, end: skipBlankLines(text, span.end) }, text: '' };
   const isSeparatorOfFooter = entry.footer !== undefined && !text.slice(0, span.start).trimEnd().endsWith('---');
-  return [...(isSeparatorOfFooter ? [] : [{ span: removedSpan, text: '' }]), onlyEntry, withSeparator];
+  if (isSeparatorOfFooter) return [onlyEntry, withSeparator];
+  return [{ span: removedSpan, text: '' }, onlyEntry, withSeparator];
 }
 
 /**

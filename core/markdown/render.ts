@@ -24,15 +24,20 @@ function renderHeadingEntry({ type, title, date, id, body, isWholeText, fields: 
     !readBodyFields(type, body).some(({ name }) => toFieldKey(name) === 'status');
   const fields: Readonly<Record<string, string>> = needsStatus ? { status: 'Accepted', ...draftFields } : draftFields;
   const customFields = Object.keys(fields).filter((name) => !standardFields.includes(name));
-  const paragraphs = [...standardFields, ...customFields].flatMap((name) =>
-    fields[name] === undefined ? [] : [renderField(name, fields[name])],
-  );
-  const heading = `## [${date}] ${escapeTitle(title)}`;
-  return [heading, renderIdComment(id), ...(body === undefined ? [] : [body]), ...paragraphs].join('\n\n');
+
+  const paragraphs = [`## [${date}] ${escapeTitle(title)}`, renderIdComment(id)];
+  if (body !== undefined) paragraphs.push(body);
+  for (const name of [...standardFields, ...customFields]) {
+    const value = fields[name];
+    if (value !== undefined) paragraphs.push(renderField(name, value));
+  }
+  return paragraphs.join('\n\n');
 }
 
 function renderBullet({ type, title, date, id, body, priority }: Draft, bullet: string): string {
-  const tags = [...(priority === undefined ? [] : [`#priority:${priority}`]), `#added:${date}`];
+  const tags = [`#added:${date}`];
+  if (priority !== undefined) tags.unshift(`#priority:${priority}`);
+
   const lineParts = type === 'task' ? [bullet, '[ ]', title, ...tags] : [bullet, title];
   const indentedBody = body === undefined ? '' : `\n\n${body.replaceAll(/^(?=.)/gm, '  ')}`;
   return [...lineParts, renderIdComment(id)].join(' ') + indentedBody;

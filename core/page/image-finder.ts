@@ -24,6 +24,27 @@ function listAntoraPaths(path: string, from: string): readonly string[] {
   return modules === undefined ? [] : ['images', 'assets/images'].map((home) => `${modules}/${module}/${home}/${name}`);
 }
 
+/** @returns undefined if the path leaves the project */
+const join = (folder: readonly string[], path: string): string | undefined => joinPath(folder, path)?.join('/');
+
+/** Lists where a path leads from these folders of each site that the page may belong to. */
+function listSitePaths(path: string, from: string, folders: readonly string[]): string[] {
+  const paths = listRoots(from).flatMap((root) => folders.map((folder) => join(root, `${folder}/${path}`)));
+  return paths.filter((candidate) => candidate !== undefined);
+}
+
+function listRelativePaths(path: string, from: string): (string | undefined)[] {
+  const candidates = [
+    join(getFolder(from), path),
+    // Most sites serve `setup.md` as `setup/`, which adds a level.
+    join(removeExtension(from).split('/'), path),
+    ...listAntoraPaths(path, from).map((candidate) => join([], candidate)),
+  ];
+  // Middleman's `image_tag` starts in the folder `images`.
+  if (!path.startsWith('.')) candidates.push(...listSitePaths(path, from, [...SERVED_FOLDERS, 'images']));
+  return candidates;
+}
+
 export class ImageFinder {
   private readonly paths: ReadonlySet<string>;
   private readonly getPathsByKey = lazy(() => groupBy([...this.paths], toKey));
@@ -68,26 +89,21 @@ export class ImageFinder {
 
   /** The most likely come first. */
   private listCandidates(path: string, from: string): readonly string[] {
-    const join = (folder: readonly string[], rest: string): string[] | string =>
-      joinPath(folder, rest)?.join('/') ?? [];
-    const listInSite = (rest: string, folders = SERVED_FOLDERS): string[] =>
-      listRoots(from).flatMap((root) => folders.flatMap((folder) => join(root, `${folder}/${rest}`)));
-    if (ROOT_ALIAS.test(path)) return listInSite(path.replace(ROOT_ALIAS, ''), ['', 'src', 'website']);
-    if (path.startsWith('/')) {
-      const prefix = this.projectFolder === '' ? '/' : `/${this.projectFolder}/`;
-      const fromRepository = path.startsWith(prefix) ? join([], path.slice(prefix.length)) : [];
-      // A site may be served below a name of its own, as in `/handbook/images/flow.png`.
-      const withoutPrefix = /^\/[^/]+\/([^/]+\/.+)/.exec(path)?.[1];
-      return [fromRepository, listInSite(path), withoutPrefix === undefined ? [] : listInSite(withoutPrefix)].flat();
-    }
-    return [
-      join(getFolder(from), path),
-      // Most sites serve `setup.md` as `setup/`, which adds a level.
-      join(removeExtension(from).split('/'), path),
-      listAntoraPaths(path, from).flatMap((candidate) => join([], candidate)),
-      // Middleman's `image_tag` starts in the folder `images`.
-      path.startsWith('.') ? [] : listInSite(path, [...SERVED_FOLDERS, 'images']),
-    ].flat();
+    if (ROOT_ALIAS.test(path)) return listSitePaths(path.replace(ROOT_ALIAS, ''), from, ['', 'src', 'website']);
+    const candidates = path.startsWith('/') ? this.listRootPaths(path, from) : listRelativePaths(path, from);
+    return candidates.filter((candidate) => candidate !== undefined);
+  }
+
+  private listRootPaths(path: string, from: string): (string | undefined)[] {
+    const candidates: (string | undefined)[] = [];
+    const prefix = this.projectFolder === '' ? '/' : `/${this.projectFolder}/`;
+    if (path.startsWith(prefix)) candidates.push(join([], path.slice(prefix.length)));
+    candidates.push(...listSitePaths(path, from, SERVED_FOLDERS));
+
+    // A site may be served below a name of its own, as in `/handbook/images/flow.png`.
+    const withoutPrefix = /^\/[^/]+\/([^/]+\/.+)/.exec(path)?.[1];
+    if (withoutPrefix !== undefined) candidates.push(...listSitePaths(withoutPrefix, from, SERVED_FOLDERS));
+    return candidates;
   }
 
   private listByName(name: string): readonly string[] {

@@ -89,11 +89,13 @@ const getPathLabel = (path: string, { title }: LinkTarget, textBefore = ''): str
 
 export function buildText(text: string, scope: LinkScope): PageNode {
   if (scope.outerHref !== undefined) return replaceSymbols(text);
-  return splitAtPaths(text, scope.paths ?? new Map<string, LinkTarget>()).map(([part, target], index, parts) =>
-    target === undefined
-      ? (part.match(LINE_PART) ?? []).map((line) => linkCitations(line, scope))
-      : buildAnchor(getPathLabel(part, target, parts[index - 1]?.[0]), target),
-  );
+
+  const parts = splitAtPaths(text, scope.paths ?? new Map<string, LinkTarget>());
+  return parts.map(([part, target], index) => {
+    if (target === undefined) return (part.match(LINE_PART) ?? []).map((line) => linkCitations(line, scope));
+    const textBefore = parts[index - 1]?.[0];
+    return buildAnchor(getPathLabel(part, target, textBefore), target);
+  });
 }
 
 export function buildCodeSpan(text: string, { outerHref, paths, findCited }: LinkScope): PageNode {
@@ -119,20 +121,22 @@ export function buildLink(label: PageNode, { href, title, text }: Destination, s
   const target = resolveLink(href, url, scope);
   const isBare = !title && [href, href.replace(/^(?:mailto:|http:\/\/(?=www))/, '')].includes(text);
   const address = buildNote(`(${withTitle(url?.href ?? href)})`);
+
   if (target === undefined) {
     // A reader may want to copy an address, but a path is of no use without its file.
     if (showsDestinations || text === '' || (URL.canParse(href) && !isInLink)) return isBare ? label : [label, address];
     // This tooltip covers that of the outer link.
-    const tooltip = escapeLine(
-      withTitle(isInLink ? `${outerHref.slice(0, MAX_REPEATED_LENGTH)}, shown as ${href}` : `Not found: ${href}`),
-    );
+    const place = isInLink ? `${outerHref.slice(0, MAX_REPEATED_LENGTH)}, shown as ${href}` : `Not found: ${href}`;
+    const tooltip = escapeLine(withTitle(place));
     return element('span', { class: !isInLink && 'dead-link', title: tooltip }, label);
   }
+
   const showsHost = showsDestinations || !ORDINARY_WORDS.test(text);
   const shownLabel = text === '' && url === undefined ? [label, escapeLine(href)] : label;
   const anchor = buildAnchor(shownLabel, { ...target, tooltip: withTitle(target.tooltip) }, showsHost);
   if (showsDestinations && isBare) return url === undefined ? anchor : [anchor, buildNote(`(${url.host})`)];
-  return showsDestinations || (url !== undefined && hidesDestination(text, url)) ? [anchor, address] : anchor;
+  const showsAddress = showsDestinations || (url !== undefined && hidesDestination(text, url));
+  return showsAddress ? [anchor, address] : anchor;
 }
 
 /** One without a label that leads nowhere stays as it is written, because it may be no link at all. */
@@ -152,6 +156,7 @@ export function buildImage(image: Destination, scope: LinkScope, statedWidth = '
   const src = raw.startsWith('![[') && raw.endsWith(']]') ? toWikiHref(href) : href;
   // A field's value may be a proposed text.
   const published = isFilePath(href) && !scope.showsDestinations ? scope.findImage?.(src) : undefined;
+
   if (published !== undefined && 'uri' in published) {
     const size = width === false ? { width: published.width, height: published.height } : { width };
     const isInLink = scope.outerHref !== undefined;
@@ -159,17 +164,19 @@ export function buildImage(image: Destination, scope: LinkScope, statedWidth = '
     const own = isInLink ? {} : { tabindex: 0, title: escapeLine([text, title].filter(Boolean).join(': ')) || false };
     return element('img', { src: published.uri, alt: text, ...size, ...own });
   }
+
   const result = target?.readImage?.() ?? published;
   if (result !== undefined && 'uri' in result) {
     const picture = element('img', { src: result.uri, alt: text, width });
-    return scope.outerHref !== undefined
-      ? picture
-      : buildLink(picture, { href, title: title ?? text, text: 'Image' }, scope);
+    if (scope.outerHref !== undefined) return picture;
+    return buildLink(picture, { href, title: title ?? text, text: 'Image' }, scope);
   }
+
   const name = text || (isOmittedImage(href) ? '' : href.split(/[?#]/, 1)[0]?.split('/').at(-1));
   const label = name ? `Image: ${replaceSymbols(name)}` : 'Image';
   const titledLabel = title ? `${label} "${title}"` : label;
   if (isOmittedImage(href)) return [titledLabel, buildNote(EMBEDDED_IMAGE_NOTE)];
+
   const isMissing = target === undefined && !/^(?:$|#|\/\/)/.test(href) && !URL.canParse(href);
   const note = result === undefined ? scope.missingImageNote : `isn’t shown: ${result.problem}`;
   if (isMissing && note !== undefined && scope.outerHref === undefined)

@@ -25,10 +25,13 @@ export interface LinkedHub {
 const buildEditorLink = (hubId: string, sequence: number): string =>
   `vscode://ctx-hub.ctx-hub/entry/${encodeURIComponent(hubId)}/${sequence}`;
 
+const addParam = (link: string, name: string, value: string): string =>
+  `${link}${link.includes('?') ? '&' : '?'}${name}=${value}`;
+
 /** @param id see {@link ID_PARAM}. All of an ID's characters are allowed in a query. */
 export function buildEntryLink({ hubId, webAddress }: LinkedHub, sequence: number, id?: string): string {
   const link = webAddress === undefined ? buildEditorLink(hubId, sequence) : webAddress + toLatestVersionPath(sequence);
-  return id === undefined ? link : `${link}${webAddress === undefined ? '?' : '&'}${ID_PARAM}=${id}`;
+  return id === undefined ? link : addParam(link, ID_PARAM, id);
 }
 
 /**
@@ -43,8 +46,7 @@ export function formatEntryLink(
   heading?: string,
 ): string {
   const page = buildEntryLink(hub, sequence, id);
-  const separator = page.includes('?') ? '&' : '?';
-  const link = heading === undefined ? page : `${page}${separator}${SECTION_PARAM}=${encodeLinkPart(heading)}`;
+  const link = heading === undefined ? page : addParam(page, SECTION_PARAM, encodeLinkPart(heading));
   return hub.webAddress === undefined ? `${title}\n${link}\nctx show ${sequence}` : link;
 }
 
@@ -59,10 +61,8 @@ export const describeRenumberedLink = (sequence: number): string =>
 
 /** A chat program may encode the query, and a sentence may end right after it. */
 function parseLinkQuery(text: string): Pick<ParsedEntryLink, 'id' | 'heading'> {
-  const [, id] =
-    /\/\d{1,15}\?(?:latest(?:&amp;|&))?id=([\w.:-]{0,199}[\w-])/.exec(
-      text.replaceAll(/%3A/gi, ':').replaceAll(/%3D/gi, '='),
-    ) ?? [];
+  const decodedText = text.replaceAll(/%3A/gi, ':').replaceAll(/%3D/gi, '=');
+  const [, id] = /\/\d{1,15}\?(?:latest(?:&amp;|&))?id=([\w.:-]{0,199}[\w-])/.exec(decodedText) ?? [];
   const [, heading] = /[?&;]section=([\p{L}\p{N}%_-]{1,400})/u.exec(text) ?? [];
   return { ...(id !== undefined && { id }), ...(heading !== undefined && { heading }) };
 }
@@ -74,8 +74,8 @@ function parseLinkQuery(text: string): Pick<ParsedEntryLink, 'id' | 'heading'> {
 export function parseEntryLink(text: string): ParsedEntryLink | undefined {
   const [, hubId, number] = /:\/\/ctx-hub\.ctx-hub\/entry\/([\w-]{1,100})\/(\d{1,15})\b/.exec(text) ?? [];
   if (hubId !== undefined) return { hubId, sequence: Number(number), ...parseLinkQuery(text) };
+
   const [, address = '', webNumber] = /(https:\/\/[^\s/@]{1,300})\/e\/(\d{1,15})\b/.exec(text) ?? [];
-  return URL.canParse(address)
-    ? { webAddress: new URL(address).origin, sequence: Number(webNumber), ...parseLinkQuery(text) }
-    : undefined;
+  if (!URL.canParse(address)) return undefined;
+  return { webAddress: new URL(address).origin, sequence: Number(webNumber), ...parseLinkQuery(text) };
 }

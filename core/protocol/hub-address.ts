@@ -33,15 +33,18 @@ export function parseHubAddress(text: string): HubAddress {
   const [, scheme, authority = ''] = /^(?:([a-z][a-z0-9+.-]*):\/\/)?(.*)$/is.exec(trimmedText) ?? [];
   if (scheme !== undefined && !/^(?:https?|wss?)$/i.test(scheme))
     rejectAddress(text, `the scheme ${scheme}:// is not supported`);
+
   // Use a custom scheme, because `URL` drops the default ports of known schemes.
   const urlText = `hub://${scheme === undefined ? bracketIpv6(authority) : authority}`;
   if (!URL.canParse(urlText))
     rejectAddress(text, /:\d+\/?$/.test(urlText) ? INVALID_PORT_REASON : 'it is not a valid address');
+
   const url = new URL(urlText);
   if (url.username !== '' || url.password !== '') rejectAddress(text, 'it contains a username or password');
   if ((url.pathname !== '' && url.pathname !== '/') || url.search !== '' || url.hash !== '')
     rejectAddress(text, 'it has a path');
   if (url.port === '0') rejectAddress(text, INVALID_PORT_REASON);
+
   const defaultPort = scheme?.toLowerCase() === 'https' ? HTTPS_PORT : DEFAULT_PORT;
   const port = url.port === '' ? defaultPort : Number(url.port);
   // `URL` validates and normalizes the host only for special schemes such as http.
@@ -59,7 +62,7 @@ function normalizeHost(text: string): string | undefined {
  * @param host without IPv6 brackets
  */
 export const createHubAddress = (host: string, port: number): string =>
-  `${host.includes(':') ? `[${host}]` : host}:${port}`;
+  host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 
 /**
  * Whether the host is a loopback address, which means that traffic stays on this machine.

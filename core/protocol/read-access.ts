@@ -56,9 +56,9 @@ export interface Subscription extends ReadLimits {
  */
 export function normalizeAccess({ pending, types, origins }: ClientAccess): ClientAccess | undefined {
   const access = {
-    ...(pending === undefined ? {} : { pending }),
-    ...(types === undefined ? {} : { types: ENTRY_TYPES.filter((type) => types.includes(type)) }),
-    ...(origins === undefined ? {} : { origins: [...new Set(origins)].sort() }),
+    ...(pending !== undefined && { pending }),
+    ...(types !== undefined && { types: ENTRY_TYPES.filter((type) => types.includes(type)) }),
+    ...(origins !== undefined && { origins: [...new Set(origins)].sort() }),
   };
   return Object.keys(access).length === 0 ? undefined : access;
 }
@@ -96,11 +96,10 @@ export function accessKey(access: ClientAccess | undefined): string {
 
 /** Formats limits as `types: decision, task; origins: alpha`, or '' if there are none. */
 export function formatReadLimits({ types, origins }: ClientAccess): string {
-  const parts = [
-    types === undefined ? undefined : `types: ${types.join(', ')}`,
-    origins === undefined ? undefined : `origins: ${origins.join(', ')}`,
-  ];
-  return parts.filter((part) => part !== undefined).join('; ');
+  const parts: string[] = [];
+  if (types !== undefined) parts.push(`types: ${types.join(', ')}`);
+  if (origins !== undefined) parts.push(`origins: ${origins.join(', ')}`);
+  return parts.join('; ');
 }
 
 /**

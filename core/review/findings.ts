@@ -57,6 +57,12 @@ interface ReviewContext<E> {
   readonly now: Date;
 }
 
+interface Reason {
+  /** Lower numbers are more severe. */
+  readonly priority: number;
+  readonly text: string;
+}
+
 const OLD_TASK_DAYS = 183;
 
 const formatFileList = (files: readonly MissingFile[]): string =>
@@ -64,53 +70,51 @@ const formatFileList = (files: readonly MissingFile[]): string =>
 
 const FILE_DELETED_PREFIX = 'Referenced file deleted';
 
-function listFileReasons(
-  content: string,
-  sinceMs: number,
-  history: FileHistory,
-): readonly (readonly [number, string])[] {
+function listFileReasons(content: string, sinceMs: number, history: FileHistory): readonly Reason[] {
   const missingFiles = findMissingFiles(content, sinceMs, history);
   const deletedFiles = missingFiles.filter(({ newPath }) => newPath === undefined);
   const [firstDeletionDay] = deletedFiles.map(({ day }) => day).sort();
   if (firstDeletionDay !== undefined)
-    return [[1, `${FILE_DELETED_PREFIX} on ${firstDeletionDay}: ${formatFileList(deletedFiles)}.`]];
-  return missingFiles.length === 0 ? [] : [[3, `Referenced file moved: ${formatFileList(missingFiles)}.`]];
+    return [{ priority: 1, text: `${FILE_DELETED_PREFIX} on ${firstDeletionDay}: ${formatFileList(deletedFiles)}.` }];
+  if (missingFiles.length === 0) return [];
+  return [{ priority: 3, text: `Referenced file moved: ${formatFileList(missingFiles)}.` }];
 }
 
-/** Returns the reasons to review an entry, each with a priority. Lower numbers are more severe. */
-function listReasons<E extends ReviewedEntry>(
-  entry: E,
-  context: ReviewContext<E>,
-): readonly (readonly [number, string])[] {
+function listReasons<E extends ReviewedEntry>(entry: E, context: ReviewContext<E>): readonly Reason[] {
   const { type, content, flag } = entry;
   const sinceMs = context.getConfirmedMs(entry);
   const isOld = sinceMs !== undefined && context.now.getTime() - sinceMs > OLD_TASK_DAYS * DAY_MS;
   const confirmedDay = getField(content, 'confirmed') ?? '';
-  return [
-    ...(flag === undefined ? [] : [[0, describeFlagFinding(flag)] as const]),
-    ...context
-      .getReplacements(entry)
-      .filter(({ origin, day }) => origin === undefined || day > confirmedDay)
-      .map(({ origin, title, day }): readonly [number, string] =>
-        origin === undefined
-          ? [0, `Replaced by "${toTitleLine(title)}" on ${day}.`]
-          : [2, `${formatReplacedBy([{ project: origin, date: day }])}: "${toTitleLine(title)}".`],
-      ),
-    ...(sinceMs === undefined || context.history === undefined
-      ? []
-      : listFileReasons(content, sinceMs, context.history)),
-    ...(type === 'task' && isOld ? [[4, `Open since ${formatLocalDay(new Date(sinceMs))}.`] as const] : []),
-  ];
+
+  const reasons: Reason[] = [];
+  if (flag !== undefined) reasons.push({ priority: 0, text: describeFlagFinding(flag) });
+  for (const { origin, title, day } of context.getReplacements(entry)) {
+    if (origin === undefined) reasons.push({ priority: 0, text: `Replaced by "${toTitleLine(title)}" on ${day}.` });
+    else if (day > confirmedDay)
+      reasons.push({
+        priority: 2,
+        text: `${formatReplacedBy([{ project: origin, date: day }])}: "${toTitleLine(title)}".`,
+      });
+  }
+  if (sinceMs !== undefined && context.history !== undefined)
+    reasons.push(...listFileReasons(content, sinceMs, context.history));
+  if (type === 'task' && isOld) reasons.push({ priority: 4, text: `Open since ${formatLocalDay(new Date(sinceMs))}.` });
+  return reasons;
 }
 
 /** An entry that is only behind needs a pull, and whoever shared its newer version has reviewed it. */
-function listShareReasons(entry: ReviewedEntry): readonly (readonly [number, string])[] {
+function listShareReasons(entry: ReviewedEntry): readonly Reason[] {
   if (entry.share_state === 'edited' && entry.mirrored !== true)
-    return [[1, 'Edited since it was shared. Run "ctx share --changed" to share the new version.']];
+    return [{ priority: 1, text: 'Edited since it was shared. Run "ctx share --changed" to share the new version.' }];
+
   const isReverted = entry.newer_version?.revertedTo !== undefined;
   const needsDecision = isReverted || entry.share_state === 'unmerged' || entry.share_state === 'diverged';
-  return needsDecision ? [[0, getShareNote(entry)?.text ?? '']] : [];
+  return needsDecision ? [{ priority: 0, text: getShareNote(entry)?.text ?? '' }] : [];
 }
+
+/** An entry that another has replaced needs review until its own text says so. */
+const isInactive = (entry: ReviewedEntry): boolean =>
+  getDeclaredStage(entry) === 'obsolete' || entry.state === 'done' || entry.state === 'skipped' || isLeftBehind(entry);
 
 /**
  * Returns the entries that need review, most severe first. Skips obsolete and finished entries unless readers
@@ -120,25 +124,17 @@ export function computeFindings<E extends ReviewedEntry>(
   entries: readonly E[],
   context: ReviewContext<E>,
 ): readonly ReviewFinding<E>[] {
-  return entries
-    .map((entry) => {
-      // An entry that another has replaced needs review until its own text says so.
-      const isInactive =
-        getDeclaredStage(entry) === 'obsolete' ||
-        entry.state === 'done' ||
-        entry.state === 'skipped' ||
-        isLeftBehind(entry);
-      const reasons = [
-        ...(isInactive ? [] : listReasons(entry, context)),
-        ...(context.includesShareStates ? listShareReasons(entry) : []),
-      ];
-      return { entry, reasons: reasons.toSorted(([a], [b]) => a - b) };
-    })
-    .filter(({ reasons }) => reasons.length > 0)
-    .toSorted((a, b) => (a.reasons[0]?.[0] ?? 0) - (b.reasons[0]?.[0] ?? 0))
-    .map(({ entry, reasons }) => ({
-      entry,
-      why: reasons.map(([, reason]) => reason),
-      warning: reasons.find(([, reason]) => reason.startsWith(FILE_DELETED_PREFIX))?.[1],
-    }));
+  const ranked: { readonly priority: number; readonly finding: ReviewFinding<E> }[] = [];
+  for (const entry of entries) {
+    const reasons = isInactive(entry) ? [] : [...listReasons(entry, context)];
+    if (context.includesShareStates) reasons.push(...listShareReasons(entry));
+    reasons.sort((a, b) => a.priority - b.priority);
+    const [mostSevere] = reasons;
+    if (mostSevere === undefined) continue;
+
+    const why = reasons.map(({ text }) => text);
+    const warning = why.find((text) => text.startsWith(FILE_DELETED_PREFIX));
+    ranked.push({ priority: mostSevere.priority, finding: { entry, why, warning } });
+  }
+  return ranked.sort((a, b) => a.priority - b.priority).map(({ finding }) => finding);
 }

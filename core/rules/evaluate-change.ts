@@ -176,7 +176,8 @@ function createExemptionNotice(
 ): ChangeNotice[] {
   const [firstChange] = changes;
   if (firstChange === undefined) return [];
-  const authors = new Set(changes.flatMap(({ path }) => authorsByFile.get(path) ?? []).map(describeAuthor));
+  const knownAuthors = changes.map(({ path }) => authorsByFile.get(path)).filter((author) => author !== undefined);
+  const authors = new Set(knownAuthors.map(describeAuthor));
   const detail = `${describeChangedFiles(changes)} changed in the name of ${[...authors].join(' and ')}`;
   const reason = 'the rule exempts this author';
   return [{ ...createFileViolation(rule, check, detail), file: firstChange.path, changes, reason }];
@@ -195,6 +196,7 @@ function checkFiles(
     branch: indexByPath(branch.files),
     triggeringLines: evidence.triggeringLines,
   };
+
   const commitsByFile = groupBy(
     [...commitsWithIgnores].flatMap((commit) => commit.files.map((file) => ({ file, commit }))),
     ({ file }) => file,
@@ -202,13 +204,15 @@ function checkFiles(
   // Ask every commit, so that each one's ignore counts as used.
   const isIgnored = (rule: Rule, file: string): boolean =>
     (commitsByFile.get(file) ?? []).filter(({ commit }) => isExcused(commit, rule)).length > 0;
+
   const updatedFiles = findUpdatedFiles(evidence);
   const selectedChanges = files
     .filter(({ path }) => isSelected(path) && !updatedFiles.has(path))
     .sort((a, b) => (a.path < b.path ? -1 : 1));
   const checkedPaths = new Set<string>();
   const notices: ChangeNotice[] = [];
-  const works = [...evidence.commits, ...(evidence.uncommittedWork === undefined ? [] : [evidence.uncommittedWork])];
+  const { commits, uncommittedWork } = evidence;
+  const works = uncommittedWork === undefined ? commits : [...commits, uncommittedWork];
 
   const evaluateCheck = (rule: Rule, check: ChangeCheck): FileViolation[] => {
     // As with patterns, a broad glob such as `*.md` isn't meant for the rule files.
@@ -217,6 +221,7 @@ function checkFiles(
       ({ path }) => (isAboutRules || !isRuleFile(path)) && appliesToFile(ruleSet, rule, path),
     );
     for (const { path } of coveredChanges) checkedPaths.add(path);
+
     // Evaluate twice, because an ignore counts as used only if there was a violation to excuse.
     const violatingChanges = check
       .findViolations({ ...changeContext, files: coveredChanges })
@@ -225,13 +230,15 @@ function checkFiles(
     const isExempt = ({ path }: PathChange): boolean => authorsByFile?.has(path) === true;
     if (authorsByFile !== undefined)
       notices.push(...createExemptionNotice(rule, check, violatingChanges.filter(isExempt), authorsByFile));
+
     const remainingChanges = violatingChanges.filter((change) => !isExempt(change) && !isIgnored(rule, change.path));
     return check
       .findViolations({ ...changeContext, files: remainingChanges })
       .map(({ changes, detail }) => ({ ...createFileViolation(rule, check, detail), file: changes[0].path, changes }));
   };
+
   const changeViolations = ruleSet.rules.flatMap((rule) =>
-    rule.checks.flatMap((check) => (check.subject === 'change' ? evaluateCheck(rule, check) : [])),
+    rule.checks.filter((check) => check.subject === 'change').flatMap((check) => evaluateCheck(rule, check)),
   );
   const remainingTextViolations = textViolations.filter(
     ({ rule, check, file }) => !(acceptsCommitIgnore(check) && isIgnored(rule, file)),
@@ -245,11 +252,12 @@ function checkFiles(
 
 function checkCommits(ruleSet: RuleSet, commits: readonly BranchCommit[], isExcused: IgnoreLookup) {
   const checks = ruleSet.rules.flatMap((rule) =>
-    rule.checks.flatMap((check) => (check.subject === 'commit' ? [{ rule, check }] : [])),
+    rule.checks.filter((check) => check.subject === 'commit').map((check) => ({ rule, check })),
   );
   const commitChecks = commits.flatMap((commit) =>
     checks.filter(({ rule }) => appliesToCommit(ruleSet, rule, commit)).map((ruleCheck) => ({ ...ruleCheck, commit })),
   );
+
   const commitViolations = commitChecks
     .flatMap((commitCheck) =>
       commitCheck.check.findViolations(commitCheck.commit).map(({ detail }) => ({ ...commitCheck, detail })),

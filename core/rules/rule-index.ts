@@ -39,12 +39,13 @@ function formatAlwaysItems(rules: readonly Rule[], maxItems: number): string[] {
   const quotableRules = rules.filter((rule) => !isLoadedByAgents(rule));
   const quotedRules = new Set(quotableRules.slice(0, rules.length <= maxItems ? maxItems : maxItems - 1));
   const remainingRules = rules.filter((rule) => !quotedRules.has(rule));
-  return [
-    ...[...quotedRules].map(
-      ({ title, body, file }) => `- ${toInlineText(title)}${body === '' ? '' : ` (details in ${toCodeSpan(file)})`}`,
-    ),
-    ...(remainingRules.length === 0 ? [] : [`- Read the rules for every change: ${formatLocations(remainingRules)}`]),
-  ];
+
+  const items = [...quotedRules].map(({ title, body, file }) => {
+    const details = body === '' ? '' : ` (details in ${toCodeSpan(file)})`;
+    return `- ${toInlineText(title)}${details}`;
+  });
+  if (remainingRules.length > 0) items.push(`- Read the rules for every change: ${formatLocations(remainingRules)}`);
+  return items;
 }
 
 function formatGlobItems(groups: readonly (readonly [string, readonly Rule[]])[], maxItems: number): string[] {
@@ -52,16 +53,16 @@ function formatGlobItems(groups: readonly (readonly [string, readonly Rule[]])[]
   const listedGroups = new Set(shortGroups.slice(0, groups.length <= maxItems ? maxItems : maxItems - 1));
   const unlistedGroups = groups.filter((group) => !listedGroups.has(group));
   const remainingRules = unlistedGroups.flatMap(([, rules]) => rules);
+  const items = [...listedGroups].map(([globs, rules]) => `- ${globs}: ${formatLocations(rules)}`);
+  if (remainingRules.length === 0) return items;
+
   // Agents skip a rule unless they see its glob, so name the remaining globs on one line if they fit.
   const unlistedGlobs = unlistedGroups.map(([globs]) => globs).join('; ');
-  const remainderLabel =
-    unlistedGlobs.length <= MAX_SHARED_LINE_LENGTH
-      ? `- ${unlistedGlobs}:`
-      : `- ${listedGroups.size === 0 ? 'Any' : 'Any other'} file: run \`ctx rules ./<path>\`, or check the globs of`;
-  return [
-    ...[...listedGroups].map(([globs, rules]) => `- ${globs}: ${formatLocations(rules)}`),
-    ...(remainingRules.length === 0 ? [] : [`${remainderLabel} ${formatLocations(remainingRules)}`]),
-  ];
+  const locations = formatLocations(remainingRules);
+  if (unlistedGlobs.length <= MAX_SHARED_LINE_LENGTH) return [...items, `- ${unlistedGlobs}: ${locations}`];
+
+  const subject = listedGroups.size === 0 ? 'Any file' : 'Any other file';
+  return [...items, `- ${subject}: run \`ctx rules ./<path>\`, or check the globs of ${locations}`];
 }
 
 /** Builds a note about the rules that aren't tied to files. Their names tell an agent which ones are worth reading. */
@@ -92,12 +93,14 @@ function formatExceptionNote(ruleSet: RuleSet): string[] {
 export function buildRuleIndex(ruleSet: RuleSet, maxLines: number, instructions: readonly string[]): string[] {
   const activeRules = ruleSet.rules.filter((rule) => findRuleException(ruleSet, rule) === undefined);
   if (activeRules.length === 0) return [];
+
   const alwaysRules = activeRules.filter(({ scope }) => scope === 'always');
   const globRules = activeRules.filter(({ scope }) => scope === 'globs');
   // If there isn't room for every group, list the groups with the most rules.
   const groups = [...groupBy(globRules, ({ globs }) => formatGlobs(globs))].sort(
     ([a, rulesA], [b, rulesB]) => rulesB.length - rulesA.length || (a < b ? -1 : 1),
   );
+
   const formatSection = (heading: string, items: readonly string[]): string[] =>
     items.length === 0 ? [] : [heading, '', ...items, ''];
   const renderIndex = (maxAlwaysItems: number, maxGlobItems: number): string[] => [
@@ -111,11 +114,13 @@ export function buildRuleIndex(ruleSet: RuleSet, maxLines: number, instructions:
     ...formatOnDemandNote(activeRules.filter(({ scope }) => scope === 'on-demand')),
     ...formatExceptionNote(ruleSet),
   ];
+
   const spareLineCount = maxLines - formatAgentBlock(instructions, renderIndex(1, 1)).length;
   if (spareLineCount < 0) {
     const summary = `Before you create or edit a file, run \`ctx rules ./<path>\` or read the ${formatLocations(activeRules)}.`;
     return [RULE_INDEX_MARKER, summary];
   }
+
   // Each section gets half of the spare lines, plus any lines that the other section doesn't need.
   const alwaysItemCount = formatAlwaysItems(alwaysRules, Infinity).length;
   const maxExtraGlobLines = Math.max(Math.ceil(spareLineCount / 2), spareLineCount - Math.max(0, alwaysItemCount - 1));

@@ -43,6 +43,7 @@ function splitParts(document: string): { readonly parts: Part[]; readonly headin
   let parents: string[] = [];
   let fenceLine: string | undefined;
   let open: Omit<Part, 'text'> = { start: 0, parents, fenceLine };
+
   const cutAt = (end: number): void => {
     parts.push({ ...open, text: document.slice(open.start, end) });
     open = { start: end, parents, fenceLine };
@@ -51,6 +52,7 @@ function splitParts(document: string): { readonly parts: Part[]; readonly headin
     while (end - open.start > MAX_PART_LENGTH)
       cutAt(open.start + findBreak(document.slice(open.start, open.start + MAX_PART_LENGTH)));
   };
+
   for (const landmark of findLandmarks(document)) {
     cutLongPart(landmark.start);
     if (landmark.kind === 'fence') {
@@ -62,6 +64,7 @@ function splitParts(document: string): { readonly parts: Part[]; readonly headin
     parents = [...parents, landmark.line];
     headings.push(landmark.line);
   }
+
   cutLongPart(document.length);
   cutAt(document.length);
   return { parts, headings };
@@ -93,8 +96,12 @@ function selectParts(parts: readonly Part[], probes: readonly RegExp[]): Part[] 
     }
     return matches;
   });
+
   const sortByScore = (list: readonly Part[]) => list.toSorted((a, b) => (scores.get(b) ?? 0) - (scores.get(a) ?? 0));
-  const selected = new Set(matchesByProbe.flatMap((matches) => sortByScore(matches)[0] ?? []));
+  const selected = new Set(
+    matchesByProbe.map((matches) => sortByScore(matches)[0]).filter((part) => part !== undefined),
+  );
+
   let length = [...selected].reduce((sum, { text }) => sum + text.length, 0);
   for (const part of sortByScore(parts)) {
     if (length >= EXCERPT_LENGTH) break;
@@ -114,6 +121,7 @@ function joinParts(
   let document = '';
   /** The part that follows the text so far. */
   let [next] = parts;
+
   for (const part of selected) {
     if (part !== next) {
       // Repeating the headings starts a new section, so that no passage spans the gap.
@@ -132,7 +140,8 @@ function joinParts(
 
 /** Returns the map of some lines that are moved from one line of a document to another. */
 function moveLines(map: LineMap, from: number, count: number, to: number): LineMap {
-  const anchors = [from, ...map.flatMap(([line]) => (line > from && line < from + count ? line : []))];
+  const mappedLines = map.map(([line]) => line).filter((line) => line > from && line < from + count);
+  const anchors = [from, ...mappedLines];
   return anchors.map((line) => [line - from + to, toFileLine(map, line) - (line - from + to)]);
 }
 
@@ -140,9 +149,10 @@ function moveLines(map: LineMap, from: number, count: number, to: number): LineM
 function listRepeatedHeadings(headings: readonly string[], excerpt: string): string[] {
   const groups = groupBy(headings, (line) => line.replace(/^#+/, '').trim().toLowerCase());
   const shownLines = new Set(listHeadingLines(excerpt));
-  return [...groups].flatMap(([text, lines]) =>
-    lines.length > 1 && lines.some((line) => shownLines.has(line)) ? text : [],
+  const repeatedGroups = [...groups].filter(
+    ([, lines]) => lines.length > 1 && lines.some((line) => shownLines.has(line)),
   );
+  return repeatedGroups.map(([text]) => text);
 }
 
 function abridgeGuide(guide: GuideView, query: Query): GuideView {

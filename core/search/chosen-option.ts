@@ -1,6 +1,6 @@
 /** Says what an option is, if a decision's sentence has only its number or letter. */
 
-import { scanBlocks } from '../base/blocks';
+import { type MarkdownBlock, scanBlocks } from '../base/blocks';
 import { decodeEntities } from '../entry/text-symbols';
 import { toSingleLine } from '../entry/untrusted-text';
 import { toTitle } from '../guides/page-title';
@@ -21,30 +21,42 @@ const OPTIONS_HEADING = new RegExp(WORD, 'i');
 const MAX_NAME_LENGTH = 100;
 const MAX_SCANNED_LENGTH = 4 * MAX_CONVERTED_CHARS;
 
+function readFirstLine(document: string, block: MarkdownBlock): string {
+  let { start, end } = block;
+  if (block.kind === 'heading') {
+    start = block.textStart;
+    end = block.textEnd;
+  }
+  if (block.kind === 'item') start = block.contentStart;
+
+  const [line = ''] = document.slice(start, end).split('\n', 1);
+  // Every list of entries may get here, and the lexer is slow to load.
+  return decodeEntities(toTitle(line));
+}
+
 /** Finds the options' names by their keys. A key without the word "option" counts only under a heading with that word. */
 function listOptions(document: string): ReadonlyMap<string, string> {
   const named = new Map<string, string>();
   const numbered = new Map<string, string>();
   let optionsLevel: number | undefined;
   let itemCount = 0;
+
   for (const block of scanBlocks(document)) {
     if (block.kind === 'code' || block.kind === 'html' || block.depth > 0) continue;
-    let { start } = block;
-    if (block.kind === 'heading') start = block.textStart;
-    if (block.kind === 'item') start = block.contentStart;
-    const [line = ''] = document.slice(start, block.kind === 'heading' ? block.textEnd : block.end).split('\n', 1);
-    // Every list of entries may get here, and the lexer is slow to load.
-    const text = decodeEntities(toTitle(line));
+    const text = readFirstLine(document, block);
     if (block.kind === 'heading' && block.level <= (optionsLevel ?? 0)) optionsLevel = undefined;
+
     const isNumberedItem = block.kind === 'item' && block.isOrdered;
     // Markdown numbers a list itself, so every item may be written as `1.`.
     itemCount = isNumberedItem ? itemCount + 1 : 0;
     const [, word, key, name = ''] =
       DEFINITION.exec(text) ?? (isNumberedItem ? [text, undefined, String(itemCount), text] : []);
+
     const options = word === undefined ? numbered : named;
     // A sentence such as "Option 2 costs less" is no name.
     const isName = block.kind !== 'paragraph' || /^\S+ \S+ ?[-–—:.)]/.test(text);
-    if (key !== undefined && isName && !options.has(key) && (word !== undefined || optionsLevel !== undefined))
+    const isOption = word !== undefined || optionsLevel !== undefined;
+    if (key !== undefined && isName && isOption && !options.has(key))
       options.set(key, splitSentences(name)[0]?.replace(/[.:]$/, '') ?? '');
     if (block.kind === 'heading' && key === undefined && OPTIONS_HEADING.test(text)) optionsLevel ??= block.level;
   }

@@ -61,6 +61,7 @@ export function findExcerpts({ entry, match }: Hit<SearchableEntry>, position: n
   const content = getPreviewText(getEntryKind(entry), match.content);
   const title = getTitle(content);
   const record = parseRecordContent(content);
+
   const hasConclusion =
     record !== undefined ||
     parseEntryText(content).fields.some(
@@ -68,6 +69,7 @@ export function findExcerpts({ entry, match }: Hit<SearchableEntry>, position: n
     );
   const summary = hasConclusion ? extractSentences(content) : '';
   if (summary !== '' && position >= DETAILED_RESULTS) return { summary, prefix };
+
   const body = toProse(removeQuestions(content)).slice(title.length).replace(/^\n\n/, '');
   // The summary may have gained an option's name, which the document's sentence lacks.
   const writtenSummary = toPlainText(record?.summary ?? '').slice(0, summary.length);
@@ -79,9 +81,11 @@ export function findExcerpts({ entry, match }: Hit<SearchableEntry>, position: n
     isOpening: summary === '' ? isOpening : undefined,
     findBest: (sentences) => findBestMatch(sentences, match, getMatchLength(position)),
   });
+
   const { sentences = [], matching: best = [] } = part ?? {};
   const matching = best.length > 0 ? best : sentences.filter(isOpening).slice(0, 1);
   if (matching.length === 0) return { summary, prefix };
+
   const rows = Math.max(MIN_ROWS, getResultRows(position) - countRows(summary));
   const passage = buildPassage(sentences, matching, match, position, rows);
   return { summary, prefix, passage, line: record && best[0] && part?.findLine(best[0]) };
@@ -90,10 +94,12 @@ export function findExcerpts({ entry, match }: Hit<SearchableEntry>, position: n
 /** Lists the lines to show below a result's title. */
 export function listEntryLines({ summary, passage, prefix }: Excerpts, position: number): PassageLine[] {
   const text = position < DETAILED_RESULTS ? summary : fitToRows(summary, MIN_ROWS);
-  const parts = [text === '' ? [] : [{ text, isCode: false }], passage === undefined ? [] : listPassageLines(passage)];
-  return parts.flatMap((lines) =>
-    lines.map((line, index) => (index === 0 ? { ...line, text: prefix + line.text } : line)),
-  );
+  const summaryLines = text === '' ? [] : [{ text, isCode: false }];
+  const passageLines = passage === undefined ? [] : listPassageLines(passage);
+
+  const addPrefix = (lines: readonly PassageLine[]): PassageLine[] =>
+    lines.map((line, index) => (index === 0 ? { ...line, text: prefix + line.text } : line));
+  return [...addPrefix(summaryLines), ...addPrefix(passageLines)];
 }
 
 /** Returns up to two escaped lines to show below a result's title, in a list with little room. */
@@ -108,5 +114,6 @@ export function summarizeHit(hit: Hit<SearchableEntry>, position: number): strin
     [...new Set(terms)].reduce((sum, term) => sum + (weights.get(term) ?? 0), 0);
   const titleTerms = findTerms(getTitle(content));
   const shownTerms = new Set([...titleTerms, ...findTerms(decision)]);
-  return weigh(findTerms(passage).filter((term) => !shownTerms.has(term))) > weigh(titleTerms) ? passage : decision;
+  const addedTerms = findTerms(passage).filter((term) => !shownTerms.has(term));
+  return weigh(addedTerms) > weigh(titleTerms) ? passage : decision;
 }

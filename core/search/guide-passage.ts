@@ -39,10 +39,12 @@ export function findGuidePassage({ entry, match, via }: Hit<GuideView>, position
         title: startsPage ? title : '',
       }),
   };
+
   const similarLine = via === 'meaning' ? entry.similar?.line : undefined;
   const similarPart =
     similarLine === undefined ? undefined : readPartAt(document, toDocumentLine(lineMap, similarLine), search);
   const part = similarPart ?? readBestPart(document, search);
+
   const { sentences = [], matching: best = [] } = part ?? {};
   const matching = best.length > 0 ? best : sentences.slice(0, 1);
   const documentLine = (matching[0] && part?.findLine(matching[0])) ?? 1;

@@ -38,15 +38,21 @@ export function findLandmarks(document: string): Landmark[] {
     if (hashes === undefined && underline === undefined) {
       openingLine = followFence(openingLine, line.trim());
       landmarks.push({ kind: 'fence', start, openingLine });
-    } else if (openingLine !== undefined) continue;
-    else if (hashes === undefined) landmarks.push(...readUnderlined(document, start, underline === '=' ? 1 : 2));
+      continue;
+    }
+
+    const isInCode = openingLine !== undefined;
+    if (isInCode) continue;
+    if (hashes === undefined) landmarks.push(...readUnderlined(document, start, underline === '=' ? 1 : 2));
     else landmarks.push({ kind: 'heading', start, level: hashes.length, line });
   }
   return landmarks;
 }
 
 export const listHeadingLines = (document: string): string[] =>
-  findLandmarks(document).flatMap((landmark) => (landmark.kind === 'heading' ? landmark.line : []));
+  findLandmarks(document)
+    .filter((landmark) => landmark.kind === 'heading')
+    .map(({ line }) => line);
 
 const IMAGE_LABEL = /!\[[^[\]]*\](?=[([])/;
 const LINK_ADDRESS = /\]\([^()]*\)/;

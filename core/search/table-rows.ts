@@ -14,16 +14,20 @@ const isGap = (sentence?: Sentence): boolean => sentence?.text.replaceAll(/[ |]/
 export function markGaps(shown: readonly Sentence[], sentences: readonly Sentence[]): Sentence[] {
   const isInTable = (sentence?: Sentence): boolean => sentence?.header !== undefined;
   if (!shown.some(isInTable)) return [...shown];
+
   const marked = shown.flatMap((sentence, index) => {
     const next = sentences[sentences.indexOf(sentence) + 1];
     const isCut = next !== undefined && isInTable(next) && next.block === sentence.block && next !== shown[index + 1];
     return isCut ? [sentence, { ...next, text: GAP, marker: '' }] : [sentence];
   });
+
   // The excerpt of a long table has gaps of its own.
-  return marked.flatMap((sentence, index) => {
-    if (!isGap(sentence)) return sentence;
-    return isGap(marked[index - 1]) ? [] : { ...sentence, text: GAP };
-  });
+  const result: Sentence[] = [];
+  for (const [index, sentence] of marked.entries()) {
+    if (!isGap(sentence)) result.push(sentence);
+    else if (!isGap(marked[index - 1])) result.push({ ...sentence, text: GAP });
+  }
+  return result;
 }
 
 export class TableCompleter {
@@ -38,12 +42,14 @@ export class TableCompleter {
    * @param shown consecutive sentences
    */
   complete(shown: readonly Sentence[], fits: (shown: readonly Sentence[]) => boolean): readonly Sentence[] {
-    const headers = new Set(shown.flatMap(({ header }) => header ?? []));
+    const headers = new Set(shown.map(({ header }) => header).filter((header) => header !== undefined));
     const named = [...headers].flatMap((header) => this.findNamedRows(header)).slice(0, MAX_NAMED_ROWS);
     if (named.every((row) => shown.includes(row))) return shown;
+
     const all = new Set([...shown, ...named]);
     const needed = new Set([...named, ...headers, this.matching[0]]);
     const list = (): Sentence[] => this.sentences.filter((sentence) => all.has(sentence));
+
     // Other rows go first, and then the prose, from the edges inward.
     const start = shown.findIndex((sentence) => sentence === this.matching[0]);
     const spare = [...shown.slice(start + 1).toReversed(), ...shown.slice(0, Math.max(0, start))].filter(
@@ -66,13 +72,20 @@ export class TableCompleter {
         terms: new Set(findTerms(row.text)),
         names: findTerms(row.text.split(' | ', 1)[0] ?? ''),
       }));
+
     const weigh = (terms: Iterable<string>): number =>
       [...terms].reduce((sum, term) => sum + (weights.get(term) ?? 0), 0);
     const best = rows.toSorted((a, b) => weigh(b.terms) - weigh(a.terms));
     const terms = [...weights.keys()].toSorted((a, b) => weigh([b]) - weigh([a]));
-    const byName = terms.flatMap((term) => best.find(({ names }) => names.includes(term)) ?? []);
+
+    const byName = terms
+      .map((term) => best.find(({ names }) => names.includes(term)))
+      .filter((row) => row !== undefined);
     const covered = new Set([...findTerms(header.text), ...byName.flatMap((row) => [...row.terms])]);
-    const others = terms.flatMap((term) => (covered.has(term) ? [] : (best.find((row) => row.terms.has(term)) ?? [])));
+    const others = terms
+      .filter((term) => !covered.has(term))
+      .map((term) => best.find((row) => row.terms.has(term)))
+      .filter((row) => row !== undefined);
     return [...new Set([...byName, ...others].map(({ row }) => row))];
   }
 }

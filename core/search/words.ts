@@ -120,13 +120,12 @@ function findTerms(word: string): readonly string[] {
     const runs = word.match(getScriptRunPattern()) ?? [];
     return runs.flatMap((run) => (isUnspaced(run) ? [...Array.from(run), ...toBigrams(run)] : findTerms(run)));
   }
+
   const { boundary, part } = ASCII_ONLY.test(word) ? ASCII_CAMEL_CASE : getUnicodeCamelCase();
   const expandedWord = word.replaceAll(UMLAUT, '$&e');
-  return [
-    word,
-    ...(expandedWord === word ? [] : [expandedWord]),
-    ...(boundary.test(word) ? (word.match(part) ?? []) : []),
-  ].map(stemWord);
+  const spellings = expandedWord === word ? [word] : [word, expandedWord];
+  const parts = boundary.test(word) ? word.match(part) : undefined;
+  return [...spellings, ...(parts ?? [])].map(stemWord);
 }
 
 /** The maximum size of a word cache. A limit is needed because a hub can index any number of entries. */

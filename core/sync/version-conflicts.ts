@@ -13,6 +13,8 @@ export interface KnownVersion {
   readonly redacted?: boolean | undefined;
 }
 
+type Link = Pick<KnownVersion, 'id' | 'supersedes'>;
+
 export type HubVersion = PublishedEntry & { readonly sequence: number };
 
 export interface VersionConflicts {
@@ -29,6 +31,89 @@ export interface VersionConflicts {
   readonly gaps: readonly { readonly entries: readonly PublishedEntry[]; readonly newerVersion: HubVersion }[];
 }
 
+/** What is known of the versions in the outbox, on the hub and in the ledger. */
+class VersionGraph {
+  readonly hubVersionsById: ReadonlyMap<string, HubVersion>;
+  private readonly ledgerById: ReadonlyMap<string, KnownVersion>;
+  private readonly versionsById: ReadonlyMap<string, Link>;
+  private readonly chains: ReadonlyMap<string, readonly Link[]>;
+  /** The versions that aren't drafts. */
+  private readonly countedIds: ReadonlySet<string>;
+
+  constructor(
+    queuedEntries: readonly PublishedEntry[],
+    hubVersions: readonly HubVersion[],
+    ledger: readonly KnownVersion[],
+  ) {
+    this.hubVersionsById = new Map(hubVersions.map((version) => [version.id, version]));
+    this.ledgerById = new Map(ledger.map((version) => [version.id, version]));
+    this.versionsById = new Map([...ledger, ...hubVersions, ...queuedEntries].map((version) => [version.id, version]));
+    this.chains = buildVersionChains(this.versionsById.values());
+
+    const countedVersions = [...hubVersions, ...queuedEntries].filter((version) => !isDraft(version));
+    this.countedIds = new Set(countedVersions.map(({ id }) => id));
+  }
+
+  /** Returns the same array for all versions of an entry. */
+  getChain(id: string): readonly Link[] {
+    return this.chains.get(id) ?? [];
+  }
+
+  /** Lists a version and those that it is based on, newest first. */
+  collectAncestorIds(id: string): ReadonlySet<string> {
+    const ids = new Set([id]);
+    // The set grows during this loop.
+    for (const ancestorId of ids) ids.add(this.versionsById.get(ancestorId)?.supersedes ?? ancestorId);
+    return ids;
+  }
+
+  /** Finds the hub's newest version that a queued one isn't based on, and would therefore overwrite. */
+  findNewerVersion(entry: PublishedEntry): HubVersion | undefined {
+    const baseIds = this.collectAncestorIds(entry.id);
+    const baseSequence = this.findBaseSequence(entry, baseIds);
+    // A deletion from a branch skips the draft stage only because its sender thought that the entry had never counted.
+    const isDeletion = entry.meta?.draft === undefined && isRemoval(entry.content);
+    // This includes the entry itself.
+    const hasCountedBase = [...baseIds].some((id) => this.countedIds.has(id));
+
+    let newest: HubVersion | undefined;
+    for (const { id } of this.getChain(entry.id)) {
+      const version = this.hubVersionsById.get(id);
+      if (version === undefined || baseIds.has(id) || version.sequence <= baseSequence) continue;
+      // Making a draft count changes no text, so an edit of that draft undoes nothing.
+      if (!isDeletion && this.promotesBase(version, entry, baseIds)) continue;
+      // A withdrawal has no text of its own, and a draft blocks neither text that counts nor an edit of such text. After a
+      // restore, both must still follow their own resent predecessor.
+      const isHarmless = isWithdrawal(version) || (isDraft(version) && hasCountedBase);
+      if (isHarmless && !this.collectAncestorIds(id).has(entry.id)) continue;
+
+      if (newest === undefined || version.sequence > newest.sequence) newest = version;
+    }
+    return newest;
+  }
+
+  private findBaseSequence(entry: PublishedEntry, baseIds: ReadonlySet<string>): number {
+    let baseSequence = this.hubVersionsById.get(entry.supersedes ?? '')?.sequence ?? 0;
+    for (const { id } of this.getChain(entry.id)) {
+      const record = this.ledgerById.get(id);
+      // A version that follows a retraction references the first version's ID, so retracted versions are bases too.
+      const isBase = baseIds.has(id) || record?.redacted === true;
+      if (isBase && record !== undefined) baseSequence = Math.max(baseSequence, record.sequence);
+    }
+    return baseSequence;
+  }
+
+  /** Whether a version only makes a draft count that the queued entry is based on. */
+  private promotesBase(version: HubVersion, entry: PublishedEntry, baseIds: ReadonlySet<string>): boolean {
+    if (version.meta?.draft !== undefined) return false;
+    // Another branch's draft may have come between the two.
+    return [version.supersedes ?? '', entry.supersedes ?? ''].some((id) => {
+      const base = this.hubVersionsById.get(id);
+      return base !== undefined && baseIds.has(id) && isDraft(base) && base.content === version.content;
+    });
+  }
+}
+
 /**
  * Finds conflicts with the hub's versions.
  * @param ledger supplies the versions that the hub withholds or that the client hasn't read yet
@@ -38,66 +123,37 @@ export function findVersionConflicts(
   hubVersions: readonly HubVersion[],
   ledger: readonly KnownVersion[],
 ): VersionConflicts {
-  const hubVersionsById = new Map(hubVersions.map((version) => [version.id, version]));
-  const ledgerById = new Map(ledger.map((version) => [version.id, version]));
-  const versionsById = new Map([...ledger, ...hubVersions, ...queuedEntries].map((version) => [version.id, version]));
-  const countedIds = new Set(
-    [...hubVersions, ...queuedEntries].flatMap((version) => (isDraft(version) ? [] : version.id)),
-  );
-  const chains = buildVersionChains(versionsById.values());
-  const collectAncestorIds = (id: string): ReadonlySet<string> => {
-    const ids = new Set([id]);
-    // The set grows during this loop.
-    for (const ancestorId of ids) ids.add(versionsById.get(ancestorId)?.supersedes ?? ancestorId);
-    return ids;
-  };
+  const graph = new VersionGraph(queuedEntries, hubVersions, ledger);
 
   // The hub rejects a queued version whose ID it has with other text, but it would accept an edit of that version.
-  const takenIds = new Set(
-    queuedEntries.flatMap(({ id, content }) => ((hubVersionsById.get(id)?.content ?? content) === content ? [] : id)),
-  );
+  const rivalsById = new Map<string, HubVersion>();
+  for (const { id, content } of queuedEntries) {
+    const hubVersion = graph.hubVersionsById.get(id);
+    if (hubVersion !== undefined && hubVersion.content !== content) rivalsById.set(id, hubVersion);
+  }
+
   const outdatedById = new Map<string, VersionConflicts['outdatedEntries'][number]>();
   const gapsByChain = new Map<unknown, VersionConflicts['gaps'][number]>();
-  for (const entry of queuedEntries.filter(({ id }) => !hubVersionsById.has(id))) {
-    const chain = chains.get(entry.id) ?? [];
-    const baseIds = collectAncestorIds(entry.id);
-    // A version created after a retraction references the first version's ID, so retracted versions also count as valid
-    // base versions.
-    const baseSequences = chain.flatMap(({ id }) => {
-      const record = ledgerById.get(id);
-      const isBase = baseIds.has(id) || record?.redacted === true;
-      return isBase && record !== undefined ? record.sequence : [];
-    });
-    const baseSequence = Math.max(0, ...baseSequences, hubVersionsById.get(entry.supersedes ?? '')?.sequence ?? 0);
-    // A deletion from a branch skips the draft stage only because its sender thought that the entry had never counted.
-    const isDeletion = entry.meta?.draft === undefined && isRemoval(entry.content);
-    const isPromotedBase = ({ supersedes = '', content, meta }: HubVersion): boolean => {
-      // Another branch's draft may have come between the two.
-      const bases = [supersedes, entry.supersedes ?? '']
-        .filter((id) => baseIds.has(id))
-        .flatMap((id) => hubVersionsById.get(id) ?? []);
-      return meta?.draft === undefined && bases.some((base) => isDraft(base) && base.content === content);
-    };
-    // This includes the entry itself.
-    const hasCountedBase = [...baseIds].some((id) => countedIds.has(id));
-    const [newerVersion] = chain
-      .flatMap(({ id }) => (baseIds.has(id) ? [] : (hubVersionsById.get(id) ?? [])))
-      .filter(({ sequence }) => sequence > baseSequence)
-      // Making a draft count changes no text, so an edit of that draft undoes nothing.
-      .filter((version) => isDeletion || !isPromotedBase(version))
-      // A withdrawal has no text of its own, but after a restore, it must still follow its draft.
-      .filter((version) => !isWithdrawal(version) || collectAncestorIds(version.id).has(entry.id))
-      // A draft blocks neither text that counts nor an edit of such text. It does block its own resent predecessor.
-      .filter((version) => !isDraft(version) || !hasCountedBase || collectAncestorIds(version.id).has(entry.id))
-      .sort((a, b) => b.sequence - a.sequence);
+  for (const entry of queuedEntries) {
+    if (graph.hubVersionsById.has(entry.id)) continue;
+    const chain = graph.getChain(entry.id);
     const outdatedParent = outdatedById.get(entry.supersedes ?? '');
-    const rival = takenIds.has(entry.supersedes ?? '') ? hubVersionsById.get(entry.supersedes ?? '') : undefined;
-    if (outdatedParent !== undefined) outdatedById.set(entry.id, { ...outdatedParent, entry });
-    else if (rival !== undefined) outdatedById.set(entry.id, { entry, newerVersion: rival, rootId: rival.id });
-    else if (newerVersion === undefined || newerVersion.content === entry.content) gapsByChain.delete(chain);
-    else if (collectAncestorIds(newerVersion.id).has(entry.id))
-      gapsByChain.set(chain, { entries: [...(gapsByChain.get(chain)?.entries ?? []), entry], newerVersion });
-    else outdatedById.set(entry.id, { entry, newerVersion, rootId: [...baseIds].at(-1) ?? entry.id });
+    const rival = rivalsById.get(entry.supersedes ?? '');
+    const newerVersion = graph.findNewerVersion(entry);
+
+    if (outdatedParent !== undefined) {
+      outdatedById.set(entry.id, { ...outdatedParent, entry });
+    } else if (rival !== undefined) {
+      outdatedById.set(entry.id, { entry, newerVersion: rival, rootId: rival.id });
+    } else if (newerVersion === undefined || newerVersion.content === entry.content) {
+      gapsByChain.delete(chain);
+    } else if (graph.collectAncestorIds(newerVersion.id).has(entry.id)) {
+      const earlierEntries = gapsByChain.get(chain)?.entries ?? [];
+      gapsByChain.set(chain, { entries: [...earlierEntries, entry], newerVersion });
+    } else {
+      const rootId = [...graph.collectAncestorIds(entry.id)].at(-1) ?? entry.id;
+      outdatedById.set(entry.id, { entry, newerVersion, rootId });
+    }
   }
   return { outdatedEntries: [...outdatedById.values()], gaps: [...gapsByChain.values()] };
 }

@@ -36,6 +36,7 @@ export function readEntryText(raw: string, { spans: skippedBlocks, comments }: L
   const commentStarts = new Set(comments.map(({ start }) => start));
   const span = { start: 0, end: raw.length };
   const fields = findFields(raw, span, skippedBlocks);
+
   const { optionStatuses, optionsStart } = findOptionStatuses(visibleText, fields);
   const candidates = fields.filter((field) => STATUS_NAME.test(field.name) && !optionStatuses.has(field));
   const labeledStatus = candidates.find(({ key }) => key === 'status');
@@ -43,11 +44,13 @@ export function readEntryText(raw: string, { spans: skippedBlocks, comments }: L
   const isAmbiguous = candidates.some((field) => field !== labeledStatus);
   const statusField =
     (isAmbiguous ? candidates.find((field) => classifyField(visibleText, field)) : undefined) ?? labeledStatus;
+
   const getNestedFields = lazy(() => findFields(raw, span, skippedBlocks, true));
   const findAll = (key: string): Field[] => {
     const found = key === 'status' ? [statusField] : getNestedFields().filter((field) => field.key === key);
-    return found.flatMap((field) => (field === undefined ? [] : toFirstParagraph(raw, field, commentStarts)));
+    return found.filter((field) => field !== undefined).map((field) => toFirstParagraph(raw, field, commentStarts));
   };
+
   const keyedFields = fields.map((field) => (field === statusField ? { ...field, key: 'status' } : field));
   return {
     raw,
@@ -81,10 +84,17 @@ export const getStaleNote = (content: string): string | undefined =>
   getField(content, 'not confirmed')?.match(/.+/)?.[0];
 
 /** Lists the first lines of the fields that are spelled as ctx writes them. An author's `**source:**` is only prose. */
-export const listWrittenLines = (content: string, marker: string): string[] =>
-  (content.includes(marker) ? parseEntryText(content).fields : []).flatMap(({ span, value }) =>
-    content.startsWith(marker, span.start) ? (/^.*\S/.exec(value) ?? []) : [],
-  );
+export function listWrittenLines(content: string, marker: string): string[] {
+  if (!content.includes(marker)) return [];
+
+  const lines: string[] = [];
+  for (const { span, value } of parseEntryText(content).fields) {
+    if (!content.startsWith(marker, span.start)) continue;
+    const firstLine = /^.*\S/.exec(value)?.[0];
+    if (firstLine !== undefined) lines.push(firstLine);
+  }
+  return lines;
+}
 
 /** Returns a record's file, or the file that an entry was imported from. Import writes this field last. */
 export const getSourcePath = (content: string): string | undefined =>

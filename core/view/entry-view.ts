@@ -140,7 +140,7 @@ export interface VersionFacts extends CommonFacts {
 
 /** Lists the versions that have a number. A withheld version that this folder never received has the number 0. */
 export const listNumberedVersions = (versions: ShareFacts['versions'] = []) =>
-  versions.flatMap(({ id, sequence = 0, redacted }) => (sequence > 0 ? { id, sequence, redacted } : []));
+  versions.map(({ id, sequence = 0, redacted }) => ({ id, sequence, redacted })).filter(({ sequence }) => sequence > 0);
 
 /** Presents a file's text to `Lifecycles`, as the only version of an entry that isn't shared. */
 export function toFileVersion({ id, type, content, declaredStage, date = '' }: FileEntry, origin: string): Version {
@@ -151,6 +151,7 @@ export function toFileVersion({ id, type, content, declaredStage, date = '' }: F
 function findCreationTime({ id, date }: FileEntry, shared: Lifecycle | undefined): string | undefined {
   const newest = shared?.versions.at(-1);
   if (newest?.received_at !== undefined) return getCreationTime({ ...newest, received_at: newest.received_at });
+
   const hasTime = date !== undefined && date.length > 'YYYY-MM-DD'.length;
   const timeMs = date === undefined ? getIdTime(id) : getEntryTime({ id, date: hasTime ? date : `${date}-235959` });
   return timeMs === undefined ? undefined : new Date(timeMs).toISOString();
@@ -161,22 +162,27 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
   const { id, type, title, content, declaredStage, date, tags, section, state, line, rule, origin } = file;
   const { author, imported, edited, draft, proposed, successor: sharedSuccessor } = shared?.fields ?? {};
   const hasNewestText = share?.state === 'shared';
+
   // A shared entry can replace this one without changing its text.
   const isReplaced = hasNewestText && sharedSuccessor !== undefined && (draft ?? proposed) === undefined;
   const isObsolete = isReplaced || (state ?? 'open') !== 'open' || declaredStage === 'obsolete';
   const activeStage = file.isDraft === true ? 'draft' : declaredStage;
   const stage: Stage = isObsolete ? 'obsolete' : activeStage;
+
   const isUnsharedRecord = file.isRecord === true && (share?.versions ?? []).length === 0;
   const source: EntryView['source'] = isUnsharedRecord ? 'record' : 'local';
   const kind: EntryView['kind'] = rule === undefined ? type : 'rule';
+
   const numberedVersions = listNumberedVersions(share?.versions);
   const first = numberedVersions.find(({ redacted }) => redacted !== true);
   const createdAt = findCreationTime(file, shared);
   // A mirror's versions outlive it, so only the share state knows whether a merge will publish an edit.
   const mirrored = hasNewestText ? (share.isMirrored ?? shared?.fields.mirrored) : share?.isMirrored;
+
   const isReplacedInFile = declaredStage === 'obsolete' && lifecycle.fields.successor !== undefined;
   const sharedReplacement = isReplaced ? shared?.fields : undefined;
   const replacement = isReplacedInFile ? lifecycle.fields : sharedReplacement;
+
   return {
     source,
     ...(file.isRecord === true && { isRecord: true }),
@@ -220,10 +226,12 @@ function describeReceived({ version, lifecycle, location, inCheckout }: VersionF
   const { stage, number = version.sequence, first_id: firstId = version.id, author, imported } = fields;
   const newestId = versions.at(-1)?.id;
   const isNewest = newestId === version.id;
+
   const text = isNewest ? shown : (versions.find(({ id }) => id === version.id) ?? version);
   // A mirrored entry keeps its date until a draft is merged.
   const { timestamp } = isNewest && fields.mirrored === true ? shown : version;
   const content = inCheckout?.editedContent ?? text.content;
+
   return {
     source: 'hub' as const,
     file: '',
@@ -254,6 +262,7 @@ export function describeRecord({ type, content }: Pick<FileEntry, 'type' | 'cont
     const { label, path, authors, date } = record;
     return { label, path, authors, ...(date !== undefined && { date }) };
   }
+
   const source = getSourcePath(content) ?? '';
   const number = getRecordNumber(content);
   const isFile = RECORD_EXTENSION.test(source) && !source.includes('://');
@@ -273,6 +282,7 @@ export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
   // `ctx check` enforces a rule in the project's files, whatever has become of its source.
   const isRuleInEffect = 'file' in facts && facts.file.rule !== undefined;
   const isMergedRecord = held === 'unpublished' && entry.isRecord === true && entry.stage === 'draft';
+
   return {
     ...entry,
     ...(held && { held }),

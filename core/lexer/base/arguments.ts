@@ -24,6 +24,23 @@ const PERMISSION =
 const SANDBOX_RULE = /^allow-(?:downloads|forms|modals|popups|presentation|same-origin|scripts)$/;
 const MAX_STYLE_RULES = 5;
 
+/** MDX writes a style as an object. */
+const convertStyleObject = (value: string): string =>
+  value
+    .replaceAll(/[{}'"]/g, '')
+    .replaceAll(',', ';')
+    .replaceAll(/[A-Z]/g, '-$&')
+    .toLowerCase();
+
+function isPlainStyle(value: string): boolean {
+  const css = value.startsWith('{') ? convertStyleObject(value) : value;
+  const rules = css
+    .split(';')
+    .map((rule) => rule.trim())
+    .filter((rule) => rule !== '');
+  return rules.length <= MAX_STYLE_RULES && rules.every((rule) => STYLE_RULE.test(rule));
+}
+
 /** Agents read the raw text, so an argument is hidden only if it is too plain to say anything. */
 export function isLayout([key, value]: Argument): boolean {
   if (key === 'rel') return /^(?:no(?:opener|referrer|follow) ?){1,3}$/.test(value);
@@ -33,17 +50,8 @@ export function isLayout([key, value]: Argument): boolean {
   if (key === 'srcset') return /^[\w./:%-]{1,100}$/.test(value);
   if (/^(?:fig)?class(?:name)?$/i.test(key)) return CLASS_NAMES.test(value);
   if (/^(?:id|name)$/.test(key) && !WORD.test(value)) return FOREIGN_ANCHOR.test(value);
-  if (key !== 'style') return LAYOUT_KEY.test(key) && WORD.test(value);
-  // MDX writes a style as an object.
-  const css = value.startsWith('{')
-    ? value
-        .replaceAll(/[{}'"]/g, '')
-        .replaceAll(',', ';')
-        .replaceAll(/[A-Z]/g, '-$&')
-        .toLowerCase()
-    : value;
-  const rules = css.split(';').flatMap((rule) => (rule.trim() === '' ? [] : rule.trim()));
-  return rules.length <= MAX_STYLE_RULES && rules.every((rule) => STYLE_RULE.test(rule));
+  if (key === 'style') return isPlainStyle(value);
+  return LAYOUT_KEY.test(key) && WORD.test(value);
 }
 
 /** Many plain arguments could spell a sentence together. */

@@ -39,14 +39,16 @@ export const isKnownName = (name: string): boolean =>
   ALERTS.has(name.toLowerCase()) || NOTE_NAME.test(name) || LAYOUT_NAME.test(name);
 
 function isKindArgument([key, value]: Argument): boolean {
-  return key === ''
-    ? ALERTS.has(value)
-    : KIND_KEY.test(key) && isLayout(['class', value]) && findKind(value) !== undefined;
+  if (key === '') return ALERTS.has(value);
+  return KIND_KEY.test(key) && isLayout(['class', value]) && findKind(value) !== undefined;
 }
 
+/** Markdown has escapes only for ASCII marks. */
+const escapeAddress = (address: string): string =>
+  address.replaceAll(/[^\w\s./:-]|_/g, (mark) => (mark < '\x7F' ? `\\${mark}` : mark));
+
 function formatArgument([key, value]: Argument): string {
-  if (ADDRESS_KEY.test(key))
-    return `[${value.replaceAll(/[^\w\s./:-]|_/g, (mark) => (mark < '\x7F' ? `\\${mark}` : mark))}](<${value}>)`;
+  if (ADDRESS_KEY.test(key)) return `[${escapeAddress(value)}](<${value}>)`;
   return TEXT_KEY.test(key) ? value : `${key}: ${value}`;
 }
 
@@ -56,10 +58,10 @@ export function formatArguments(list: readonly Argument[]): string {
   const isHidden = ([key, value]: Argument): boolean => {
     // Docusaurus gives a tab both an ID and a label.
     if (key === 'value' && hasLabel) return isLayout(['id', value]);
-    return key === ''
-      ? isLayout([value, '']) && value === value.toLowerCase()
-      : key !== 'name' && isLayout([key, value]);
+    if (key === '') return isLayout([value, '']) && value === value.toLowerCase();
+    return key !== 'name' && isLayout([key, value]);
   };
+
   const shown = list.length > MAX_HIDDEN_ARGUMENTS ? list : list.filter((argument) => !isHidden(argument));
   return [...new Set(shown.map(formatArgument))].filter((text) => text !== '').join(' · ');
 }
@@ -77,6 +79,7 @@ export function toNote({ raw, name, title = '', options = [], markdown }: NoteSo
   const kindOption = options.find(isKindArgument);
   const kind = findKind(kindOption?.[1] ?? name) ?? (NOTE_NAME.test(name) ? 'note' : undefined);
   const label = capitalize(kind ?? (LAYOUT_NAME.test(name) ? '' : name));
+
   const details = formatArguments([['title', title.trim()], ...options.filter((option) => option !== kindOption)]);
   const text = details.toLowerCase() === label.toLowerCase() ? label : [label, details].filter(Boolean).join(': ');
   return { type: 'note', raw, alert: getAlert(kind), title: lexer.inline(text), tokens: lexer.readBlocks(markdown) };

@@ -125,19 +125,23 @@ export class EntryReader {
 
   /** Describes entries by their newest version. */
   describeNewest(entries: readonly Versions[]): ReceivedView[] {
-    return entries.flatMap((versions) => {
+    const views: ReceivedView[] = [];
+    for (const versions of entries) {
       const row = this.sql && selectVersion(this.sql, versions.at(-1) ?? versions[0]);
-      return row === undefined ? [] : this.describe(row);
-    });
+      if (row !== undefined) views.push(this.describe(row));
+    }
+    return views;
   }
 
   describeFiles(entries: readonly { file: FileEntry; share: ShareFacts }[], ambiguousIds = NO_IDS): EntryView[] {
     const origin = this.options.checkout?.project ?? '';
     const numberedVersions = entries.map(({ share }) => listNumberedVersions(share.versions));
     const firstVersions = numberedVersions.map((versions) => versions.find(({ redacted }) => redacted !== true));
+    const firstSequences = firstVersions.filter((first) => first !== undefined).map(({ sequence }) => sequence);
     // After a restore, a number may belong to another entry.
-    const loaded = this.shared.loadBySequence(firstVersions.flatMap((first) => first?.sequence ?? []));
+    const loaded = this.shared.loadBySequence(firstSequences);
     const versionsByKey = new Map(loaded.map((versions) => [entryKey(versions[0]), versions]));
+
     return entries.map(({ file, share }, index) => {
       const name = { origin, id: file.id };
       const sharedVersions = versionsByKey.get(entryKey({ origin, id: firstVersions[index]?.id ?? '' }));
@@ -161,6 +165,7 @@ export class EntryReader {
     const lifecycle = lifecycles.find(name);
     const row = this.sql && lifecycle && selectVersion(this.sql, lifecycle.versions.at(-1) ?? name);
     if (lifecycle === undefined || row === undefined) return undefined;
+
     const { shown, versions } = lifecycle;
     const [replaced] = findReplacedReferences(shown.content);
     return {
@@ -183,12 +188,14 @@ export class EntryReader {
    * @param origin limits them to one project
    */
   listFlagged(origin?: string): FlaggedView[] {
-    const names = Object.keys(this.getFlags()).map((key) => key.split('/'));
-    const entries = names.flatMap(([project = '', id = '']) => {
-      const versions = project === (origin ?? project) ? this.shared.findVersions({ origin: project, id }) : undefined;
-      return versions === undefined ? [] : [versions];
-    });
-    return this.describeNewest([...new Set(entries)]).filter((entry): entry is FlaggedView => entry.flag !== undefined);
+    const entries = new Set<Versions>();
+    for (const key of Object.keys(this.getFlags())) {
+      const [project = '', id = ''] = key.split('/');
+      if (origin !== undefined && project !== origin) continue;
+      const versions = this.shared.findVersions({ origin: project, id });
+      if (versions !== undefined) entries.add(versions);
+    }
+    return this.describeNewest([...entries]).filter((entry): entry is FlaggedView => entry.flag !== undefined);
   }
 
   /**

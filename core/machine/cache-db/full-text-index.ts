@@ -43,16 +43,16 @@ const getExtraTokenTerms = memoizeByWord((token) => {
 
 const getExtraGermanTerms = memoizeByWord((word) => {
   const stem = toGermanStem(stemWord(word));
-  return joinTerms([
-    ...(stem === undefined ? [] : [GERMAN_STEM_PREFIX + stem]),
-    ...toCompoundSuffixes(word).map(toSuffixTerm),
-  ]);
+  const terms = toCompoundSuffixes(word).map(toSuffixTerm);
+  if (stem !== undefined) terms.unshift(GERMAN_STEM_PREFIX + stem);
+  return joinTerms(terms);
 });
 
 /** Older versions compute an entry's basic terms to erase it, so words with character references get extra terms. */
 function extractDecodedTerms(source: string, text: string): string {
   const writtenWords = new Set(splitWords(source));
-  return joinTerms(splitWords(text).flatMap((word) => (writtenWords.has(word) ? [] : toBasicTerms(word))));
+  const decodedWords = splitWords(text).filter((word) => !writtenWords.has(word));
+  return joinTerms(decodedWords.flatMap((word) => toBasicTerms(word)));
 }
 
 function extractExtraTerms(source: string): string {
@@ -83,15 +83,14 @@ export function buildMatchExpression(
   excludedProjects: readonly string[],
 ): string {
   const includedProjects = project === undefined ? origins && [...origins] : [project];
-  const expression = [
-    termExpression,
-    // Omit the type filter if it includes every type, because SQLite would needlessly scan the index for all entries.
-    ...(types && types.length < ENTRY_TYPES.length ? [matchAnyLabel(types.map(toTypeTerm))] : []),
-    ...(includedProjects ? [matchAnyLabel(includedProjects.map(toOriginTerm))] : []),
-  ].join(' AND ');
-  return excludedProjects.length === 0
-    ? expression
-    : `(${expression}) NOT ${matchAnyLabel(excludedProjects.map(toOriginTerm))}`;
+  const conditions = [termExpression];
+  // Omit the type filter if it includes every type, because SQLite would needlessly scan the index for all entries.
+  if (types && types.length < ENTRY_TYPES.length) conditions.push(matchAnyLabel(types.map(toTypeTerm)));
+  if (includedProjects) conditions.push(matchAnyLabel(includedProjects.map(toOriginTerm)));
+
+  const expression = conditions.join(' AND ');
+  if (excludedProjects.length === 0) return expression;
+  return `(${expression}) NOT ${matchAnyLabel(excludedProjects.map(toOriginTerm))}`;
 }
 
 export interface TermLookup {
@@ -111,23 +110,23 @@ export function lookUpTerms(sql: Sqlite, terms: readonly string[]): readonly Ter
   const findGermanForms = (term: string): readonly string[] => {
     const stem = toGermanStem(term);
     const needle = toCompoundNeedle(term);
-    return [
-      ...(stem !== undefined && countEntries(GERMAN_STEM_PREFIX + stem) > 0
-        ? [quoteTerm(GERMAN_STEM_PREFIX + stem)]
-        : []),
-      ...(needle !== undefined && hasPrefix(toSuffixTerm(needle)) ? [`${quoteTerm(toSuffixTerm(needle))} *`] : []),
-    ];
+    const forms: string[] = [];
+    if (stem !== undefined && countEntries(GERMAN_STEM_PREFIX + stem) > 0)
+      forms.push(quoteTerm(GERMAN_STEM_PREFIX + stem));
+    if (needle !== undefined && hasPrefix(toSuffixTerm(needle))) forms.push(`${quoteTerm(toSuffixTerm(needle))} *`);
+    return forms;
   };
+
   const hasGerman = hasPrefix(GERMAN_STEM_PREFIX);
   return terms.map((term) => {
     const exactLookup = { match: quoteTerm(term), count: countEntries(term) };
     const germanForms = hasGerman ? findGermanForms(term) : [];
     if (germanForms.length === 0) return exactLookup;
+
     const otherFormsExpression = `${joinWithOr(germanForms)} NOT ${exactLookup.match}`;
     const count = Number(sql.all('select count(*) n from words where words match ?', otherFormsExpression)[0]?.['n']);
     // BM25 adds up the weights of an expression's terms, so leave out forms that would find nothing new.
-    return count === 0
-      ? exactLookup
-      : { match: joinWithOr([exactLookup.match, ...germanForms]), count: exactLookup.count + count };
+    if (count === 0) return exactLookup;
+    return { match: joinWithOr([exactLookup.match, ...germanForms]), count: exactLookup.count + count };
   });
 }

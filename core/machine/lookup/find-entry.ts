@@ -59,16 +59,19 @@ function matchRule(
     getRuleEntryId(entry.id) === ruleId &&
     entry.superseded_by === undefined &&
     getOrigin(entry) === (origin ?? getOrigin(entry));
+
   const copies = entries.filter(isMatch);
   const files = rules?.entries.filter(isMatch) ?? [];
   const ownFiles = files.filter((file) => file.origin === undefined);
   const candidates = [ownFiles, files, copies].find(({ length }) => length > 0) ?? [];
+
   const names = new Set(candidates.map((entry) => `${getOrigin(entry)}/${getRuleKey(ruleId)}`));
   if (names.size > 1)
     throw new HubError(
       'usage',
       `${names.size} rules have this name. Use one of these: ${escapeLine([...names].join(', '))}`,
     );
+
   const [match] = candidates;
   return match && (copies.findLast((copy) => getOrigin(copy) === getOrigin(match)) ?? match);
 }
@@ -100,11 +103,13 @@ export function matchEntry<E extends Identifiable>(
     prefix: (entry) => hasId(entry, (id) => id.startsWith(text)),
     suffix: (entry) => text.length >= MIN_SUFFIX_LENGTH && hasId(entry, (id) => id.endsWith(text)),
   };
+
   const matches =
     likenesses.map((likeness) => entries.filter(matchers[likeness])).find(({ length }) => length > 0) ?? [];
   const names = [...new Set(matches.map((entry) => entry.name ?? entry.id))];
   if (names.length < 2) return matches[0];
-  const sampleNames = [...names.slice(0, 5), ...(names.length > 5 ? ['…'] : [])].join(', ');
+
+  const sampleNames = names.slice(0, 5).join(', ') + (names.length > 5 ? ', …' : '');
   throw new HubError(
     'usage',
     `${names.length} entries match the ID "${escapeLine(text)}". Use one of these: ${sampleNames}`,
@@ -134,14 +139,16 @@ export async function lookUpEntries(
   texts: readonly string[],
   { requiresFullId = false }: LookupPolicy,
 ): Promise<(FoundEntry | undefined)[]> {
-  const identifiers = texts.map(parseIdentifier);
-  const references = identifiers.flatMap(({ project, id }) => {
+  const references: string[] = [];
+  for (const { project, id } of texts.map(parseIdentifier)) {
+    if (id === '') continue;
+    references.push(project === undefined ? id : `${project}/${id}`);
     const ruleId = toRuleId(id);
     // The colon selects the later versions too.
-    const ruleReferences = ruleId === undefined ? [] : [ruleId, `${ruleId}:`];
-    return id === '' ? [] : [project === undefined ? id : `${project}/${id}`, ...ruleReferences];
-  });
+    if (ruleId !== undefined) references.push(ruleId, `${ruleId}:`);
+  }
   if (references.length === 0) return texts.map(() => undefined);
+
   const entries = await source.loadEntries(references);
   const versions = await source.checkout?.loadVersions();
   const ownProject = source.checkout?.project ?? '';
@@ -154,6 +161,7 @@ export async function lookUpEntries(
     const candidates = entries.filter(isInProject);
     const exactMatch = id === ruleId ? undefined : matchEntry(candidates, id, ['number', 'id'], versions);
     if (exactMatch !== undefined) return exactMatch;
+
     const matchPart = async (): Promise<EntryView | undefined> => {
       const prefixMatch = matchEntry(candidates, id, ['prefix'], versions);
       if (prefixMatch !== undefined || id.length < MIN_SUFFIX_LENGTH) return prefixMatch;
@@ -166,6 +174,7 @@ export async function lookUpEntries(
         : matchRule(ruleId, project, entries, await source.checkout?.loadRules(), ownProject);
     return rule ?? (await findRecord(source, text)) ?? (requiresFullId ? undefined : matchPart());
   };
+
   const results: (FoundEntry | undefined)[] = [];
   for (const text of texts) {
     const match = await lookUp(text);

@@ -31,10 +31,12 @@ function parseEditor(setting: string): Editor & { readonly needsTerminal: boolea
   // Git for Windows writes a path in single quotes, which cmd.exe doesn't understand.
   const commandLine = isWindows ? setting.replace(/^'([^']*)'/, '"$1"') : setting;
   const command = isPath ? `"${setting}"` : commandLine;
+
   const [program = '', ...args] = command.match(/(?:"[^"]*"|'[^']*'|\\ |[^\s"'])+/g) ?? [];
   const name = (program.replaceAll(/["']/g, '').split(/[/\\]/).at(-1) ?? '')
     .toLowerCase()
     .replace(/\.(?:exe|cmd|bat|sh)$/, '');
+
   const [, waitOptions = []] = WAIT_OPTIONS.find(([pattern]) => pattern.test(name)) ?? [];
   const needsOption = waitOptions.length > 0 && !args.some((arg) => waitOptions.includes(arg));
   const needsTerminal = TERMINAL_EDITOR.test(name);
@@ -61,6 +63,7 @@ export async function findEditor(
     toSetting(env['EDITOR']) ??
     toSetting(await readGitEditor()) ??
     (isAttended ? DEFAULT_EDITORS.find((name) => findCommand(name, env) !== undefined) : undefined);
+
   const editor = setting === undefined ? undefined : parseEditor(setting);
   return isAttended || editor?.needsTerminal === false ? editor : undefined;
 }

@@ -22,6 +22,7 @@ function describeForeignReference(
 ): string | undefined {
   const text = source.replaceAll('$$', '');
   const literalText = text.replaceAll(GROUP_REFERENCE, '\n');
+
   // In quotes, \0 is a NUL character.
   if (literalText.includes('$&') || (/(?<!\\)\\0/.test(literalText) && !/["']/.test(source)))
     return 'To insert the whole match, write $0.';
@@ -31,6 +32,7 @@ function describeForeignReference(
     if (Number(digits) > 0 && Number(digits) <= groupCount)
       return `Write \${${Number(digits)}} instead of ${reference}.`;
   }
+
   // `$name` is also a variable in PHP and in shell scripts, so it is a mistake only if it may be meant as a group.
   const isNameUnused = groupNames.some((name) => !text.includes(`\${${name}}`)) && !/\$\{?\d/.test(text);
   const variable = [...literalText.matchAll(/\$[({]? ?([A-Za-z_]\w*)/g)].find(
@@ -39,6 +41,7 @@ function describeForeignReference(
   const placeholder = isNameUnused
     ? groupNames.map((name) => `{${name}}`).find((field) => literalText.includes(field))
     : undefined;
+
   const reference =
     variable?.[0] ??
     placeholder ??
@@ -57,15 +60,17 @@ export function readFixTemplate(setting: RuleSetting, pattern: Regex): FixTempla
   const sourceWithoutTabs = source.replaceAll('\t', ' ');
   if (escapeLine(sourceWithoutTabs) !== sourceWithoutTabs || !source.isWellFormed())
     throw createFixError("It can't contain a line break or an invisible character.");
+
   const { count: groupCount, names: groupNames } = pattern.describeGroups();
   const toGroup = (reference: string): number | string => (/^\d+$/.test(reference) ? Number(reference) : reference);
   for (const [referenceText, digit, name = digit] of source.matchAll(GROUP_REFERENCE)) {
     const group = name === undefined ? 0 : toGroup(name);
-    if (typeof group === 'number' ? group > groupCount : !groupNames.includes(group))
-      throw createFixError(`The pattern has no group for ${referenceText}. For a dollar sign, write $$.`);
+    const hasGroup = typeof group === 'number' ? group <= groupCount : groupNames.includes(group);
+    if (!hasGroup) throw createFixError(`The pattern has no group for ${referenceText}. For a dollar sign, write $$.`);
   }
   const mistake = describeForeignReference(source, groupCount, groupNames);
   if (mistake !== undefined) throw createFixError(mistake);
+
   const expand = ({ start, end, getGroup }: RegexMatch): string | undefined => {
     if (getGroup === undefined || end - start > MAX_FIX_LENGTH) return undefined;
     const text = source.replaceAll(GROUP_REFERENCE, (_text, digit?: string, name: string | undefined = digit) =>

@@ -13,7 +13,7 @@ export function describeRuleScope({ scope, globs }: Rule): string {
 /** Returns a rule's text and settings for JSON output. `forbid` and `require` are older than `checks`. */
 export function toRuleDetailsJson({ title, body, scope, globs, checks, severity, examples }: Rule): object {
   const listPatterns = (name: string): string[] =>
-    checks.flatMap(({ kind, pattern }) => (kind === name ? [pattern] : []));
+    checks.filter(({ kind }) => kind === name).map(({ pattern }) => pattern);
   return {
     title,
     body,
@@ -29,7 +29,8 @@ export function toRuleDetailsJson({ title, body, scope, globs, checks, severity,
 
 export function describeRuleException({ paths, until, reason }: RuleException): string {
   const pathScope = paths.length === 0 ? '' : ` for ${paths.join(', ')}`;
-  return `Off${pathScope}${until === undefined ? '' : ` until ${until}`}: ${toSingleLine(reason)}`;
+  const period = until === undefined ? '' : ` until ${until}`;
+  return `Off${pathScope}${period}: ${toSingleLine(reason)}`;
 }
 
 export const REMOVAL_NOTES = {
@@ -46,12 +47,12 @@ export const isUnreviewedUpdate = ({ nextSource, changes }: SourceUpdate): boole
   !nextSource.reviewed && changes.some(({ newRule }) => newRule !== undefined);
 
 export function listUpdateWarnings({ source, changes, notices }: SourceUpdate): string[] {
-  const withdrawalWarnings = changes.flatMap(({ oldRule, reason }) =>
-    isWithheld(reason)
-      ? [
-          `The pinned text of ${oldRule?.id ?? ''} was ${reason ?? ''}. If you committed it, it stays in your Git history.`,
-        ]
-      : [],
-  );
-  return [...notices.map((notice) => `${source.name}: ${notice}`), ...withdrawalWarnings];
+  const warnings = notices.map((notice) => `${source.name}: ${notice}`);
+  for (const { oldRule, reason } of changes) {
+    if (!isWithheld(reason)) continue;
+    warnings.push(
+      `The pinned text of ${oldRule?.id ?? ''} was ${reason ?? ''}. If you committed it, it stays in your Git history.`,
+    );
+  }
+  return warnings;
 }

@@ -56,26 +56,27 @@ function formatValue(value: SettingValue): string {
   return `{ ${fields.join(', ')} }`;
 }
 
+const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
+
+const toListItem = (lines: readonly string[]): string[] =>
+  lines.map((line, index) => (index === 0 ? '  - ' : '    ') + line);
+
+function formatCheckLines(value: SettingValue): string[] {
+  if (!isMapping(value)) return [formatValue(value)];
+  return Object.entries(value).map(([key, field]) => `${key}: ${formatValue(field)}`);
+}
+
 /**
  * Formats the checks of one kind. A mapping gets a line for each field, because ctx 0.2.0 rejects that form but would
  * mistake a mapping on one line for a pattern.
  */
 function formatChecks(kind: string, checks: readonly CheckDefinition[]): string[] {
-  const linesPerCheck = checks.map(({ value }) =>
-    isMapping(value)
-      ? Object.entries(value).map(([key, field]) => `${key}: ${formatValue(field)}`)
-      : [formatValue(value)],
-  );
-  const [firstLines = []] = linesPerCheck;
-  if (linesPerCheck.length > 1) {
-    return [
-      `${kind}:`,
-      ...linesPerCheck.flatMap((lines) => lines.map((line, index) => (index === 0 ? '  - ' : '    ') + line)),
-    ];
-  }
-  return !hasMapping(checks)
-    ? [`${kind}: ${firstLines.join()}`]
-    : [`${kind}:`, ...firstLines.map((line) => `  ${line}`)];
+  const linesPerCheck = checks.map(({ value }) => formatCheckLines(value));
+  if (linesPerCheck.length > 1) return [`${kind}:`, ...linesPerCheck.flatMap(toListItem)];
+
+  const [lines = []] = linesPerCheck;
+  if (hasMapping(checks)) return [`${kind}:`, ...indent(lines)];
+  return [`${kind}: ${lines.join()}`];
 }
 
 /**
@@ -105,20 +106,23 @@ export function formatRuleSettings(
   const checkLines = [...groupBy(rule.checks, ({ kind }) => kind)].flatMap(([kind, checksOfKind]) =>
     formatChecks(kind, checksOfKind),
   );
-  return [
-    ...(rule.scope === 'on-demand' ? ['alwaysApply: false'] : []),
-    ...(rule.globs.length > 0 ? [`globs: ${formatValue(rule.globs)}`] : []),
-    ...(hideMappings && hasMapping(rule.checks)
-      ? [`${CHECKS_KEY}:`, ...checkLines.map((line) => `  ${line}`)]
-      : checkLines),
-    ...(rule.severity === 'error' ? ['severity: error'] : []),
-    ...(exampleLines.length > 0 ? ['examples:', ...exampleLines] : []),
-    ...otherSettings.map(({ kind, value }) => `${kind}: ${formatValue(value)}`),
-  ];
+
+  const lines: string[] = [];
+  if (rule.scope === 'on-demand') lines.push('alwaysApply: false');
+  if (rule.globs.length > 0) lines.push(`globs: ${formatValue(rule.globs)}`);
+  if (hideMappings && hasMapping(rule.checks)) lines.push(`${CHECKS_KEY}:`, ...indent(checkLines));
+  else lines.push(...checkLines);
+  if (rule.severity === 'error') lines.push('severity: error');
+  if (exampleLines.length > 0) lines.push('examples:', ...exampleLines);
+  for (const { kind, value } of otherSettings) lines.push(`${kind}: ${formatValue(value)}`);
+  return lines;
 }
 
 export function formatRuleFile(rule: RuleDefinition, options?: RuleFormatOptions): string {
   const settingLines = formatRuleSettings(rule, options);
-  const frontMatter = settingLines.length > 0 ? [formatFrontMatter(settingLines).trimEnd()] : [];
-  return `${[...frontMatter, `# ${rule.title}`, ...(rule.body === '' ? [] : [rule.body])].join('\n\n')}\n`;
+  const blocks: string[] = [];
+  if (settingLines.length > 0) blocks.push(formatFrontMatter(settingLines).trimEnd());
+  blocks.push(`# ${rule.title}`);
+  if (rule.body !== '') blocks.push(rule.body);
+  return `${blocks.join('\n\n')}\n`;
 }

@@ -105,40 +105,49 @@ function findNestedCheck({ key, line, lines }: RuleSetting): SettingProblem | un
 const turnsRuleOff = ({ key, lines }: RuleSetting): boolean =>
   /^(?:(?:enabled?|active):(?:false|no|off)|disabled?:(?:true|yes|on))\b/i.test(`${key}:${lines[0]}`);
 
+const CHECK_FIELD = /\b(?:(?:multiline)?forbid|require|alsoChange|onlyChangedBy)\w*["']? *:/i;
+
+interface RuleFacts {
+  readonly settings: readonly RuleSetting[];
+  readonly isCtxRule: boolean;
+  readonly hasPattern: boolean;
+  readonly hasCheck: boolean;
+}
+
+function explainUnknownSetting(
+  setting: RuleSetting,
+  { settings, isCtxRule, hasPattern, hasCheck }: RuleFacts,
+): SettingProblem | undefined {
+  const { key, line } = setting;
+  const warn = (message: string): SettingProblem => ({ line, severity: 'warning', message });
+
+  if (isCtxRule && turnsRuleOff(setting))
+    return warn(`"${key}" has no effect. To turn a rule off, run "ctx rules off".`);
+  if (hasPattern && hasKey(PATTERN_FIELDS, key)) {
+    const message = `"${key}" belongs inside forbid or require. Indent it, next to "pattern: '…'".`;
+    return { line, severity: hasKey(NARROWING_FIELDS, key) ? 'error' : 'warning', message };
+  }
+
+  const strayField = findStrayField(setting, settings);
+  if (strayField !== undefined) return strayField;
+  if (hasCheck && hasKey(['pass', 'fail'], key)) return warn(`"${key}" belongs inside examples. Indent it.`);
+  if (hasKey([CHECKS_KEY], key) && CHECK_FIELD.test(setting.lines.join('\n')))
+    return warn(`"${key}" has no effect. Indent each check below it, without a dash.`);
+
+  const synonym = isCtxRule || hasCheck ? findCanonicalKey(SYNONYMS, key) : undefined;
+  const suggestion = findTypoOf(key, KNOWN_KEYS) ?? synonym;
+  return suggestion === undefined ? undefined : warn(`Unknown setting "${key}". Did you mean "${suggestion}"?`);
+}
+
 /** @param isCtxRule false for another tool's rule, whose settings may mean something to that tool */
 export function findUnknownSettings(settings: readonly RuleSetting[], isCtxRule: boolean): SettingProblem[] {
-  const hasPattern = hasPatternSetting(settings);
   const hasCheck = settings.some(({ key }) => hasKey(CHECK_KEYS, key));
-  const nestedProblems = isCtxRule || hasCheck ? settings.flatMap((setting) => findNestedCheck(setting) ?? []) : [];
-  const unknownProblems = settings.flatMap((setting): SettingProblem[] => {
-    const { key, line } = setting;
-    if (isKnownSetting(setting)) return [];
-    if (isCtxRule && turnsRuleOff(setting))
-      return [
-        { line, severity: 'warning', message: `"${key}" has no effect. To turn a rule off, run "ctx rules off".` },
-      ];
-    if (hasPattern && hasKey(PATTERN_FIELDS, key)) {
-      const message = `"${key}" belongs inside forbid or require. Indent it, next to "pattern: '…'".`;
-      return [{ line, severity: hasKey(NARROWING_FIELDS, key) ? 'error' : 'warning', message }];
-    }
-    const strayField = findStrayField(setting, settings);
-    if (strayField !== undefined) return [strayField];
-    if (hasCheck && hasKey(['pass', 'fail'], key))
-      return [{ line, severity: 'warning', message: `"${key}" belongs inside examples. Indent it.` }];
-    if (
-      hasKey([CHECKS_KEY], key) &&
-      /\b(?:(?:multiline)?forbid|require|alsoChange|onlyChangedBy)\w*["']? *:/i.test(setting.lines.join('\n'))
-    )
-      return [
-        { line, severity: 'warning', message: `"${key}" has no effect. Indent each check below it, without a dash.` },
-      ];
-    const synonym = findCanonicalKey(SYNONYMS, key);
-    const suggestion = findTypoOf(key, KNOWN_KEYS) ?? (isCtxRule || hasCheck ? synonym : undefined);
-    return suggestion === undefined
-      ? []
-      : [{ line, severity: 'warning', message: `Unknown setting "${key}". Did you mean "${suggestion}"?` }];
-  });
-  return [...nestedProblems, ...unknownProblems];
+  const facts = { settings, isCtxRule, hasPattern: hasPatternSetting(settings), hasCheck };
+
+  const nestedProblems = isCtxRule || hasCheck ? settings.map(findNestedCheck) : [];
+  const unknownSettings = settings.filter((setting) => !isKnownSetting(setting));
+  const unknownProblems = unknownSettings.map((setting) => explainUnknownSetting(setting, facts));
+  return [...nestedProblems, ...unknownProblems].filter((problem) => problem !== undefined);
 }
 
 /**
@@ -152,6 +161,7 @@ export function findMisplacedSetting(lines: readonly string[], bodyStart: number
   const [firstBlock] = findFencedCode(body);
   const proseStart = bodyStart === 0 && firstBlock?.start === body.search(/\S/) ? firstBlock.end : 0;
   const checkedText = body.slice(0, proseStart) + blankFencedCode(body).slice(proseStart);
+
   for (const [index, text] of checkedText.split('\n').entries()) {
     const key = /^(\w+)(?::(?: *$| +(?:["'[{*]|\S+ *$))| ?= ?["'[])/.exec(text)?.[1] ?? '';
     if (!keys.includes(key)) continue;

@@ -101,16 +101,14 @@ export function describeFix(fix: string, pattern: string): SummaryText {
   const oldText = toLiteral(source.slice(keepsStart ? firstGroup.end : 0, keepsEnd ? lastGroup.start : undefined));
   if (oldText?.trim() && references.length === Number(keepsStart) + Number(keepsEnd)) {
     const newText = fix.slice(keepsStart ? firstReference.length : 0, keepsEnd ? -lastReference.length : undefined);
-    return newText === ''
-      ? ['The fix removes ', { code: oldText }]
-      : ['The fix replaces ', { code: oldText }, ' with ', { code: unescapeDollars(newText) }];
+    if (newText === '') return ['The fix removes ', { code: oldText }];
+    return ['The fix replaces ', { code: oldText }, ' with ', { code: unescapeDollars(newText) }];
   }
 
   const explanations = [...new Set(references)].map((reference): SummaryText => {
     const group = findGroup(reference);
-    return group === undefined
-      ? [{ code: reference }, ' is the whole match']
-      : [{ code: reference }, ' is the text that matches ', { code: source.slice(group.start, group.end) }];
+    if (group === undefined) return [{ code: reference }, ' is the whole match'];
+    return [{ code: reference }, ' is the text that matches ', { code: source.slice(group.start, group.end) }];
   });
   return ['The fix replaces the match with ', { code: fix }, ', where ', ...joinTexts(explanations, ' and ')];
 }
