@@ -43,9 +43,10 @@ function classifyLog(
     endsMidLine: badLine !== undefined,
   });
   const isTruncated = fileBytes < watermark.length;
-  let durableLength = isClosed ? Infinity : watermark.length;
+  const expectedLength = isClosed ? Infinity : watermark.length;
   // If the file is too short, report the truncation rather than the incomplete last line.
-  if (isTruncated) durableLength = badLine?.reason === MISSING_NEWLINE ? 0 : fileBytes;
+  const remainingLength = badLine?.reason === MISSING_NEWLINE ? 0 : fileBytes;
+  const durableLength = isTruncated ? remainingLength : expectedLength;
   if (badLine !== undefined && (hasLaterBatch || badLine.offset < durableLength)) return { kind: 'damaged', badLine };
   const extraEntries = end.sequence - watermark.sequence;
   const extraBytes = fileBytes - watermark.length;
