@@ -37,7 +37,9 @@ async function resolveRealPath(file: string): Promise<string> {
 async function resolveTargetPath({ file, inProject }: TargetFile, root: string): Promise<string> {
   const realPath = await resolveRealPath(file);
   const relativePath = path.relative(await resolveRealPath(root), realPath);
-  if (!inProject || !(relativePath.startsWith('..') || path.isAbsolute(relativePath))) return realPath;
+  const isOutsideProject = relativePath.startsWith('..') || path.isAbsolute(relativePath);
+  if (!inProject || !isOutsideProject) return realPath;
+
   const problem = `${file} resolves outside the project, to ${realPath}, through a symbolic link`;
   throw new HubError('cannot_create', `${problem}. The file was not changed.`, { subcode: 'outside_project' });
 }
@@ -58,6 +60,7 @@ function applyEdit(
 ): string | undefined {
   if (content !== undefined && UTF_16_BOM.test(content))
     throw new HubError('bad_data', 'it is UTF-16 text. Save it as UTF-8');
+
   const byteOrderMark = content?.startsWith(BYTE_ORDER_MARK) === true ? BYTE_ORDER_MARK : '';
   const oldText = content?.slice(byteOrderMark.length);
   let text: string | undefined;
@@ -107,7 +110,11 @@ async function readOwners(env: Env): Promise<z.infer<typeof ownersSchema>> {
  */
 async function recordOwners(key: string, owners: readonly string[] | undefined, env: Env): Promise<void> {
   const text = JSON.stringify({ ...(await readOwners(env)), [key]: owners });
-  if (text !== '{}') return createPrivateDir(ctxHome(env)).then(() => writeFileAtomic(getOwnersFile(env), text));
+  if (text !== '{}') {
+    await createPrivateDir(ctxHome(env));
+    return writeFileAtomic(getOwnersFile(env), text);
+  }
+
   await fsp.rm(getOwnersFile(env), { force: true });
   await fsp.rmdir(ctxHome(env)).catch(() => undefined);
 }
@@ -145,13 +152,16 @@ async function resolveOwners(
   const { config = { values: [] }, looksInstalled = false } = target;
   const servers = config.values.filter(({ value }) => typeof value === 'object' && 'args' in value);
   if (servers.length === 0 && config.content === undefined) return undefined;
+
   const serverEdit = createConfigEdit({ ...config, values: servers });
   if (applyEdit(oldText, serverEdit, false) === oldText) return { owners: isInstall ? [root] : undefined };
+
   const owners = (await readOwners(env))[realPath] ?? (looksInstalled ? [root] : []);
   const isOwner = owners.includes(root);
   const otherOwners = owners.filter((owner) => owner !== root && fs.existsSync(owner));
   if (isInstall) return { owners: owners.length === 0 ? [] : [...otherOwners, root], isOwner };
   if (owners.length > 0 && otherOwners.length === 0) return { isOwner };
+
   const hooksOnlyEdit =
     config.content === undefined
       ? createConfigEdit({ ...config, values: config.values.filter((configValue) => !servers.includes(configValue)) })
@@ -164,7 +174,7 @@ async function resolveOwners(
 const INSTALLED_WITH_APPROVALS = /agent --hook --(?:stop|subagent)/;
 
 const listApprovals = ({ config }: TargetFile): string[] =>
-  config?.values.flatMap(({ value }) => (typeof value === 'string' ? value : [])) ?? [];
+  config?.values.map(({ value }) => value).filter((value) => typeof value === 'string') ?? [];
 
 function withoutApprovals(target: TargetFile, approvals: readonly string[]): TargetFile {
   if (target.config === undefined || approvals.length === 0) return target;
@@ -191,27 +201,39 @@ async function editFile(requestedTarget: TargetFile, realPath: string, request: 
   // latin1 preserves every byte of a file in any encoding.
   const oldText = bytes?.toString('latin1');
   const dir = path.dirname(realPath);
+
   try {
     const approvalsKey = `${realPath}#approvals`;
     const userApprovals = await findUserApprovals(requestedTarget, approvalsKey, oldText, env);
     const target = withoutApprovals(requestedTarget, userApprovals);
+
     const ownership = await resolveOwners(target, realPath, oldText, request);
     const newText = applyEdit(oldText, ownership?.hooksOnlyEdit ?? target.edit, isInstall);
     const warning = target.edit.getWarning?.(newText?.replace(BYTE_ORDER_MARK, '') ?? '') ?? ownership?.warning;
     const wasSetUp = target.inProject
       ? applyEdit(oldText, target.edit, false) !== oldText
       : ownership?.isOwner === true;
+
     if (!dryRun && newText !== oldText) {
-      if (oldText === undefined) await recordExistingFolder(dir, env).then(() => fsp.mkdir(dir, { recursive: true }));
-      if (newText === undefined) await fsp.rm(realPath).then(() => removeEmptyFolders(dir, env));
-      else await writeFileAtomic(realPath, Buffer.from(newText, 'latin1'), { expected: { stats } });
+      if (oldText === undefined) {
+        await recordExistingFolder(dir, env);
+        await fsp.mkdir(dir, { recursive: true });
+      }
+      if (newText === undefined) {
+        await fsp.rm(realPath);
+        await removeEmptyFolders(dir, env);
+      } else {
+        await writeFileAtomic(realPath, Buffer.from(newText, 'latin1'), { expected: { stats } });
+      }
     }
+
     // Setup should still succeed if the ctx home directory is read-only.
     if (!dryRun && ownership !== undefined) await recordOwners(realPath, ownership.owners, env).catch(() => undefined);
     if (!dryRun && listApprovals(requestedTarget).length > 0) {
       const approvalsToRecord = isInstall && userApprovals.length > 0 ? userApprovals : undefined;
       await recordOwners(approvalsKey, approvalsToRecord, env).catch(() => undefined);
     }
+
     return {
       target: requestedTarget,
       oldText,
@@ -251,11 +273,11 @@ export async function applyAgentEdits(targets: readonly TargetFile[], request: S
       // Two paths may resolve to the same file.
       if (seenPaths.has(realPath)) continue;
       seenPaths.add(realPath);
+
       // If the server couldn't be added, the name `ctx` may belong to another server, which we must not approve.
       const isUnsafe = request.isInstall && target.readers.some((agent) => failedAgents.has(agent));
-      changes.push(
-        await editFile(isUnsafe ? withoutApprovals(target, listApprovals(target)) : target, realPath, request),
-      );
+      const safeTarget = isUnsafe ? withoutApprovals(target, listApprovals(target)) : target;
+      changes.push(await editFile(safeTarget, realPath, request));
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
       if (request.isInstall || mayMentionCtx(target.file)) problems.push(error);

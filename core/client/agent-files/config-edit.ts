@@ -45,12 +45,12 @@ export const detectEol = (text: string): string => (text.includes('\r\n') ? '\r\
 export const createManualEditError = (problem: string): HubError => new HubError('bad_data', problem);
 
 /** Whether `existingValue` runs the same command as our value. Ignores other fields, such as timeouts, which users may edit. */
-export const isOurValue = (existingValue: unknown, ourValue: ConfigValue['value']): boolean =>
-  typeof ourValue === 'string'
-    ? existingValue === ourValue
-    : ['command', 'args'].every((key) =>
-        isDeepStrictEqual(Reflect.get(Object(existingValue), key), Reflect.get(ourValue, key)),
-      );
+export function isOurValue(existingValue: unknown, ourValue: ConfigValue['value']): boolean {
+  if (typeof ourValue === 'string') return existingValue === ourValue;
+  return ['command', 'args'].every((key) =>
+    isDeepStrictEqual(Reflect.get(Object(existingValue), key), Reflect.get(ourValue, key)),
+  );
+}
 
 /**
  * Creates an edit for a file that holds nothing but our text. If the user changes the file, it is left alone.
@@ -83,7 +83,10 @@ export function removeBlock(text: string, start: number, end: number): string | 
   let textBefore = text.slice(0, start);
   const textAfter = text.slice(endsWithEol ? end + eol.length : end);
   if (endsWithEol && textBefore === '' && textAfter === '') return undefined;
-  for (let remainingBreaks = endsWithEol ? 1 : 2; remainingBreaks > 0 && textBefore.endsWith(eol); remainingBreaks--)
+
+  const addedBreaks = endsWithEol ? 1 : 2;
+  for (let removed = 0; removed < addedBreaks && textBefore.endsWith(eol); removed++) {
     textBefore = textBefore.slice(0, -eol.length);
+  }
   return textBefore + textAfter;
 }

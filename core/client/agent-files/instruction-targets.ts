@@ -57,7 +57,8 @@ const isMainFile = (root: string, name: string): boolean => resolveSource(root, 
  * doesn't count.
  */
 function hidesMainFile(dir: string, home: string): boolean {
-  const names = ['CLAUDE.md', 'CLAUDE.local.md', ...(dir === home ? [] : ['.claude/CLAUDE.md'])];
+  const names = ['CLAUDE.md', 'CLAUDE.local.md'];
+  if (dir !== home) names.push('.claude/CLAUDE.md');
   if (names.some((name) => fs.existsSync(path.join(dir, name)))) return true;
   return dir !== path.dirname(dir) && hidesMainFile(path.dirname(dir), home);
 }
@@ -69,13 +70,14 @@ function chooseInstructionFile(agentName: AgentName, root: string): string {
     instructionFiles.find((name) => lstatIfExists(root, name)?.isDirectory() === false) ??
     instructionFiles.at(-1) ??
     MAIN;
+
   // Ignore the AGENTS.md import that was added for the rule index. That import is removed along with the rules, so it
   // must not affect which file holds the instructions.
   const text = readAgentFile(root, file).replace(new RegExp(String.raw`${RULE_INDEX_MARKER}\s+@`), '');
   if (MAIN_FILE_IMPORT.test(text) || isMainFile(root, file)) return MAIN;
-  return agentName === 'gemini' && GEMINI_MAIN_FILE_SETTING.test(readAgentFile(root, '.gemini/settings.json'))
-    ? MAIN
-    : file;
+  if (agentName === 'gemini' && GEMINI_MAIN_FILE_SETTING.test(readAgentFile(root, '.gemini/settings.json')))
+    return MAIN;
+  return file;
 }
 
 /** Creates the target for an edit to an instruction file's block, which may belong in another file. */
@@ -109,12 +111,14 @@ export function createBlockTarget(
  */
 function findMisplacedBlocks(root: string): readonly TargetFile[] {
   const edit = { insert: (text: string | undefined) => text && removeAgentBlock(text), remove: removeAgentBlock };
-  return AGENT_BLOCK_FILES.flatMap((name) => {
-    if (!mentionsAgentBlock(readAgentFile(root, name)) || lstatIfExists(root, name)?.isFile() !== true) return [];
+  const targets: TargetFile[] = [];
+  for (const name of AGENT_BLOCK_FILES) {
+    if (!mentionsAgentBlock(readAgentFile(root, name)) || lstatIfExists(root, name)?.isFile() !== true) continue;
     const { file, isTextLink } = findInstructionSource(root, name);
     const isMisplaced = isTextLink === true || (file !== name && !mentionsAgentBlock(readAgentFile(root, file)));
-    return isMisplaced ? [{ readers: [], file: path.join(root, name), inProject: true, edit }] : [];
-  });
+    if (isMisplaced) targets.push({ readers: [], file: path.join(root, name), inProject: true, edit });
+  }
+  return targets;
 }
 
 /** Explains which instruction files agents can't read on this machine. */
@@ -139,21 +143,25 @@ export function findInstructionTargets(
   const files = new Set(
     agentNames.length === 0 ? [MAIN] : agentNames.map((agentName) => chooseInstructionFile(agentName, root)),
   );
+
   const hasClaudeFile = ['CLAUDE.md', '.claude/CLAUDE.md'].some((name) => lstatIfExists(root, name));
   const needsImport = hasClaudeFile
     ? /begin -->\s+@AGENTS/.test(readSource(root, 'CLAUDE.md'))
     : hidesMainFile(root, userHome(env));
   if (needsImport && agentNames.includes('claude') && !isMainFile(root, 'CLAUDE.md')) files.add('CLAUDE.md');
-  const targets = AGENT_BLOCK_FILES.flatMap((name) => {
+
+  const targets: TargetFile[] = [];
+  for (const name of AGENT_BLOCK_FILES) {
     const needsBlock = files.has(name);
     const isAlias = name !== MAIN && isMainFile(root, name);
-    if (!needsBlock && (isAlias || !mentionsAgentBlock(readSource(root, name)))) return [];
+    if (!needsBlock && (isAlias || !mentionsAgentBlock(readSource(root, name)))) continue;
+
     const referenceEdit = needsImport && name === 'CLAUDE.md' ? importBlockEdit : referenceBlockEdit;
     const blockEdit = name !== MAIN && files.has(MAIN) ? referenceEdit : createInstructionEdit(recordFolders);
     const readers = agentNames
       .map((agentName) => AGENTS[agentName])
       .filter(({ instructionFiles }) => name !== MAIN && instructionFiles.includes(name));
-    return [createBlockTarget(root, name, needsBlock ? blockEdit : emptyBlockEdit, readers)];
-  });
+    targets.push(createBlockTarget(root, name, needsBlock ? blockEdit : emptyBlockEdit, readers));
+  }
   return [...targets, ...findMisplacedBlocks(root)];
 }

@@ -89,12 +89,14 @@ interface ChildNode {
 function findChildren(container: Node, step: JsonPathStep): readonly ChildNode[] {
   const children = container.children ?? [];
   if (step === ANY_ELEMENT) return isArrayNode(container) ? children.map((item) => ({ item, value: item })) : [];
-  return children
-    .flatMap((item) => {
-      const [name, value] = item.children ?? [];
-      return container.type === 'object' && name?.value === step && value !== undefined ? [{ item, value }] : [];
-    })
-    .reverse();
+  if (container.type !== 'object') return [];
+
+  const properties: ChildNode[] = [];
+  for (const item of children) {
+    const [name, value] = item.children ?? [];
+    if (name?.value === step && value !== undefined) properties.push({ item, value });
+  }
+  return properties.reverse();
 }
 
 const matchesOurValue = (existingValue: unknown, { value, isExact = false }: ConfigValue): boolean =>
@@ -142,13 +144,10 @@ function insertFirst(text: string, container: Node, item: string): string {
       firstChild === undefined
         ? getIndentation(text, bracketEnd) + indentUnit
         : getIndentation(text, firstChild.offset);
-    return spliceText(
-      text,
-      lineEnd,
-      lineEnd,
-      `${detectEol(text)}${indentation}${item}${firstChild === undefined ? '' : ','}`,
-    );
+    const comma = firstChild === undefined ? '' : ',';
+    return spliceText(text, lineEnd, lineEnd, `${detectEol(text)}${indentation}${item}${comma}`);
   }
+
   if (firstChild !== undefined) return spliceText(text, firstChild.offset, firstChild.offset, `${item}, `);
   return spliceText(text, bracketEnd, bracketEnd, isArrayNode(container) ? ` ${item}` : item);
 }
@@ -161,6 +160,7 @@ function removeItem(text: string, container: Node, item: Node): string {
   const nextTokenOffset = skipTrivia(text, end);
   const hasTrailingComma = text[nextTokenOffset] === ',';
   const removalEnd = hasTrailingComma ? nextTokenOffset + 1 : end;
+
   // Preserve any user comment between an item and its comma.
   const hasNoComment = !hasTrailingComma || nextTokenOffset === end;
   const lineStart = item.offset - getIndentation(text, item.offset).length;
@@ -172,9 +172,10 @@ function removeItem(text: string, container: Node, item: Node): string {
     !hasTrailingComma &&
     text[item.offset - 1] === ' ' &&
     (previousSibling !== undefined || isArrayNode(container));
-  const start = isOnOwnLine
-    ? lineStart - (text[lineStart - 2] === '\r' ? 2 : 1)
-    : item.offset - (removesLeadingSpace ? 1 : 0);
+  let start = item.offset;
+  if (isOnOwnLine) start = lineStart - (text[lineStart - 2] === '\r' ? 2 : 1);
+  else if (removesLeadingSpace) start -= 1;
+
   if (hasTrailingComma) {
     const spaceLength = !isOnOwnLine && text[removalEnd] === ' ' ? 1 : 0;
     return text.slice(0, start) + text.slice(end, nextTokenOffset) + text.slice(removalEnd + spaceLength);
@@ -204,18 +205,21 @@ function insertValue(text: string, ourValue: ConfigValue): string {
   if (root === undefined) {
     const eol = detectEol(text);
     const documentText = formatInlineJson(nestValue(path, value));
-    if (text === '' || text.endsWith('\n')) return text + documentText + (text === '' ? '' : eol);
+    if (text === '') return documentText;
+    if (text.endsWith('\n')) return text + documentText + eol;
     return text + eol + documentText;
   }
   if (findNodePath(root, path, ourValue) !== undefined) return text;
+
   let container = root;
   for (const [depth, step] of path.entries()) {
     const expectedType = step === ANY_ELEMENT ? 'array' : 'object';
-    const parentPath = path.slice(0, depth).map(String).join('.');
-    if (container.type !== expectedType)
-      throw createManualEditError(
-        `${parentPath === '' ? 'the top-level value' : `"${parentPath}"`} is not an ${expectedType}`,
-      );
+    if (container.type !== expectedType) {
+      const parentPath = path.slice(0, depth).map(String).join('.');
+      const parentName = parentPath === '' ? 'the top-level value' : `"${parentPath}"`;
+      throw createManualEditError(`${parentName} is not an ${expectedType}`);
+    }
+
     const [existingChild] = step === ANY_ELEMENT ? [] : findChildren(container, step);
     if (existingChild === undefined) {
       const innerJson = formatInlineJson(nestValue(path.slice(depth + 1), value));
@@ -236,12 +240,15 @@ function removeValue(text: string, ourValue: ConfigValue): string | undefined {
   const root = parseJsonTree(text);
   const nodePath = root && findNodePath(root, ourValue.path, ourValue);
   if (root === undefined || nodePath === undefined) return text;
+
   const containers = [root, ...nodePath.map((child) => child.value)];
   const removeAtDepth = (depth: number): string => {
     const container = containers[depth];
     const child = nodePath[depth];
     return container === undefined || child === undefined ? text : removeItem(text, container, child.item);
   };
+
+  // If inserting our value into a candidate gives exactly this text, that candidate is the original.
   const textBefore = text.slice(0, root.offset);
   const textAfter = text.slice(root.offset + root.length);
   const possibleOriginals = [
@@ -257,9 +264,11 @@ function removeValue(text: string, ourValue: ConfigValue): string | undefined {
   if (typeof ourValue.value === 'string' && isWrapped) possibleOriginals.pop();
   const originalText = possibleOriginals.find((candidateText) => insertValue(candidateText, ourValue) === text);
   if (originalText !== undefined) return originalText;
+
   // The file was edited after installation. Remove our value and any parents that become empty.
   const depth = findOutermostEmptiedNode(root, nodePath, ourValue.path);
-  return depth === -1 && (textBefore + textAfter).trim() === '' ? undefined : removeAtDepth(Math.max(depth, 0));
+  const isNothingLeft = depth === -1 && (textBefore + textAfter).trim() === '';
+  return isNothingLeft ? undefined : removeAtDepth(Math.max(depth, 0));
 }
 
 /**
@@ -268,13 +277,19 @@ function removeValue(text: string, ourValue: ConfigValue): string | undefined {
  */
 function removeAllValues(oldText: string, config: AgentConfigFile): string | undefined {
   if (oldText.replaceAll('\r\n', '\n') === renderJsonConfig(config)) return undefined;
-  let text: string | undefined = oldText;
-  for (const value of config.values.toReversed()) text = text === undefined ? undefined : removeValue(text, value);
-  const root =
-    text === undefined || text === oldText || config.requiredFields === undefined ? undefined : parseJsonTree(text);
-  return root !== undefined && isDeepStrictEqual({ ...(getNodeValue(root) as object) }, config.requiredFields)
-    ? undefined
-    : text;
+
+  let text = oldText;
+  for (const value of config.values.toReversed()) {
+    const remainingText = removeValue(text, value);
+    if (remainingText === undefined) return undefined;
+    text = remainingText;
+  }
+  if (text === oldText || config.requiredFields === undefined) return text;
+
+  const root = parseJsonTree(text);
+  const hasOnlyRequiredFields =
+    root !== undefined && isDeepStrictEqual({ ...(getNodeValue(root) as object) }, config.requiredFields);
+  return hasOnlyRequiredFields ? undefined : text;
 }
 
 export function createJsonEdit(config: AgentConfigFile): ConfigEdit {
@@ -290,6 +305,7 @@ export function createJsonEdit(config: AgentConfigFile): ConfigEdit {
     const text = removeLegacyValues(oldText);
     return text === undefined ? undefined : removeAllValues(text, config);
   };
+
   return {
     insert(oldText) {
       const problem = config.format === 'strict' ? findStrictJsonProblem(oldText ?? '') : undefined;

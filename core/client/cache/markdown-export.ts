@@ -49,15 +49,15 @@ function readExportState(paths: ProjectPaths) {
   const stats = fs.lstatSync(file, { throwIfNoEntry: false });
   if (stats?.isFile() !== true || stats.size > MAX_STATE_BYTES) return undefined;
   const [position, fingerprint, contentsJson = '{}'] = fs.readFileSync(file, 'utf8').split('\n');
-  return fingerprint === computeFingerprint(paths, contentsJson)
-    ? { position, contents: JSON.parse(contentsJson) as ExportContents }
-    : undefined;
+  if (fingerprint !== computeFingerprint(paths, contentsJson)) return undefined;
+  return { position, contents: JSON.parse(contentsJson) as ExportContents };
 }
 
 /** @param labels are part of the position, because they change the export without moving the cursor */
 export function formatExportPosition(epoch = '', cursor?: Pick<Cursor, 'sequence'>, labels?: MirrorLabels): string {
   const text = formatMirrorLabels(labels);
-  return `${epoch} ${cursor?.sequence ?? 0}${text === '' ? '' : ` ${sha256Hex(text)}`}`;
+  const position = `${epoch} ${cursor?.sequence ?? 0}`;
+  return text === '' ? position : `${position} ${sha256Hex(text)}`;
 }
 
 /** Returns the export's position, which may lag behind the cache if another project's process has synced since. */
@@ -83,13 +83,12 @@ export const getMarkdownPath = (paths: ProjectPaths, type: EntryType): string =>
   getExportPath(paths, type).replace(/jsonl$/, 'md');
 
 /** Returns a fingerprint that changes whenever an exported file or the recorded state changes. */
-const computeFingerprint = (paths: ProjectPaths, contentsJson: string): string =>
-  sha256Hex(
-    contentsJson +
-      ENTRY_TYPES.flatMap((type) =>
-        [getExportPath(paths, type), getMarkdownPath(paths, type)].map(getFileStamp),
-      ).join(),
+function computeFingerprint(paths: ProjectPaths, contentsJson: string): string {
+  const stamps = ENTRY_TYPES.flatMap((type) =>
+    [getExportPath(paths, type), getMarkdownPath(paths, type)].map(getFileStamp),
   );
+  return sha256Hex(contentsJson + stamps.join());
+}
 
 /** The maximum size of one entry's text in the Markdown file. The limit protects an agent's context window. */
 const MAX_TEXT_BYTES = 16 * 1024;
@@ -144,14 +143,17 @@ export async function writeExport(
   const paths = folder.project;
   const view = await buildCacheView(folder, connection, cache);
   await createIgnoredDir(paths, getExportDir(paths));
+
   // Any command that receives entries also exports them, so several processes may write at the same time.
   await withLock(joinNormalized(getExportDir(paths), '.lock'), { resourceName: 'the Markdown export' }, async () => {
     const epoch = position === undefined ? (await cache.progress())?.epoch : undefined;
     const lastSequence = position === undefined ? (readExportedSequence(paths, epoch) ?? 0) : Infinity;
+
     const { contents } = readExportState(paths) ?? {};
     const newContents = { ...contents };
     for (const type of contents === undefined ? ENTRY_TYPES : types)
       newContents[type] = await exportType(paths, type, cache, { ...view, upTo: lastSequence }, newContents[type]);
+
     const contentsJson = JSON.stringify(newContents);
     const newPosition = position ?? formatExportPosition(epoch, { sequence: lastSequence });
     await replaceExportFile(
@@ -165,14 +167,19 @@ export async function writeExport(
 function readExportedEntry(sql: Sqlite, reader: EntryReader, row: CachedEntry) {
   const { number, author, stage, flag, successor, content, archived, held, doubt, rejection, retired_by } =
     reader.describe(row);
+
   // A draft that reverts an earlier one has the merged text, but isn't the merged version.
   const isVersionToExport = row.entry.content === content && !isDraft(row.entry);
   const shown = isVersionToExport ? undefined : reader.shared.lifecycles.find(row.entry)?.shown;
   const { entry } = (shown && selectVersion(sql, shown)) ?? row;
+
   const notes = getStageNotes({ successor, archived, held, doubt, retired_by }, RELEASED_WORDING).map(
     ({ text }) => text,
   );
-  const labels = [...(stage === 'current' ? [] : [rejection ?? stage]), ...(archived === true ? ['archived'] : [])];
+  const labels: string[] = [];
+  if (stage !== 'current') labels.push(rejection ?? stage);
+  if (archived === true) labels.push('archived');
+
   const text = { ...entry, sequence: number, client: author ?? entry.client, flag, labels, notes };
   // Agents read the Markdown file, and nothing rewrites it when a draft expires.
   return { line: serializeEntry(entry), text: isDraft(entry) ? undefined : text };
@@ -194,6 +201,7 @@ async function exportType(
     const sequences = view.types.includes(type) ? selectExportedSequences(sql, view, type) : [];
     const exportedSequences = sequences.filter((sequence) => sequence <= view.upTo);
     const reader = new EntryReader(sql);
+
     // These change what is exported of an entry without adding a version to it.
     const claims = reader.shared.listClaimed().map((versions) => reader.shared.lifecycles.describe(versions).fields);
     const reports = [
@@ -204,6 +212,7 @@ async function exportType(
       ...reader.getArchivedProjects(),
       ...Object.entries(reader.getHeldFiles()),
     ];
+
     const hashSequences = (subset: readonly number[]): string => sha256Hex(JSON.stringify([reports, subset]));
     const unchangedCount =
       hashSequences(exportedSequences.slice(0, previousCount)) === previousHash ? previousCount : 0;
@@ -215,19 +224,23 @@ async function exportType(
       summary: [exportedSequences.length, hashSequences(exportedSequences)] as const,
     };
   });
+
   const jsonPath = getExportPath(paths, type);
   const markdownPath = getMarkdownPath(paths, type);
   if (exportUpdate === undefined || exportUpdate.summary[0] === 0) {
     for (const file of [jsonPath, markdownPath]) fs.rmSync(file, { recursive: true, force: true });
     return undefined;
   }
+
   const { unchangedCount, entries, summary } = exportUpdate;
-  const writeFile = unchangedCount === 0 ? replaceExportFile : appendToExportFile;
+  const isRewrite = unchangedCount === 0;
+  const writeFile = isRewrite ? replaceExportFile : appendToExportFile;
   await writeFile(jsonPath, Buffer.concat(entries.map(({ line }) => Buffer.from(`${line}\n`))));
-  const texts = entries.flatMap(({ text }) => text ?? []);
-  await writeFile(
-    markdownPath,
-    renderMarkdownExport(type, texts).subarray(unchangedCount === 0 ? 0 : Buffer.byteLength(formatHeader(type))),
-  );
+
+  const texts = entries.map(({ text }) => text).filter((text) => text !== undefined);
+  const markdown = renderMarkdownExport(type, texts);
+  // A file that is appended to already has the header.
+  const skippedBytes = isRewrite ? 0 : Buffer.byteLength(formatHeader(type));
+  await writeFile(markdownPath, markdown.subarray(skippedBytes));
   return summary;
 }

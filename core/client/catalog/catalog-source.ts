@@ -83,6 +83,7 @@ export class CatalogSource {
     let checkout = records ? paths : undefined;
     if (!records && cwd !== undefined) checkout = findRepository(cwd, userHome(env));
     if (checkout === undefined) return undefined;
+
     const recordSet = records ?? (await checkRecords(checkout, env));
     const index = await loadGuideIndex(checkout, env, recordSet, onProgress);
     index.warnings.forEach(this.warn);
@@ -104,6 +105,7 @@ export class CatalogSource {
     const files: CheckoutFiles = recordIndex
       ? await addRecords(this.options, index, recordIndex.entries, cache)
       : index;
+
     // Comparing can write to `.context/hub`, and nothing was shared from a repository without that folder.
     const folder = fs.existsSync(paths.contextDir) ? findHubFolder(paths, env) : undefined;
     const states = await readComparedStates(folder, project, files);
@@ -130,8 +132,9 @@ export class CatalogSource {
     const { project } = this.options;
     const { files, states, indexes } = await this.loadFiles();
     if (source !== 'hub') (await this.loadIndex()).listWarnings(types).forEach(this.warn);
-    if ((source === undefined || (source === 'local' && query.includesRecords === true)) && types.includes('decision'))
-      (await this.checkRecords())?.warnings.forEach(this.warn);
+    const readsRecords = source === undefined || (source === 'local' && query.includesRecords === true);
+    if (readsRecords && types.includes('decision')) (await this.checkRecords())?.warnings.forEach(this.warn);
+
     const run = (sql?: Sqlite, cacheView: CacheView = { localSequences: [], types: [] }) => {
       const checkout = this.describeCheckout(files, states);
       const reader = new EntryReader(sql, { checkout, locate: this.createLocator(sql, cacheView) });
@@ -147,6 +150,7 @@ export class CatalogSource {
       this.warn(error.message);
       return run();
     });
+
     const { result } = (await runOnCache().catch(runOnFiles)) ?? run();
     for (const index of indexes) await index.save();
     return result;
@@ -167,7 +171,8 @@ export class CatalogSource {
 
   /** Like {@link readShared}, for a list that is usually empty. The project's files are loaded only if it may not be. */
   async listShared<T>(mayHaveAny: (sql: Sqlite) => boolean, list: (reader: EntryReader) => T[]): Promise<T[]> {
-    if ((await (await this.findCache())?.entries.read(mayHaveAny)) !== true) return [];
+    const cache = await this.findCache();
+    if ((await cache?.entries.read(mayHaveAny)) !== true) return [];
     return (await this.readShared((_, reader) => list(reader))) ?? [];
   }
 
@@ -182,6 +187,7 @@ export class CatalogSource {
     const needsStates = this.ruleStates === undefined && listEntries(result).some(isOwnRule);
     const folder = needsStates ? findHubFolder(paths, env) : undefined;
     if (folder === undefined) return result;
+
     const { readRuleStates } = await import('../share-states/rule-states');
     // Unreadable files are reported when the user checks or shares a rule.
     const { items = [] } = (await readRuleStates(folder).catch(onHubError(() => undefined))) ?? {};
@@ -197,10 +203,11 @@ export class CatalogSource {
       const addedRules = mode === 'in effect' ? rules.entries : findUnlistedRules(entries, rules);
       const isCopy = (entry: EntryView): boolean =>
         entry.source === 'hub' && entry.kind === 'rule' && rules.isCopy(entry);
-      return [
-        ...this.describeRules(addedRules.filter(({ origin }) => source !== 'local' || origin === undefined)),
-        ...(mode === 'in effect' ? entries.filter((entry) => !isCopy(entry)) : entries),
-      ];
+      const ruleViews = this.describeRules(
+        addedRules.filter(({ origin }) => source !== 'local' || origin === undefined),
+      );
+      const keptEntries = mode === 'in effect' ? entries.filter((entry) => !isCopy(entry)) : entries;
+      return [...ruleViews, ...keptEntries];
     };
   }
 

@@ -18,28 +18,36 @@ export interface RelatedEntries {
   readonly mentioning: readonly EntryView[];
 }
 
+/** Entries without a label come last. */
+const compareByLabel = (a: EntryView, b: EntryView): number =>
+  Number(a.label === undefined) - Number(b.label === undefined) || compareNaturally(a.label ?? '', b.label ?? '');
+
 export async function loadRelatedEntries(source: CatalogSource, entry: EntryView): Promise<RelatedEntries> {
   const { origin = source.options.project, id, first_id: firstId = id, content } = entry;
   // No text has this file name, so the second test keeps the records that the entry cites.
   const tests = [createMentionTest(entry), createCandidateTest('\0', findCitations(splitIntoParts(content)))];
   const isCandidate = (text: string): boolean => tests.some((test) => test(text));
   const { entries } = await listEntries(source, { project: origin, includesOlder: true, isCandidate });
+
   const { chain, via } = await source.read({ project: origin }, ({ reader }) => {
     // The checkout has the records that were never shared, but its statuses don't count while they wait for a merge.
     const needsMerge = entry.mirrored === true || entry.stage === 'draft' || entry.draft !== undefined;
-    const chains = (needsMerge ? [reader.shared] : [reader.inCheckout, reader.shared]).map(({ lifecycles }) => {
+    const places = needsMerge ? [reader.shared] : [reader.inCheckout, reader.shared];
+    const chains = places.map(({ lifecycles }) => {
       const lifecycle = lifecycles.find({ origin, id }) ?? lifecycles.find({ origin, id: firstId });
       return lifecycle === undefined ? [] : listReplacementChain(lifecycles, lifecycle);
     });
     return {
-      chain: chains.reduce((a, b) => (b.length > a.length ? b : a)),
+      chain: chains.reduce((longest, other) => (other.length > longest.length ? other : longest)),
       via: reader.shared.lifecycles.find({ origin, id: firstId })?.shown.meta?.via,
     };
   });
+
   const shownIds = new Set(chain.map((link) => link.id));
   const shownNumbers = new Set(chain.map((link) => link.number));
   const isInChain = (other: EntryView): boolean =>
     shownIds.has(other.id) || (other.number !== undefined && shownNumbers.has(other.number));
+
   // A shared entry has another ID in its file.
   const self = entries.find((other) => other.id === id || (other.first_id ?? other.id) === firstId) ?? entry;
   const mentions = new Mentions(entries, parseFileVia(via));
@@ -49,10 +57,6 @@ export async function loadRelatedEntries(source: CatalogSource, entry: EntryView
     mentioning: mentions
       .listMentioning(self)
       .entries.filter((other) => !isInChain(other))
-      .sort(
-        (a, b) =>
-          Number(a.label === undefined) - Number(b.label === undefined) ||
-          compareNaturally(a.label ?? '', b.label ?? ''),
-      ),
+      .sort(compareByLabel),
   };
 }

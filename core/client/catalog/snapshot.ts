@@ -74,22 +74,29 @@ export const listSequences = (chains: Iterable<Pick<CachedChain, 'versions'>> = 
 /** Lists the cached versions for which a record in the result stands. */
 function listDuplicates(query: SnapshotQuery, { files, project }: SnapshotParts): number[] {
   const { duplicates = [], twins } = files;
-  if (project !== (query.project ?? project)) return [];
+  if (query.project !== undefined && query.project !== project) return [];
+
   const twinChains = new Set(twins?.values());
   if (query.includesTwins === true || query.source === 'hub')
     return listSequences(duplicates.filter((chain) => !twinChains.has(chain) && chain.newest.entry.origin === project));
-  return query.includesEarlierVersions === true
-    ? duplicates.map(({ newest }) => newest.entry.sequence)
-    : listSequences(duplicates);
+  if (query.includesEarlierVersions === true) return duplicates.map(({ newest }) => newest.entry.sequence);
+  return listSequences(duplicates);
 }
 
 function createPostingsFinder({ indexes }: SnapshotParts, entries: readonly IndexedEntry[]): Snapshot['findPostings'] {
   const listTables = lazy(() => {
     const wanted = new Set(entries);
     return indexes
-      .map((index) => ({ index, rows: index.entries.flatMap((entry, row) => (wanted.has(entry) ? row : [])) }))
+      .map((index) => {
+        const rows: number[] = [];
+        for (const [row, entry] of index.entries.entries()) {
+          if (wanted.has(entry)) rows.push(row);
+        }
+        return { index, rows };
+      })
       .filter(({ rows }) => rows.length > 0);
   });
+
   return (groupCount, classify) => {
     let merged: Postings[] = [];
     let start = 0;
@@ -107,13 +114,16 @@ function createLocalDescriber(query: SnapshotQuery, parts: SnapshotParts): Snaps
   const { files, states, sql, cacheView, reader } = parts;
   const view = { ...cacheView, localSequences: [...cacheView.localSequences, ...listSequences(files.duplicates)] };
   return (entries) => {
-    const twinVersions = entries.flatMap((entry) => files.twins?.get(entry)?.newest.entry ?? []);
+    const twinVersions = entries
+      .map((entry) => files.twins?.get(entry)?.newest.entry)
+      .filter((version) => version !== undefined);
     const ambiguousIds = sql && selectAmbiguousIds(sql, view, entries, twinVersions);
     const twins = entries.map((entry) => {
       const twin = describeTwin(entry, files, reader, ambiguousIds);
       // An unconnected clone may have another name than its twin's project.
       return twin?.origin === (query.project ?? twin?.origin) ? twin : undefined;
     });
+
     const facts = entries
       .filter((_, index) => twins[index] === undefined)
       .map((entry) => ({
@@ -121,23 +131,27 @@ function createLocalDescriber(query: SnapshotQuery, parts: SnapshotParts): Snaps
         share: getFileShare(entry, files, states),
       }));
     const fileViews = reader.describeFiles(facts, ambiguousIds).values();
-    return twins.flatMap((twin) => twin ?? fileViews.next().value ?? []);
+    return twins.map((twin) => twin ?? fileViews.next().value).filter((entryView) => entryView !== undefined);
   };
 }
 
 export function createSnapshot(query: SnapshotQuery, parts: SnapshotParts): Snapshot {
   const { source, types = ENTRY_TYPES } = query;
   const { files, states, sql, cacheView, reader } = parts;
+
   // An entry that no file has is read from the cache, like another project's.
   const unfiledSequences = new Set(source === undefined ? cacheView.unfiledSequences : []);
   const missingVersions = [...(states?.missing.values() ?? [])].flatMap(({ versions }) => versions);
-  const twinSequences = listSequences(files.twins && files.entries.flatMap((entry) => files.twins?.get(entry) ?? []));
+  const twinChains = files.twins && files.entries.map((entry) => files.twins?.get(entry));
+  const twinSequences = listSequences(twinChains?.filter((chain) => chain !== undefined));
   const missingSequences = new Set([...missingVersions.map(({ sequence }) => sequence), ...twinSequences]);
   const isInFiles = (sequence: number): boolean => !unfiledSequences.has(sequence) && !missingSequences.has(sequence);
+
   const duplicates = new Set(listDuplicates(query, parts));
   // An entry that was deleted before it was ever committed has no file either.
   const isOmitted = ({ entry }: CachedEntry): boolean =>
     duplicates.has(entry.sequence) || (unfiledSequences.has(entry.sequence) && isRemoval(entry.content));
+
   const localEntries = source === 'hub' ? [] : files.entries.filter(({ type }) => types.includes(type));
   return {
     sql,

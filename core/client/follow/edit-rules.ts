@@ -22,6 +22,14 @@ function findRule(root: string, reference: string): Rule | undefined {
   throw new HubError('usage', `Several rules have this name. Use one of: ${matches.map(({ id }) => id).join(', ')}.`);
 }
 
+function findIndexes<T>(items: readonly T[], isMatch: (item: T) => boolean): number[] {
+  const indexes: number[] = [];
+  for (const [index, item] of items.entries()) {
+    if (isMatch(item)) indexes.push(index);
+  }
+  return indexes;
+}
+
 const createUnknownRuleError = (reference: string): HubError =>
   new HubError('bad_data', `No rule "${toSingleLine(reference)}" applies here. Run "ctx rules" to list the rules.`);
 
@@ -37,8 +45,10 @@ export async function addRuleException(
   const { exceptions } = requireValidConfig(root);
   const matchedRule = findRule(root, reference.toLowerCase());
   if (matchedRule === undefined) throw createUnknownRuleError(reference);
-  const removedIndexes = exceptions.flatMap((exception, index) =>
-    exception.rule === matchedRule.id && exception.paths.join('\n') === paths.join('\n') ? [index] : [],
+
+  const removedIndexes = findIndexes(
+    exceptions,
+    (exception) => exception.rule === matchedRule.id && exception.paths.join('\n') === paths.join('\n'),
   );
   const newException = { rule: matchedRule.id, reason: reason.trim().replaceAll(/\s+/g, ' '), paths, until };
   await prepareConfigEdit(root, { list: 'exceptions', remove: removedIndexes, add: newException })();
@@ -53,13 +63,15 @@ export async function removeRuleExceptions(
   const reference = argument.toLowerCase();
   const { exceptions } = requireValidConfig(root);
   const matchedRule = findRule(root, reference);
+
   // The exception may refer to a rule that no longer exists.
   const isTargetRule = (ruleId: string): boolean =>
     matchedRule === undefined
       ? ruleId === reference || ruleId.endsWith(`/${reference}`)
       : refersToRule(ruleId, matchedRule);
-  const removedIndexes = exceptions.flatMap(({ rule }, index) => (isTargetRule(rule) ? [index] : []));
+  const removedIndexes = findIndexes(exceptions, ({ rule }) => isTargetRule(rule));
   if (matchedRule === undefined && removedIndexes.length === 0) throw createUnknownRuleError(argument);
+
   if (removedIndexes.length > 0) await prepareConfigEdit(root, { list: 'exceptions', remove: removedIndexes })();
   return { rule: matchedRule?.id ?? reference, removed: removedIndexes.length };
 }
@@ -71,8 +83,9 @@ export async function removeRuleExceptions(
 export async function removeDeletedRuleExceptions(root: string, name: string): Promise<boolean> {
   const { set, config } = loadProjectRules(root);
   // An exception that has only the name also applies to a followed rule with that name.
-  if (set.rules.some((rule) => rule.name === name) || !config.exceptions.some(({ rule }) => rule === name))
-    return false;
+  if (set.rules.some((rule) => rule.name === name)) return false;
+  if (!config.exceptions.some(({ rule }) => rule === name)) return false;
+
   await removeRuleExceptions(root, name);
   return true;
 }
@@ -82,9 +95,8 @@ export async function removeSource(root: string, sourceName: string): Promise<vo
   const config = requireValidConfig(root);
   const sourceIndex = config.sources.indexOf(requireSource(config, sourceName));
   await prepareConfigEdit(root, { list: 'sources', remove: [sourceIndex] })();
-  const unusedIndexes = config.exceptions.flatMap(({ rule }, index) =>
-    rule.startsWith(`${sourceName}/`) ? [index] : [],
-  );
+
+  const unusedIndexes = findIndexes(config.exceptions, ({ rule }) => rule.startsWith(`${sourceName}/`));
   if (unusedIndexes.length > 0) await prepareConfigEdit(root, { list: 'exceptions', remove: unusedIndexes })();
   await removeFollowedFiles(root, [getFollowedFile(sourceName)]);
 }

@@ -24,7 +24,9 @@ const readCachedLog = (readerProject: ProjectPaths, env: Env, project: string): 
     (sql, view) => {
       const versions = selectEntriesByReference(sql, view, `${project}/rule:`).map(({ entry }) => entry);
       versions.sort((a, b) => a.sequence - b.sequence);
-      const retractedIds = selectRetractions(sql).flatMap(({ origin, ids }) => (origin === project ? ids : []));
+      const retractedIds = selectRetractions(sql)
+        .filter(({ origin }) => origin === project)
+        .flatMap(({ ids }) => ids);
       const withheldVersions = new Map(retractedIds.map((id) => [id, 'retracted' as const]));
       return {
         project,
@@ -47,18 +49,24 @@ async function listOutdatedSources(
   root: string,
   readLog: (project: string) => Promise<ProjectRuleLog | undefined>,
 ): Promise<OutdatedSource[]> {
-  const countTasks = loadRulesConfig(root, []).sources.map(async (source) => {
-    if (source.project === undefined) return [];
+  const checks = loadRulesConfig(root, []).sources.map(async (source): Promise<OutdatedSource | undefined> => {
+    if (source.project === undefined) return undefined;
     const { pinned: pinnedSource } = readFollowedFile(root, source.name);
     const log = await readLog(source.project);
-    if (pinnedSource === undefined || log === undefined) return [];
+    if (pinnedSource === undefined || log === undefined) return undefined;
+
     const { changes } = planSourceUpdate(source, pinnedSource, resolveHubSource(log, source, pinnedSource));
-    const ruleKeys = changes.flatMap(({ oldRule, newRule = oldRule }) =>
-      newRule === undefined ? [] : [entryKey({ origin: log.project, id: toRuleEntryId(newRule.name, sha256Hex) })],
-    );
-    return changes.length === 0 ? [] : [{ source: source.name, count: changes.length, ruleKeys }];
+    if (changes.length === 0) return undefined;
+
+    const ruleKeys = changes
+      .map(({ oldRule, newRule }) => newRule ?? oldRule)
+      .filter((rule) => rule !== undefined)
+      .map(({ name }) => entryKey({ origin: log.project, id: toRuleEntryId(name, sha256Hex) }));
+    return { source: source.name, count: changes.length, ruleKeys };
   });
-  return (await Promise.all(countTasks.map((count) => count.catch(onHubError(() => []))))).flat();
+
+  const results = await Promise.all(checks.map((check) => check.catch(onHubError(() => undefined))));
+  return results.filter((result) => result !== undefined);
 }
 
 /**

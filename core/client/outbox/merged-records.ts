@@ -40,9 +40,10 @@ async function fetchRecords(session: HubSession, origin: string, sinceMs: number
 /** Whether the checkout or the draft's branch has both files, which shows that they are different records. */
 async function hasBoth(root: string, branch: string | undefined, files: readonly string[]): Promise<boolean> {
   if (files.every((file) => fs.existsSync(path.join(root, file)))) return true;
-  return (await Promise.all(files.map((file) => hasCommittedPath(root, `refs/heads/${branch}`, `./${file}`)))).every(
-    Boolean,
+  const areOnBranch = await Promise.all(
+    files.map((file) => hasCommittedPath(root, `refs/heads/${branch}`, `./${file}`)),
   );
+  return areOnBranch.every(Boolean);
 }
 
 /** @throws HubError if the hub can't be read right now */
@@ -51,17 +52,18 @@ export async function rejectMergedRecords(
   { project, env }: HubFolder,
   entries: readonly PublishedEntry[],
 ): Promise<readonly RejectedResult[]> {
-  const queued = entries.flatMap((entry) => {
-    const draft = isDraft(entry) && entry.supersedes === undefined ? parseRecordContent(entry.content) : undefined;
-    return draft === undefined ? [] : { entry, draft, ids: [entry.id], path: draft.path, title: draft.title };
-  });
+  const queued = [];
+  for (const entry of entries) {
+    if (!isDraft(entry) || entry.supersedes !== undefined) continue;
+    const draft = parseRecordContent(entry.content);
+    if (draft !== undefined) queued.push({ entry, draft, ids: [entry.id], path: draft.path, title: draft.title });
+  }
   if (queued.length === 0) return [];
+
   const sinceMs = Math.min(Date.now(), ...queued.map(({ entry }) => Date.parse(entry.timestamp))) - DAY_MS;
-  const { records, storedIds } = await fetchRecords(
-    session,
-    await readProjectName(project, env, () => undefined),
-    sinceMs,
-  );
+  const origin = await readProjectName(project, env, () => undefined);
+  const { records, storedIds } = await fetchRecords(session, origin, sinceMs);
+
   const { matchRecords } = await import('../../records/identity');
   const unsent = queued.filter(({ entry }) => !storedIds.has(entry.id));
   const rejections: RejectedResult[] = [];
@@ -69,6 +71,7 @@ export async function rejectMergedRecords(
     const isSameFolder = path.posix.dirname(record.path) === path.posix.dirname(draft.path);
     if (!isSameFolder || record.path === draft.path) continue;
     if (await hasBoth(project.root, entry.meta?.draft, [record.path, draft.path])) continue;
+
     const problem = `"${toSingleLine(draft.title)}" was already merged as ${toSingleLine(record.path)}, so its draft wasn't sent.`;
     const advice = `If that is another decision, pull it, and share yours again. ${formatDropAdvice(entry.id)}`;
     rejections.push({ entry, error: new HubError('invalid', problem, { advice }) });

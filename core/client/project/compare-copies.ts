@@ -33,22 +33,22 @@ export function compareWithSources(
     files.map((file) => parseSource(file, (target) => fs.existsSync(path.join(root, target)))),
     { now: formatLocalDate(new Date()), commitDates: new Map(), sha256 },
   );
-  const draftsBySource = groupBy(
-    keepUnchangedCopies(
-      drafts,
-      sources.flatMap(({ records }) => records),
-    ),
-    ({ source }) => source,
-  );
+  const allRecords = sources.flatMap(({ records }) => records);
+  const draftsBySource = groupBy(keepUnchangedCopies(drafts, allRecords), ({ source }) => source);
+
   const replacingFiles = new Map<string, string | undefined>();
-  for (const { source, key, draft, linkedSources } of newTexts.size === 0 ? [] : linkReplacements(drafts).drafts) {
-    const successor = draft.fields['status']?.startsWith('Superseded by (') === true ? linkedSources?.at(-1) : '';
+  const linkedDrafts = newTexts.size === 0 ? [] : linkReplacements(drafts).drafts;
+  for (const { source, key, draft, linkedSources } of linkedDrafts) {
+    const isSuperseded = draft.fields['status']?.startsWith('Superseded by (') === true;
+    const successor = isSuperseded ? linkedSources?.at(-1) : '';
     if (key === '' && newTexts.has(successor ?? '')) replacingFiles.set(source, successor);
   }
+
   const changedFiles = new Map<string, string>();
   for (const { source, records, isChanged } of sources) {
     const ownDrafts = draftsBySource.get(source) ?? [];
-    for (const record of ownDrafts.length === 0 ? [] : records) {
+    if (ownDrafts.length === 0) continue;
+    for (const record of records) {
       // A reworded guideline has kept its earlier ID, so any draft may be the entry's.
       const candidates = [...ownDrafts.filter(({ draft }) => draft.id === record.id), ...ownDrafts];
       const isBehind = isChanged && !candidates.some((candidate) => isSameText(record, candidate));

@@ -37,6 +37,7 @@ async function readNewRecords(root: string, folder: string, historyText: string)
   const importedSources = (historyText.match(/(?<="source":)"(?:[^"\\\n]|\\.)*"/g) ?? [])
     .filter((json) => json.startsWith(prefix) && !json.includes('/', prefix.length))
     .map((json) => String(tryParseJson(json)));
+
   const texts = new Map<string, string>();
   for (const source of listNewAdrs(root, folder, importedSources).slice(-MAX_NEW_RECORDS)) {
     const text = await readImportSource(root, source);
@@ -51,19 +52,24 @@ async function readNewRecords(root: string, folder: string, historyText: string)
  */
 export async function findStaleCopies(paths: ProjectPaths, ids: readonly string[]): Promise<Map<string, string>> {
   const changedFiles = new Map<string, string>();
-  const historyText = ids.length === 0 ? '' : await readImportHistoryText(paths).catch(onHubError(() => ''));
-  const allRecords = ids.flatMap((id) => findImportRecord(historyText, id) ?? []);
+  if (ids.length === 0) return changedFiles;
+
+  const historyText = await readImportHistoryText(paths).catch(onHubError(() => ''));
+  const allRecords = ids.map((id) => findImportRecord(historyText, id)).filter((record) => record !== undefined);
   for (const [folder, folderRecords] of groupBy(allRecords, ({ source }) => path.posix.dirname(source))) {
     const isInProject = !folder.startsWith('..');
     const newTexts = isInProject ? await readNewRecords(paths.root, folder, historyText) : new Map<string, string>();
+
     const sources = [];
     for (const [source, records] of groupBy(folderRecords, (record) => record.source)) {
       // A deleted source usually means that the team has switched to `.context`.
       const text = await readImportSource(paths.root, source);
       if (text === undefined) continue;
-      sources.push({ source, text, records, isChanged: !historyText.includes(formatSourceLine(source, text).trim()) });
+      const isChanged = !historyText.includes(formatSourceLine(source, text).trim());
+      sources.push({ source, text, records, isChanged });
     }
     if (newTexts.size === 0 && sources.every(({ isChanged }) => !isChanged)) continue;
+
     // The parsers are slow to load.
     const { compareWithSources } = await import('./compare-copies');
     for (const [id, file] of compareWithSources(paths.root, sources, newTexts)) changedFiles.set(id, file);

@@ -35,7 +35,8 @@ export function sortNewestFirst<R extends NamedRecord>(records: readonly R[]): R
     // A number that starts again each year has the year in its prefix.
     const year = /\d{4}/.exec(prefix)?.[0] ?? '0';
     if (digits !== undefined) return { record, rank: `${year} ${digits}` };
-    return { record, rank: date === undefined ? `0 ${serial || 0} ${record.date ?? ''}` : `${date} ${slug}` };
+    if (date !== undefined) return { record, rank: `${date} ${slug}` };
+    return { record, rank: `0 ${serial || 0} ${record.date ?? ''}` };
   });
   return ranked
     .sort((a, b) => compareNaturally(a.rank, b.rank))
@@ -72,12 +73,14 @@ export interface Numbering {
 export async function listTakenNames({ root, folder, series, onNotice }: Numbering): Promise<string[]> {
   const scope = (series?.home ?? getTopic(`${folder}/0001-new.md`)) || '.';
   const localFiles = [root, ...listOtherWorktrees(root)].flatMap((worktree) => listFiles(path.join(worktree, scope)));
+
   const warn = ({ message }: HubError): string[] => {
     onNotice?.(`Couldn't check which numbers other branches use. ${message}`);
     return [];
   };
   const branchFiles =
     findRepositoryRoot(root) === undefined ? [] : await listBranchFiles(root, scope).catch(onHubError(warn));
+
   const otherNames = [...localFiles, ...branchFiles]
     .filter((file) => isImportable(file) || !/\.\w{1,10}$/.test(file))
     .filter((file) => series?.covers(posix.join(scope, file)) !== false)

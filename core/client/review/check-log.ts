@@ -28,6 +28,7 @@ async function reportDuplicates(
   for (const series of allSeries) {
     const duplicates = findDuplicateNumbers(series, isNew);
     if (duplicates[0] === undefined) continue;
+
     const [folder] = splitRecordPath(duplicates[0].file);
     const numbers = await findFreeNumbers(duplicates.length, { root, folder, series, onNotice: options.onWarning });
     for (const [index, { file, label, other }] of duplicates.entries())
@@ -41,6 +42,7 @@ export async function checkLog(catalog: Catalog, entries: readonly EntryView[]):
   const { root } = catalog.paths;
   const records = selectRecords(entries);
   if (records.length === 0) return [];
+
   const files = new Set(records.map((record) => record.path));
   const allSeries = listSeries(records);
   const overtaken = [...findOvertaken(allSeries)].reverse();
@@ -51,28 +53,38 @@ export async function checkLog(catalog: Catalog, entries: readonly EntryView[]):
       overtaken.map(([record]) => record.path),
     ),
   ]);
+
   const exists = (file: string): boolean => files.has(file) || fs.existsSync(path.join(root, file));
-  return [
-    ...(await reportDuplicates(catalog, allSeries)),
-    ...links.filter(({ candidates }) => !candidates.some(exists)).map(createLinkReporter(root, [...files])),
-    ...overtaken.flatMap(([{ path: file, title }, later]) => {
-      const forgotten = toForgotten(later, mergeTimes.get(file), Date.now());
-      return forgotten === undefined ? [] : { kind: 'forgotten_proposal' as const, file, line: 1, title, ...forgotten };
-    }),
-  ];
+  const duplicates = await reportDuplicates(catalog, allSeries);
+  const brokenLinks = links
+    .filter(({ candidates }) => !candidates.some(exists))
+    .map(createLinkReporter(root, [...files]));
+
+  const forgottenProposals: LogFinding[] = [];
+  for (const [{ path: file, title }, later] of overtaken) {
+    const forgotten = toForgotten(later, mergeTimes.get(file), Date.now());
+    if (forgotten === undefined) continue;
+    forgottenProposals.push({ kind: 'forgotten_proposal', file, line: 1, title, ...forgotten });
+  }
+  return [...duplicates, ...brokenLinks, ...forgottenProposals];
 }
 
 /** Labels another commit's files like the records whose names have the same form, without reading them. */
 function labelFiles(files: readonly string[], records: readonly NamedRecord[]): NamedRecord[] {
   const getForm = (file: string): string => JSON.stringify({ ...getFileNumber(file), value: 0 });
-  const prefixes = new Map(
-    records.flatMap(({ path: file, label }) => (label ? [[getForm(file), label.replace(/(?<=-)\d+$/, '')]] : [])),
-  );
-  return files.flatMap((file) => {
+  const prefixesByForm = new Map<string, string>();
+  for (const { path: file, label } of records) {
+    if (label) prefixesByForm.set(getForm(file), label.replace(/(?<=-)\d+$/, ''));
+  }
+
+  const labeledFiles: NamedRecord[] = [];
+  for (const file of files) {
     const number = isImportable(file) ? getFileNumber(file) : undefined;
-    const prefix = prefixes.get(getForm(file));
-    return number === undefined || prefix === undefined ? [] : { path: file, label: `${prefix}${number.value}` };
-  });
+    const prefix = prefixesByForm.get(getForm(file));
+    if (number === undefined || prefix === undefined) continue;
+    labeledFiles.push({ path: file, label: `${prefix}${number.value}` });
+  }
+  return labeledFiles;
 }
 
 /**
@@ -86,33 +98,39 @@ export async function checkLogChange(
 ): Promise<LogFinding[]> {
   const { root } = catalog.paths;
   const records = selectRecords(await catalog.listOwn(['decision']));
-  const changes = records.length === 0 ? undefined : await readChange(root, diffArgs);
-  if (changes === undefined || changes.size === 0) return [];
+  if (records.length === 0) return [];
+  const changes = await readChange(root, diffArgs);
+  if (changes.size === 0) return [];
+
   const topFolders = [...new Set(records.map((record) => getTopic(record.path).split('/', 1).join() || '.'))];
   const listFiles = async (commit = ''): Promise<ReadonlySet<string>> =>
     new Set((await listTreeEntries(root, commit, topFolders)).map((entry) => entry.path));
   const atStart = await listFiles(diffArgs.at(-1));
   const atBase = await listFiles(base);
+
   const isHere = (file: string): boolean => fs.existsSync(path.join(root, file));
-  const isMerged = (file: string): boolean =>
+  // A merge drops a file that either side deleted, and keeps one that either side added.
+  const survivesMerge = (file: string): boolean =>
     atStart.has(file) ? atBase.has(file) && isHere(file) : atBase.has(file) || isHere(file);
-  const theirs = labelFiles(
-    [...atBase].filter((file) => !atStart.has(file) && !isHere(file)),
-    records,
-  );
-  const merged = [...records.filter((record) => isMerged(record.path)), ...theirs];
+  const addedOnlyAtBase = [...atBase].filter((file) => !atStart.has(file) && !isHere(file));
+  const theirs = labelFiles(addedOnlyAtBase, records);
+  const merged = [...records.filter((record) => survivesMerge(record.path)), ...theirs];
+
   const report = createLinkReporter(
     root,
     merged.map((record) => record.path),
   );
-  const brokenLinks = (await listRecordLinks(catalog, records)).flatMap((link) => {
-    if (link.candidates.some(isMerged)) return [];
+  const brokenLinks: LogFinding[] = [];
+  for (const link of await listRecordLinks(catalog, records)) {
+    if (link.candidates.some(survivesMerge)) continue;
     const finding = report(link);
     const { isUntracked = false, ranges = [] } = changes.get(link.file) ?? {};
-    const isWritten =
+    const isWrittenByChange =
       isUntracked || ranges.some((range) => overlaps(range, { start: finding.line, end: finding.line }));
-    return isWritten || link.candidates.some((file) => atBase.has(file)) ? finding : [];
-  });
+    const worksAtBase = link.candidates.some((file) => atBase.has(file));
+    if (isWrittenByChange || worksAtBase) brokenLinks.push(finding);
+  }
+
   const duplicates = await reportDuplicates(catalog, listSeries(merged), (record) => !atBase.has(record.path));
   return [...duplicates, ...brokenLinks];
 }

@@ -15,12 +15,12 @@ import type { ProjectPaths } from '../project/project-directory';
  * Returns the time when a line was written. If the date has no time of day, this function uses the end of that day or
  * the commit time, whichever is earlier.
  */
-function estimateWriteTimesMs(date: string | undefined, commitMs: number | undefined, id?: string): readonly number[] {
+function estimateWriteTimeMs(date: string | undefined, commitMs: number | undefined, id?: string): number | undefined {
   const [, day = '', hour = '23', minute = '59', second = '59'] =
     /^(\d{4}-\d\d-\d\d)(?:-(\d\d)(\d\d)(\d\d))?/.exec(date ?? '') ?? [];
   const statedMs = getEntryTime({ id, date: `${day}-${hour}${minute}${second}` });
-  const timesMs = [statedMs, commitMs].flatMap((time) => time ?? []);
-  return timesMs.length === 0 ? [] : [Math.min(...timesMs)];
+  const timesMs = [statedMs, commitMs].filter((time) => time !== undefined);
+  return timesMs.length === 0 ? undefined : Math.min(...timesMs);
 }
 
 /** Without Git, only the dates in the text are known. */
@@ -40,6 +40,7 @@ export async function readReviewDates(
   const blameByFile = new Map<string, readonly CommittedLine[]>();
   for (const file of new Set(undatedEntries.filter(isInMainFile).map((entry) => entry.file)))
     blameByFile.set(file, await ignoreGitError(readCommittedLines(file)));
+
   // Blaming each entry's own file would start one process per entry, so use the file's first and last commit instead.
   const folder = toRelativePath(paths.root, paths.entriesDir);
   const versions = undatedEntries.every(isInMainFile) ? [] : await ignoreGitError(listFileVersions(paths.root, folder));
@@ -50,19 +51,22 @@ export async function readReviewDates(
       const commits = versionsByFile.get(toRelativePath(paths.root, entry.file));
       return { added: commits?.at(-1), confirmed: commits?.[0] };
     }
+
     const lines = blameByFile.get(entry.file) ?? [];
     // An entry that has the field ends the search within its own lines.
     let index = isConfirmed ? entry.line : lines.length;
     while (index < lines.length && readLabelKey(lines[index]?.text ?? '') !== 'confirmed') index++;
     return { added: lines[entry.line - 1], confirmed: lines[index] };
   };
+
   return (entry) => {
     const confirmedDate = getField(entry.content, 'confirmed');
     const commits = getCommits(entry, confirmedDate !== undefined);
-    const timesMs = [
-      ...estimateWriteTimesMs(entry.date, commits.added?.timeMs, entry.id),
-      ...(confirmedDate === undefined ? [] : estimateWriteTimesMs(confirmedDate, commits.confirmed?.timeMs)),
-    ];
+
+    const writtenMs = estimateWriteTimeMs(entry.date, commits.added?.timeMs, entry.id);
+    const confirmedMs =
+      confirmedDate === undefined ? undefined : estimateWriteTimeMs(confirmedDate, commits.confirmed?.timeMs);
+    const timesMs = [writtenMs, confirmedMs].filter((time) => time !== undefined);
     return timesMs.length === 0 ? undefined : Math.max(...timesMs);
   };
 }

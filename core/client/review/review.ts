@@ -34,13 +34,18 @@ export async function reviewProject(
   const { paths } = catalog;
   const localEntries =
     entries?.filter(({ source }) => source === 'local') ?? (await catalog.list({ source: 'local' })).entries;
+
   const getReviewTimeMs = await readReviewDates(paths, localEntries);
-  const [earliestMs] = localEntries.flatMap((entry) => getReviewTimeMs(entry) ?? []).sort((a, b) => a - b);
+  const [earliestMs] = localEntries
+    .map((entry) => getReviewTimeMs(entry))
+    .filter((timeMs) => timeMs !== undefined)
+    .sort((a, b) => a - b);
   const earliestDay = earliestMs === undefined ? undefined : formatLocalDay(new Date(earliestMs));
   const history =
     earliestDay === undefined
       ? undefined
       : await ignoreGitError(readFileHistory(paths.root, [`--since=${earliestDay}T00:00:00`, 'HEAD']));
+
   return computeFindings(localEntries, {
     history,
     getConfirmedMs: getReviewTimeMs,
@@ -70,7 +75,9 @@ export async function addFlagFindings(
 ): Promise<readonly ReviewFinding<EntryView>[]> {
   // Loading the findings has already reported an unusable cache.
   const flaggedEntries = await catalog.listOpenFlags().catch(onHubError(() => []));
-  const listedSequences = new Set(findings.flatMap(({ entry }) => (entry.flag && entry.shared_as) ?? []));
+  const listedSequences = new Set(
+    findings.filter(({ entry }) => entry.flag !== undefined).flatMap(({ entry }) => entry.shared_as ?? []),
+  );
   const flagFindings = flaggedEntries
     .filter(({ origin, sequence }) => origin === catalog.project && !listedSequences.has(sequence))
     .map((entry) => ({ entry, why: [describeFlagFinding(entry.flag)] }));
@@ -105,16 +112,18 @@ export async function reviewDiff(
   const localEntries = (await catalog.listOwn()).filter(({ stage }) => stage !== 'obsolete');
   const isChanged = (file: string): boolean => files.some((changedFile) => `/${changedFile}`.endsWith(`/${file}`));
   const entries = await keepUnchangedEntries(localEntries, paths.root, diffArgs.at(-1) ?? ref, isChanged);
+
   const mentionedNames = new Set(entries.flatMap(({ content }) => [...extractCodeNames(content)]));
   const namesInRemovedLines = new Set<string>();
   const lines = await sampleDiffLines(paths.root, diffArgs, GENERATED_FILES, (line) => {
     for (const [word] of line.matchAll(/[A-Za-z_][\w-]*/g)) if (mentionedNames.has(word)) namesInRemovedLines.add(word);
   });
+
   const localFindings: ReviewFinding<EntryView>[] = [];
   for (const entry of entries) {
-    const removedNames = findMissingFiles(entry.content, 0, history).flatMap((file) =>
-      file.newPath === undefined ? [file.path] : [],
-    );
+    const removedNames = findMissingFiles(entry.content, 0, history)
+      .filter((file) => file.newPath === undefined)
+      .map((file) => file.path);
     for (const name of extractCodeNames(entry.content)) {
       if (namesInRemovedLines.has(name) && (await isRemovedFromCode(paths.root, name))) removedNames.push(name);
     }
@@ -127,9 +136,11 @@ export async function reviewDiff(
       });
   }
   if (files.length === 0) return localFindings;
+
   const commitMessages = await readCommitMessages(paths.root, ref);
   const remainingFiles = files.filter((file) => history.has(file) || history.findMissing(file) === undefined);
   const topic = extractDiffTopic(remainingFiles, lines, commitMessages, (await listGitFiles(paths.root)) ?? []);
+
   const types = ['decision', 'convention'] as const;
   const { entries: candidates, corpusStats } = await catalog.findCandidates([topic], {
     source: 'hub',
@@ -145,6 +156,7 @@ export async function reviewDiff(
       entry.archived !== true &&
       ['current', 'proposed'].includes(getStage(entry)),
   );
+
   const hits = findRelatedEntries(topic, otherProjectEntries, corpusStats).slice(0, MAX_FROM_OTHER_PROJECTS);
   return [
     ...localFindings,

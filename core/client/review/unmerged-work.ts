@@ -17,11 +17,12 @@ import { readConnection } from '../state/connection-file';
 type Finding = ReviewFinding<EntryView>;
 
 /** A version that came from no file is on no branch, so no merge will ever bring it to this one. */
-function describeDisagreement(entry: EntryView, newest: StoredEntry | undefined): Finding[] {
+function describeDisagreement(entry: EntryView, newest: StoredEntry | undefined): Finding | undefined {
   const { id, number = id, share_state: state, newer_version: newerVersion } = entry;
-  if (state !== 'behind' || newerVersion?.merged === true || newest === undefined) return [];
-  if (newerVersion?.revertedTo !== undefined) return [];
-  if (newest.meta?.draft !== undefined || getProvenance(newest).source !== 'no file') return [];
+  if (state !== 'behind' || newerVersion?.merged === true || newest === undefined) return undefined;
+  if (newerVersion?.revertedTo !== undefined) return undefined;
+  if (newest.meta?.draft !== undefined || getProvenance(newest).source !== 'no file') return undefined;
+
   const followCommand =
     newerVersion?.declaredStage === 'obsolete' ? shellCommand`ctx delete ${number}` : shellCommand`ctx edit ${number}`;
   const why = [
@@ -29,7 +30,20 @@ function describeDisagreement(entry: EntryView, newest: StoredEntry | undefined)
     `To make the same change in the file: ${followCommand}`,
     shellCommand`To undo the change for all readers: ctx share --id ${id} --replace`,
   ];
-  return [{ entry, why }];
+  return { entry, why };
+}
+
+async function findDisagreements(catalog: Catalog, entries: readonly EntryView[]): Promise<Finding[]> {
+  const disagreements: Finding[] = [];
+  for (const entry of entries) {
+    if (entry.source !== 'local' || entry.share_state !== 'behind') continue;
+    const newest = await catalog.getVersion(entry.newer_version?.sequence ?? 0).catch(onHubError(() => undefined));
+    if (newest?.sequence !== getNewestSequence(entry)) continue;
+
+    const disagreement = describeDisagreement(entry, newest);
+    if (disagreement !== undefined) disagreements.push(disagreement);
+  }
+  return disagreements;
 }
 
 /**
@@ -44,11 +58,8 @@ export async function addUnmergedWork(
 ): Promise<readonly Finding[]> {
   // Loading the findings has already reported an unusable cache.
   const drafts = await catalog.listDrafts().catch(onHubError(() => []));
-  const disagreements: Finding[] = [];
-  for (const entry of entries.filter(({ source, share_state: state }) => source === 'local' && state === 'behind')) {
-    const newest = await catalog.getVersion(entry.newer_version?.sequence ?? 0).catch(onHubError(() => undefined));
-    if (newest?.sequence === getNewestSequence(entry)) disagreements.push(...describeDisagreement(entry, newest));
-  }
+  const disagreements = await findDisagreements(catalog, entries);
+
   const draftsBySequence = new Map<number | undefined, EntryView>(drafts.map((entry) => [entry.sequence, entry]));
   const branches = drafts.length === 0 ? [] : await listBranches(catalog.paths.root);
   const describeDraft = (entry: EntryView) => {
@@ -56,6 +67,7 @@ export async function addUnmergedWork(
     const why = getStageNotes(entry, wording).map(({ text }) => text);
     return { hasBranch, why: hasBranch ? why : [...why, 'This clone has no such branch.'] };
   };
+
   const describedFindings = findings.map((finding): Finding => {
     const { share_state: state, client } = finding.entry;
     if (state !== 'unmerged') return finding;
@@ -64,12 +76,14 @@ export async function addUnmergedWork(
     const { why, hasBranch } = draft?.draft ? describeDraft(draft) : { why: authorReasons, hasBranch: false };
     return { ...finding, why: [...finding.why, ...why], hasBranch };
   });
+
   const listedSequences = new Set(findings.map(({ entry }) => getNewestSequence(entry)));
   const isUnlisted = (entry: EntryView): boolean => !listedSequences.has(getNewestSequence(entry));
   const user = getPersonName((await readConnection(catalog.reader, catalog.options.env))?.client ?? '');
   const otherDrafts = drafts.filter(
     ({ draft, dormant }) => draft !== undefined && dormant !== true && getPersonName(draft.client) !== user,
   );
+
   return [
     ...disagreements,
     ...describedFindings,

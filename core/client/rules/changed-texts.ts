@@ -55,6 +55,11 @@ function decodeVersion({ path: file, content, attributes }: StoredVersion, encod
   return { path: file, text, isMarkedGenerated: attributes['linguist-generated'] !== undefined };
 }
 
+function isStoredText({ content }: StoredVersion): boolean {
+  if (content === undefined) return false;
+  return content.size > 0 && !looksBinary(content.bytes) && !isLfsPointer(content.bytes.toString('latin1'));
+}
+
 function describeLfsPointer(root: string, file: string): ChangedText {
   const workingCopy = readWorkingTreeFile(root, file, 0);
   if (hasBinaryExtension(file) || (workingCopy !== undefined && looksBinary(workingCopy.bytes))) return NO_TEXT;
@@ -71,29 +76,30 @@ function decodeChange(root: string, newVersion: StoredVersion, storedVersions: r
   const isInGit = newVersion.content !== undefined;
   const encoding = isInGit ? undefined : attributes['working-tree-encoding'];
   const content = newVersion.content ?? readWorkingTreeFile(root, file, MAX_CHECKED_FILE_BYTES, encoding !== undefined);
+
   // Git stores the filter's output, such as encrypted text, and we never run a filter to convert it back.
   if (filter !== undefined && filter !== 'lfs' && (isInGit || storedVersions.length > 0)) {
     return createWarning(`Git stores this file through the "${filter}" filter. Check it with --all.`);
   }
   if (content === undefined) return NO_TEXT;
+
   const currentVersion = decodeVersion({ ...newVersion, content }, encoding);
   if (currentVersion === undefined) {
-    const wasText = ({ content: oldContent }: StoredVersion): boolean =>
-      oldContent !== undefined &&
-      oldContent.size > 0 &&
-      !looksBinary(oldContent.bytes) &&
-      !isLfsPointer(oldContent.bytes.toString('latin1'));
     const shouldBeText =
-      getLanguageName(file) !== undefined || (!hasBinaryExtension(file) && storedVersions.some(wasText));
+      getLanguageName(file) !== undefined || (!hasBinaryExtension(file) && storedVersions.some(isStoredText));
     return shouldBeText ? createWarning(LOOKS_BINARY_MESSAGE) : NO_TEXT;
   }
   if (isGeneratedFile(file, currentVersion.text)) return NO_TEXT;
   if (filter === 'lfs' && isLfsPointer(currentVersion.text)) return describeLfsPointer(root, file);
-  const previousVersions = storedVersions.flatMap((version) => decodeVersion(version) ?? []);
-  const lfsHashes = filter === 'lfs' ? previousVersions.flatMap(({ text }) => readLfsHash(text) ?? []) : [];
-  if (lfsHashes.length > 0 && (hasBinaryExtension(file) || lfsHashes.includes(sha256Hex(content.bytes))))
-    return NO_TEXT;
-  return { kind: 'text', currentVersion, previousVersions, isPreviousUnknown: lfsHashes.length > 0 };
+
+  const previousVersions = storedVersions
+    .map((version) => decodeVersion(version))
+    .filter((version) => version !== undefined);
+  const lfsHashes =
+    filter === 'lfs' ? previousVersions.map(({ text }) => readLfsHash(text)).filter((hash) => hash !== undefined) : [];
+  const wasInLfs = lfsHashes.length > 0;
+  if (wasInLfs && (hasBinaryExtension(file) || lfsHashes.includes(sha256Hex(content.bytes)))) return NO_TEXT;
+  return { kind: 'text', currentVersion, previousVersions, isPreviousUnknown: wasInLfs };
 }
 
 /** Returns functions that look up the attributes of a project-relative path, after and before the change. */
@@ -104,6 +110,7 @@ async function readChangeAttributes(changes: ProjectChanges, files: readonly Cha
   const previousPaths = files.flatMap(({ previousVersions }) =>
     previousVersions.map((file) => joinPath(previousFolder, file.path)),
   );
+
   const currentAttributes: AttributesByPath =
     repository === undefined ? new Map() : await readAttributes(repository, [...new Set([...paths, ...previousPaths])]);
   const [baseline] = baselines;
@@ -111,6 +118,7 @@ async function readChangeAttributes(changes: ProjectChanges, files: readonly Cha
     repository !== undefined && baseline !== undefined && hasChangedAttributes && previousPaths.length > 0
       ? await readCommittedAttributes(repository, baseline, previousPaths)
       : currentAttributes;
+
   return {
     getCurrent: (file: string): FileAttributes => currentAttributes.get(joinPath(folder, file)) ?? {},
     getPrevious: (file: string): FileAttributes => previousAttributes.get(joinPath(previousFolder, file)) ?? {},
@@ -127,7 +135,11 @@ export async function* readChangedTexts<File extends ChangedFile>(
 ): AsyncGenerator<readonly [File, ChangedText], void> {
   const { root, repository } = changes;
   const attributes = await readChangeAttributes(changes, files);
-  const blobIds = files.flatMap((file) => [file, ...file.previousVersions].flatMap(({ blob }) => blob ?? []));
+
+  const blobIds = files
+    .flatMap((file) => [file, ...file.previousVersions])
+    .map(({ blob }) => blob)
+    .filter((blob) => blob !== undefined);
   // The Git process isn't started until the first blob is needed.
   const blobs = readGitBlobs(repository ?? root, blobIds, MAX_CHECKED_FILE_BYTES);
   const readNextBlob = async (): Promise<FileContent> => {
@@ -135,6 +147,7 @@ export async function* readChangedTexts<File extends ChangedFile>(
     if (result.done === true) throw new HubError('io_failed', 'Git stopped before it had sent all files.');
     return result.value;
   };
+
   try {
     for (const file of files) {
       const content = file.blob === undefined ? undefined : await readNextBlob();
@@ -147,6 +160,7 @@ export async function* readChangedTexts<File extends ChangedFile>(
           attributes: attributes.getPrevious(previousPath),
         });
       }
+
       let text: ChangedText;
       try {
         text = decodeChange(

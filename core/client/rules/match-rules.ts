@@ -23,13 +23,15 @@ export function selectFilesWithContent(files: readonly ChangedFile[], paths: rea
 /** Lists the changed paths that have no text: links, deleted files, and the places that files have moved from. */
 function selectPathsWithoutContent(files: readonly ChangedFile[], paths: readonly string[] = []): ChangedFile[] {
   const isSelected = createPathFilter(paths);
-  return files
-    .flatMap((file): ChangedFile[] => {
-      const previousPath = file.status === 'renamed' ? file.previousVersions[0]?.path : undefined;
-      const hasMoved = previousPath !== undefined && previousPath !== file.path && !previousPath.startsWith('../');
-      return [...(file.hasContent ? [] : [file]), ...(hasMoved ? [{ ...file, path: previousPath }] : [])];
-    })
-    .filter((file) => isSelected(file.path));
+  const withoutContent: ChangedFile[] = [];
+  for (const file of files) {
+    if (!file.hasContent) withoutContent.push(file);
+
+    const previousPath = file.status === 'renamed' ? file.previousVersions[0]?.path : undefined;
+    const hasMoved = previousPath !== undefined && previousPath !== file.path && !previousPath.startsWith('../');
+    if (hasMoved) withoutContent.push({ ...file, path: previousPath });
+  }
+  return withoutContent.filter((file) => isSelected(file.path));
 }
 
 /** Returns the files that rules apply to, sorted by path. Rules don't apply to rule files. */
@@ -38,14 +40,15 @@ export function matchFilesToRules(
   { set, isRuleFile }: CheckedRules,
   onProgress?: (completedCount: number, totalCount: number) => void,
 ): MatchedFile[] {
-  return files
-    .filter((file) => !isRuleFile(file.path))
-    .sort((a, b) => (a.path < b.path ? -1 : 1))
-    .flatMap((file, index, sortedFiles) => {
-      onProgress?.(index, sortedFiles.length);
-      const rules = getRulesForPath(set, file.path);
-      return rules.length === 0 ? [] : [{ ...file, rules }];
-    });
+  const sortedFiles = files.filter((file) => !isRuleFile(file.path)).sort((a, b) => (a.path < b.path ? -1 : 1));
+
+  const matchedFiles: MatchedFile[] = [];
+  for (const [index, file] of sortedFiles.entries()) {
+    onProgress?.(index, sortedFiles.length);
+    const rules = getRulesForPath(set, file.path);
+    if (rules.length > 0) matchedFiles.push({ ...file, rules });
+  }
+  return matchedFiles;
 }
 
 export function groupFilesByRule(
@@ -67,11 +70,11 @@ export function findUncheckedRules(
   paths: readonly string[] | undefined,
   matchedFiles?: readonly MatchedFile[],
 ): Map<Rule, string[]> {
-  const filesToMatch = [
-    ...(matchedFiles === undefined ? selectFilesWithContent(changes.files, paths) : []),
-    ...(changes.isWholeFiles ? [] : selectPathsWithoutContent(changes.files, paths)),
-  ];
-  const files = [...(matchedFiles ?? []), ...matchFilesToRules(filesToMatch, rules)];
+  const unmatchedWithContent = matchedFiles === undefined ? selectFilesWithContent(changes.files, paths) : [];
+  const withoutContent = changes.isWholeFiles ? [] : selectPathsWithoutContent(changes.files, paths);
+  const newMatches = matchFilesToRules([...unmatchedWithContent, ...withoutContent], rules);
+  const files = [...(matchedFiles ?? []), ...newMatches];
+
   // ctx writes the files in `.context`, so a reviewer has nothing to judge there.
   const reviewedFiles = files.filter(({ path }) => !path.startsWith(`${CONTEXT_DIR}/`));
   return groupFilesByRule(reviewedFiles, (rule) => !hasChecks(rule));

@@ -13,10 +13,12 @@ import { getRulesForPath, type RuleSet } from '../../rules/rule-set';
 import { readChangedTexts } from './changed-texts';
 import type { ProjectChanges } from './project-changes';
 
-const listConditions = ({ rules }: Pick<RuleSet, 'rules'>): LineCondition[] =>
-  rules.flatMap(({ checks }) =>
-    checks.flatMap((check) => (check.subject === 'change' ? (check.lineConditions ?? []) : [])),
-  );
+function listConditions({ rules }: Pick<RuleSet, 'rules'>): LineCondition[] {
+  return rules
+    .flatMap(({ checks }) => checks)
+    .filter((check) => check.subject === 'change')
+    .flatMap((check) => check.lineConditions ?? []);
+}
 
 const listFileConditions = (ruleSet: RuleSet, path: string): LineCondition[] =>
   path.startsWith('../') ? [] : listConditions({ rules: getRulesForPath(ruleSet, path) });
@@ -25,6 +27,7 @@ const listFileConditions = (ruleSet: RuleSet, path: string): LineCondition[] =>
 function splitMove(ruleSet: RuleSet, file: ChangedFile): ChangedFile[] {
   const [previousVersion] = file.previousVersions;
   if (file.status !== 'renamed' || previousVersion === undefined) return [file];
+
   const { path } = previousVersion;
   const before = listFileConditions(ruleSet, path);
   const after = listFileConditions(ruleSet, file.path);
@@ -36,10 +39,11 @@ function splitMove(ruleSet: RuleSet, file: ChangedFile): ChangedFile[] {
 }
 
 /** A deleted file's last version is read in place of its content. */
-function toReadableFile(file: ChangedFile): ChangedFile[] {
-  if (file.hasContent) return [file];
-  const blob = file.status === 'deleted' ? file.previousVersions[0]?.blob : undefined;
-  return blob === undefined ? [] : [{ ...file, blob, previousVersions: [] }];
+function toReadableFile(file: ChangedFile): ChangedFile | undefined {
+  if (file.hasContent) return file;
+  if (file.status !== 'deleted') return undefined;
+  const blob = file.previousVersions[0]?.blob;
+  return blob === undefined ? undefined : { ...file, blob, previousVersions: [] };
 }
 
 /** @returns the lines, and a problem for each file that couldn't be read */
@@ -50,29 +54,37 @@ export async function readTriggeringLines(
   const balances = new Map(listConditions(ruleSet).map((condition) => [condition, new Map<string, LineBalance>()]));
   const problems: RuleProblem[] = [];
   if (balances.size === 0 || changes.isWholeFiles) return { triggeringLines: new Map(), problems };
+
   const files = changes.files
     .flatMap((file) => splitMove(ruleSet, file))
-    .flatMap(toReadableFile)
+    .map(toReadableFile)
+    .filter((file) => file !== undefined)
     .map((file) => ({ ...file, conditions: listFileConditions(ruleSet, file.path) }))
     .filter(({ conditions }) => conditions.length > 0);
+
   for await (const [{ path, status, conditions }, content] of readChangedTexts(changes, files)) {
     const reportUnchecked = (reason: string, severity: RuleProblem['severity'] = 'warning'): void =>
       void problems.push({ file: path, line: 1, severity, message: `Not checked. ${reason}`, kind: 'unchecked-file' });
-    if (content.kind === 'unreadable')
+    if (content.kind === 'nothing') continue;
+    if (content.kind === 'unreadable') {
       reportUnchecked(content.reason, status === 'deleted' ? 'warning' : content.severity);
-    else if (content.kind === 'text' && content.isPreviousUnknown)
+      continue;
+    }
+    if (content.isPreviousUnknown) {
       reportUnchecked('Its previous version is in Git LFS.');
-    else if (content.kind === 'text') {
-      const { currentVersion, previousVersions } = content;
-      for (const condition of conditions) {
-        const balance =
-          status === 'deleted'
-            ? compareMatchingLines(condition, undefined, [currentVersion])
-            : compareMatchingLines(condition, currentVersion, previousVersions);
-        balances.get(condition)?.set(path, balance);
-      }
+      continue;
+    }
+
+    const { currentVersion, previousVersions } = content;
+    for (const condition of conditions) {
+      const balance =
+        status === 'deleted'
+          ? compareMatchingLines(condition, undefined, [currentVersion])
+          : compareMatchingLines(condition, currentVersion, previousVersions);
+      balances.get(condition)?.set(path, balance);
     }
   }
+
   const triggeringLines = new Map(
     [...balances].map(([condition, balancesByPath]) => [condition, findTriggeringLines(condition, balancesByPath)]),
   );

@@ -33,13 +33,13 @@ export const isInSkippedFolder = (file: string): boolean =>
  */
 export function listFilesWithoutGit(root: string, folder = ''): string[] {
   const absolutePath = path.join(root, folder);
-  return withFileErrors('read', absolutePath, () => fs.readdirSync(absolutePath, { withFileTypes: true })).flatMap(
-    (entry) => {
-      const file = path.posix.join(folder, entry.name);
-      if (entry.isDirectory()) return isInSkippedFolder(`${file}/.`) ? [] : listFilesWithoutGit(root, file);
-      return entry.isFile() ? [file] : [];
-    },
-  );
+  const entries = withFileErrors('read', absolutePath, () => fs.readdirSync(absolutePath, { withFileTypes: true }));
+  return entries.flatMap((entry) => {
+    const file = path.posix.join(folder, entry.name);
+    if (entry.isFile()) return [file];
+    if (entry.isDirectory() && !isInSkippedFolder(`${file}/.`)) return listFilesWithoutGit(root, file);
+    return [];
+  });
 }
 
 /**
@@ -58,9 +58,9 @@ export function readWorkingTreeFile(
     fd = fs.openSync(path.join(root, file), fs.constants.O_RDONLY | NO_FOLLOW | NO_WAIT);
     const stats = fs.fstatSync(fd);
     if (!stats.isFile()) return undefined;
-    const buffer = Buffer.allocUnsafe(
-      Math.min(stats.size, stats.size > maxBytes ? BINARY_PROBE_BYTES : FIRST_READ_BYTES),
-    );
+
+    const firstReadBytes = stats.size > maxBytes ? BINARY_PROBE_BYTES : FIRST_READ_BYTES;
+    const buffer = Buffer.allocUnsafe(Math.min(stats.size, firstReadBytes));
     const firstBytes = buffer.subarray(0, fs.readSync(fd, buffer, 0, buffer.length, 0));
     const needsRest = stats.size > firstBytes.length && stats.size <= maxBytes && (isText || !looksBinary(firstBytes));
     return { bytes: needsRest ? fs.readFileSync(fd) : firstBytes, size: stats.size };
