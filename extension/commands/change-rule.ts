@@ -55,26 +55,27 @@ export async function deleteRule(app: App, argument: unknown): Promise<void> {
   const { operations, workspace } = app.rules;
   const state = workspace.byRoot(root);
   if (state === undefined) throw new HubError('config', "To delete a rule, open its project's folder.");
+
   const id = toRuleEntryId(name, sha256Hex);
   const plan = await app.rules.plan(root, { kind: 'delete', id });
-  const {
-    item: { location },
-    isInGit,
-    canRetire,
-  } = plan;
+  const { item, isInGit, canRetire } = plan;
+  const { location } = item;
   if (location === undefined) throw new HubError('bad_data', `The rule ${name} no longer exists.`);
+
   const project = canRetire && state.project.connection !== undefined ? app.projects.byId(root) : undefined;
   const detail = [
     `This deletes ${toMessageText(vscode.workspace.asRelativePath(location.file))}.`,
     isInGit ? 'You can restore it from Git.' : "Its text isn't in Git, so you can't undo this.",
-    ...(project === undefined ? [] : ['Projects that follow the rule keep it until you tell them, and they accept.']),
-  ].join(' ');
+  ];
+  if (project !== undefined) detail.push('Projects that follow the rule keep it until you tell them, and they accept.');
+  const choices = project === undefined ? [DELETE] : [DELETE_AND_SHARE, DELETE_HERE];
   const choice = await vscode.window.showWarningMessage(
     toMessageText(`Delete the rule "${toPlainTitle(title, 150)}"?`),
-    { modal: true, detail },
-    ...(project === undefined ? [DELETE] : [DELETE_AND_SHARE, DELETE_HERE]),
+    { modal: true, detail: detail.join(' ') },
+    ...choices,
   );
   if (choice === undefined) return;
+
   const { warnings, retirement } = await operations.call('delete', root, plan);
   for (const warning of warnings) void showWarning(warning);
   await Promise.all([closeRulePages(rule), state.reload()]);

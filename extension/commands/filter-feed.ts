@@ -23,21 +23,28 @@ export async function filterFeed({ view, feed }: App): Promise<void> {
     picked,
     apply,
   });
+
+  const kindItems = ENTRY_KINDS.map((kind) =>
+    createFilterItem(getKindInfo(kind).plural, kinds.includes(kind), (current) => ({
+      kinds: [...current.kinds, kind],
+    })),
+  );
+  const hiddenItems = hidden.map((name) =>
+    createFilterItem(name, true, (current) => ({ hidden: [...current.hidden, name] })),
+  );
+  if (hidden.length > 0) hiddenItems.unshift(createSeparator('Hidden projects'));
+  const projectItems = projectNames.map((name) =>
+    createFilterItem(name, projects.includes(name), (current) => ({ projects: [...current.projects, name] })),
+  );
+
   const items = [
     createFilterItem('Unread only', unreadOnly, () => ({ unreadOnly: true })),
     createSeparator('Types'),
-    ...ENTRY_KINDS.map((kind) =>
-      createFilterItem(getKindInfo(kind).plural, kinds.includes(kind), (current) => ({
-        kinds: [...current.kinds, kind],
-      })),
-    ),
+    ...kindItems,
     // List hidden projects first, because the project list can be long.
-    ...(hidden.length === 0 ? [] : [createSeparator('Hidden projects')]),
-    ...hidden.map((name) => createFilterItem(name, true, (current) => ({ hidden: [...current.hidden, name] }))),
+    ...hiddenItems,
     createSeparator('Projects'),
-    ...projectNames.map((name) =>
-      createFilterItem(name, projects.includes(name), (current) => ({ projects: [...current.projects, name] })),
-    ),
+    ...projectItems,
   ];
   const pickedItems = await pickMany(items, { placeholder: 'Select filters, or clear them all to show every entry' });
   if (pickedItems !== undefined)
@@ -49,8 +56,7 @@ export function setProjectHidden({ view, feed }: App, node: unknown, isHidden: b
   const { entry, origin = entry?.origin } = (node ?? {}) as { readonly origin?: string; readonly entry?: EntryName };
   if (origin === undefined) return;
   const { filter } = view.model;
-  feed.setFilter({
-    ...filter,
-    hidden: [...filter.hidden.filter((name) => name !== origin), ...(isHidden ? [origin] : [])],
-  });
+  const hidden = filter.hidden.filter((name) => name !== origin);
+  if (isHidden) hidden.push(origin);
+  feed.setFilter({ ...filter, hidden });
 }

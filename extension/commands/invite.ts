@@ -58,11 +58,13 @@ export async function inviteTeammate(app: App, project: Project): Promise<void> 
   const { hub } = app;
   const connection = (await ensureConnected(app, project)) ? project.connection : undefined;
   if (connection === undefined) return;
+
   const localHub = connection.isLocal ? await hub.start() : undefined;
   const opening = localHub?.isPrivate === true ? await hub.askToOpen(localHub) : undefined;
   if (localHub?.isPrivate === true && opening === undefined) return;
   const name = await askForName();
   if (name === undefined) return;
+
   // Open the hub after the last question, so that canceling leaves it private.
   if (opening !== undefined) await hub.open(opening);
   const target = connection.isLocal ? ['--data-dir', hub.dataDir] : ['--addr', connection.address];
@@ -71,9 +73,11 @@ export async function inviteTeammate(app: App, project: Project): Promise<void> 
     ['hub', 'invite', name, ...target],
     INVITE_TIMEOUT_MS,
   );
+
   const expiry = formatUtcTime(expires_at);
   const copy = (): Thenable<void> => vscode.env.clipboard.writeText(formatInvitationMessage(line, expiry));
   await copy();
+
   const copied = `Copied an invitation for ${name}.`;
   const copyAction = { title: 'Copy Again', run: copy };
   // Don't wait in the queue, because the user is waiting for this message.

@@ -33,6 +33,7 @@ async function editInDocument({ documents }: App, project: Project, id: string):
   await saveEntryFiles(project);
   const { type, location } = await (await openEditorCheckout(project.paths)).findItemToEdit(id);
   if (location === undefined) return void showInfo(GONE_MESSAGE);
+
   const text = toEntryDocument(type, location.text);
   const original = { id, text: location.text };
   const { file } = await documents.create({ root: project.id, type, untouchedText: text, original }, text);
@@ -47,6 +48,7 @@ export async function editEntry(app: App, { source, entry }: SelectedEntry): Pro
   // In Restricted Mode, ctx writes no files, but the user may.
   if (record === undefined && hasHeadingEntries(local.type) && vscode.workspace.isTrusted)
     return editInDocument(app, owner, local.id);
+
   const document = await vscode.workspace.openTextDocument(local.file);
   const { range, text } = document.lineAt(Math.min(local.line, document.lineCount) - 1);
   // A key that is typed in front of a heading would make its entry a part of the one above.
@@ -68,13 +70,15 @@ export async function acceptEntry({ projects, hub, sharing }: App, { source, ent
     showSuccess(`${name} is already current`);
     return;
   }
-  const retiredTitles = steps.flatMap((step) => (step.id === id ? [] : `"${toPlainTitle(step.title)}"`));
+
+  const retiredTitles = steps.filter((step) => step.id !== id).map((step) => `"${toPlainTitle(step.title)}"`);
   const detail = [
     was === 'draft' ? 'It will be current for all readers, although it was not merged.' : 'It becomes current.',
-    ...(note === undefined ? [] : [note]),
-    ...(retiredTitles.length === 0 ? [] : [`This retires ${retiredTitles.join(' and ')}.`]),
-    await describePlanAudience(hub, project, plan),
   ];
+  if (note !== undefined) detail.push(note);
+  if (retiredTitles.length > 0) detail.push(`This retires ${retiredTitles.join(' and ')}.`);
+  detail.push(await describePlanAudience(hub, project, plan));
+
   const verb = was === 'obsolete' ? 'Restore' : 'Accept';
   if (!(await showConfirmation(`${verb} ${name}?`, detail.join(' '), verb))) return;
   await reportChange(sharing, project, await checkout.apply(plan), `${ACCEPTANCE_LABELS[was]}: ${name}`);
@@ -135,6 +139,7 @@ export async function retireEntry(
     kind: 'update',
     updates: [{ id, verdict: { kind: 'retire', reason } }],
   });
+
   const saved = new SavedText(context.workspaceState, `retirement.${id}`);
   const answer = await askText({
     title: `Retire ${name}`,
@@ -143,12 +148,14 @@ export async function retireEntry(
     saved,
   });
   if (answer === undefined) return;
+
   await saveEntryFiles(project);
   checkout.reload();
   const result = await checkout.change(toChange(answer.text || undefined), {
     ask: (question, step) => confirmStep(project, question, step),
   });
   saved.value = '';
+
   await reportChange(sharing, project, result, `Retired: ${name}`);
   if (result.steps.some(({ version }) => version !== undefined)) await showFollowUpOffers(project, result);
   else await showRestoreOffer(project, [id], false);
@@ -180,24 +187,26 @@ export async function deleteEntry({ projects, sharing }: App, { source, entry }:
   const plan = id === undefined ? undefined : await checkout.plan({ kind: 'delete', id });
   const location = plan?.item.location;
   if (id === undefined || plan === undefined || location === undefined) return void showInfo(GONE_MESSAGE);
+
   const { item, isInGit, isQueued, isShared, canRetire, replacementIds } = plan;
   const detail = [
     `This removes the entry from ${vscode.workspace.asRelativePath(location.file)}.`,
     isInGit ? 'You can restore it from Git.' : "Git doesn't have this text, so it can't be restored.",
-    ...(isQueued ? ["It is still queued, and won't be sent."] : []),
-    ...(canRetire
-      ? [
-          `Readers will see it as retired${!plan.isDraft && (await checkout.isMirrored()) ? ' once this is merged' : ''}.`,
-        ]
-      : []),
-    ...(isShared ? ['To erase it from the hub, for example because of a secret, use Retract instead.'] : []),
   ];
+  if (isQueued) detail.push("It is still queued, and won't be sent.");
+  if (canRetire) {
+    const waitsForMerge = !plan.isDraft && (await checkout.isMirrored());
+    detail.push(`Readers will see it as retired${waitsForMerge ? ' once this is merged' : ''}.`);
+  }
+  if (isShared) detail.push('To erase it from the hub, for example because of a secret, use Retract instead.');
   if (!(await showConfirmation(`Delete "${toPlainTitle(item.title)}"?`, detail.join(' '), 'Delete'))) return;
+
   // If the entry can't be retired, it has to keep its row, so that the user can try again.
   const { retirement } = await checkout.delete(plan, { mustRetire: true });
   const isRetiring = retirement.steps.some(({ version, refusal }) => (version ?? refusal) !== undefined);
   const outcome = isRetiring ? await sharing.share(project, retirement) : undefined;
   await project.refreshShares();
+
   const isStillCurrent = isRetiring && (outcome === undefined || outcome.kind === 'refused');
   if (isStillCurrent)
     void showInfo(

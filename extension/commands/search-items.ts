@@ -49,7 +49,7 @@ interface Result {
 }
 
 export function describeResults(items: readonly HitItem[]): string | undefined {
-  const hits = items.flatMap(({ hit }) => hit ?? []);
+  const hits = items.map(({ hit }) => hit).filter((hit) => hit !== undefined);
   if (hits.length === 0) return 'No results. Try different keywords.';
   const missingWords = findMissingWords(hits);
   // A title has room for about 80 characters.
@@ -68,6 +68,12 @@ function describeEntry(project: Project, hit: Hit<EntryView>, position: number):
   const { name, icon } = getKindInfo(kind);
   // The label says enough about an archived project, so its entries keep their excerpts.
   const warnings = getWarnings({ ...entry, archived: undefined });
+  const labels = [
+    entry.label === undefined ? name : getShortName(entry, origin),
+    ...listLabels(entry, getWarnings(entry)),
+  ];
+  if (via === 'meaning') labels.push('related');
+
   return {
     page: {
       uri: entryUri(project.id, { ...entry, origin }),
@@ -75,11 +81,7 @@ function describeEntry(project: Project, hit: Hit<EntryView>, position: number):
     },
     icon: warnings.length === 0 ? icon : 'warning',
     title: toQuickPickText(entry.title),
-    labels: [
-      entry.label === undefined ? name : getShortName(entry, origin),
-      ...listLabels(entry, getWarnings(entry)),
-      ...(via === 'meaning' ? ['related'] : []),
-    ],
+    labels,
     projectName: origin,
     date: entry.date,
     excerpts: warnings.length === 0 ? [getExcerpt(hit, position)] : warnings.map(formatWarning),
@@ -90,18 +92,16 @@ function describeGuide(project: Project, hit: Hit<GuideView>, position: number):
   const { project: projectName, path, title, file, changed, facts } = hit.entry;
   const { brief, line } = findGuidePassage(hit, position);
   const uri = guideUri({ source: project.id, project: projectName, path, title, isLocal: file !== undefined });
+  const labels = ['Guide'];
+  if (hit.via === 'meaning') labels.push('related');
+  if (facts?.deprecated) labels.push(DEPRECATED_LABEL);
+
   return {
     page: { uri, editor: GUIDE_PAGE_EDITOR, line },
     icon: facts?.deprecated ? 'warning' : 'file-text',
     title: withoutIcons(toSingleLine(title)),
     // Many guides have the same title.
-    labels: [
-      'Guide',
-      ...(hit.via === 'meaning' ? ['related'] : []),
-      ...(facts?.deprecated ? [DEPRECATED_LABEL] : []),
-      escapeLine(path),
-      ...describeFacts(facts),
-    ],
+    labels: [...labels, escapeLine(path), ...describeFacts(facts)],
     projectName,
     date: changed,
     excerpts: [brief],

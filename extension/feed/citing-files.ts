@@ -34,12 +34,12 @@ const MAX_READ_FILES = 500;
 async function listCandidates(root: string, { label = '', path: file = '', number }: EntryView): Promise<string[]> {
   const value = parseLabel(label)?.value;
   const { name } = toCitedName(file);
-  const patterns = [
-    ...(value === undefined ? [] : [`(${buildSeriesPattern([label])})(.*[^0-9])?0*${value}([^0-9]|$)`]),
-    ...(name === '' ? [] : [name.replaceAll(/[^\p{L}\p{N}_-]/gu, '.')]),
-    ...(number === undefined ? [] : [`/(e|entry/[^/]+)/${number}([^0-9]|$)`]),
-  ];
+  const patterns: string[] = [];
+  if (value !== undefined) patterns.push(`(${buildSeriesPattern([label])})(.*[^0-9])?0*${value}([^0-9]|$)`);
+  if (name !== '') patterns.push(name.replaceAll(/[^\p{L}\p{N}_-]/gu, '.'));
+  if (number !== undefined) patterns.push(`/(e|entry/[^/]+)/${number}([^0-9]|$)`);
   if (patterns.length === 0) return [];
+
   // Markdown isn't code, and the records themselves would take most of the time.
   return (await listMatchingFiles(root, patterns, [':(exclude)*.md'])).filter(isCode);
 }
@@ -48,6 +48,7 @@ async function search(catalog: Catalog, record: EntryView): Promise<CitingFiles>
   const { root } = catalog.paths;
   const candidates = findRepositoryRoot(root) === undefined ? [] : await listCandidates(root, record);
   if (candidates.length === 0) return { files: [] };
+
   // The test keeps the other records with the same number, which make a citation ambiguous.
   const links = await CodeLinks.load(catalog, { isCandidate: createMentionTest(record), followsLines: false });
   const isRecord = ({ path: file, label }: EntryView): boolean => file === record.path && label === record.label;
@@ -55,12 +56,14 @@ async function search(catalog: Catalog, record: EntryView): Promise<CitingFiles>
   for (const file of candidates.slice(0, MAX_READ_FILES)) {
     const { lines } = readCodeText(path.join(root, file));
     const cited = await links.findCited(file, findCitations(lines), { lines });
-    const citingLines = cited.flatMap(({ entry, isAmbiguous, citation }) =>
-      isRecord(entry) && isAmbiguous !== true ? (citation?.line ?? []) : [],
-    );
+    const citingLines = cited
+      .filter(({ entry, isAmbiguous }) => isRecord(entry) && isAmbiguous !== true)
+      .map(({ citation }) => citation?.line)
+      .filter((citingLine) => citingLine !== undefined);
     const [line] = citingLines;
     if (line !== undefined) files.push({ file, line, count: new Set(citingLines).size });
   }
+
   const problem = candidates.length > MAX_READ_FILES ? `Only ${MAX_READ_FILES} files were read.` : undefined;
   return { files: files.sort((a, b) => b.count - a.count), problem };
 }

@@ -25,21 +25,22 @@ interface VersionAddress extends EntryAddress {
 /** A URI has no text of its own, so a retraction also empties an open diff. */
 export async function renderVersion(projects: WorkspaceProjects, uri: vscode.Uri): Promise<string | undefined> {
   const address = parseEntryUri(uri);
-  const reader = address && (await findReader(projects, address.source));
-  const history =
-    address &&
-    reader &&
-    (await reader
-      .openCatalog()
-      .history(address)
-      .catch(onHubError(() => undefined)));
-  const version = history?.versions.find(({ id }) => id === address?.id);
-  if (address === undefined || version === undefined) return undefined;
+  if (address === undefined) return undefined;
+  const reader = await findReader(projects, address.source);
+  if (reader === undefined) return undefined;
+
+  const catalog = reader.openCatalog();
+  const history = await catalog.history(address).catch(onHubError(() => undefined));
+  const version = history?.versions.find(({ id }) => id === address.id);
+  if (version === undefined) return undefined;
+
   const { isInFile } = (tryParseJson(uri.query) ?? {}) as Partial<VersionAddress>;
   const { local, record } = (isInFile === true ? await readEntry(projects, address) : undefined) ?? {};
   const fileText = record && local && (await vscode.workspace.openTextDocument(local.file)).getText();
   const recordText = toRecordFile(version.content, fileText);
-  if (recordText !== undefined) return (fileText === undefined ? escapeInvisible : removeInvisible)(recordText);
+  if (recordText !== undefined)
+    return fileText === undefined ? escapeInvisible(recordText) : removeInvisible(recordText);
+
   const file = local && (await readContextFile(local.file, local.type));
   const entry = file?.document.entries.find((candidate) => getLocalId(candidate, address.origin) === local?.id);
   // This text can be copied into the file, where an escape code would become part of the entry.

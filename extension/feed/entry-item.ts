@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import { describeFlagAnswer } from '../../core/client/catalog/user-feed';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { getKindInfo } from '../../core/entry/entry-kind';
-import { getWarnings, listLabels } from '../../core/entry/entry-warnings';
+import { type EntryWarning, getWarnings, listLabels } from '../../core/entry/entry-warnings';
 import { getBehindLabel } from '../../core/entry/share-notes';
 import { getStateLabel, hasDraftChange } from '../../core/entry/stage';
 import { getStageNotes } from '../../core/entry/stage-notes';
@@ -50,7 +50,8 @@ const MAX_RTL_TITLE_LENGTH = 30;
 export function toRowLabel(markdown: string): string {
   const title = toPlainTitle(markdown);
   if (!/[\u0590-\u08ff]/.test(title)) return title;
-  return `\u2068${/^\P{L}*[\u0590-\u08ff]/u.test(title) ? toSingleLine(title, MAX_RTL_TITLE_LENGTH) : title}\u2069`;
+  const startsRightToLeft = /^\P{L}*[\u0590-\u08ff]/u.test(title);
+  return `\u2068${startsRightToLeft ? toSingleLine(title, MAX_RTL_TITLE_LENGTH) : title}\u2069`;
 }
 
 export const createOpenCommand = (selected: SelectedEntry): vscode.Command =>
@@ -81,6 +82,7 @@ export function getEntryContextValue(
   const record = owner && findRecord(owner.records, entry);
   const stageActions =
     owner === undefined ? [] : (record?.actions ?? listStageActions(entry, local !== undefined, share));
+
   const capabilities = {
     unread,
     toRead: concern?.kind === 'mention' || concern?.kind === 'answer',
@@ -112,6 +114,22 @@ function listConcernNotes({ concern }: EntryRow): string[] {
   return [answer.note === '' ? describeFlagAnswer(answer) : `answered: ${toSingleLine(answer.note)}`];
 }
 
+function listRowLabels(row: EntryRow, projects: WorkspaceProjects, warnings: readonly EntryWarning[]): string[] {
+  const { source, entry, needsUpdate = false, concern } = row;
+  const local = findLocalAddress(projects, source, entry);
+  const share = local && projects.byId(local.source)?.shares.states[local.id];
+
+  const labels = listConcernNotes(row);
+  if (needsUpdate) labels.push('update available');
+  for (const label of listLabels(entry, getStageNotes(entry))) labels.push(label);
+  for (const { label, text } of warnings) labels.push(concern?.kind === 'flag' ? text : label);
+  // The other share states have a row under "For you".
+  if (share?.state === 'behind' && !hasDraftChange(entry)) {
+    labels.push(getBehindLabel({ revertedTo: share.newerVersion?.revertedTo }));
+  }
+  return labels;
+}
+
 const CONCERN_ICONS: Readonly<Partial<Record<Concern['kind'], string>>> = { mention: 'mention', answer: 'comment' };
 
 /**
@@ -119,57 +137,47 @@ const CONCERN_ICONS: Readonly<Partial<Record<Concern['kind'], string>>> = { ment
  * @param isInFeed false if a heading says what stage the entry has
  */
 export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isInFeed = false): vscode.TreeItem {
-  const { source, entry, unread, needsUpdate = false, concern, namesProject = false } = row;
+  const { entry, unread, needsUpdate = false, concern, namesProject = false } = row;
   const needsAnswer = concern?.kind === 'flag';
   const { kind, origin, stage, flag } = entry;
   const title = formatLabeledTitle(entry);
   const warnings = getWarnings({ flag, replaced_for: entry.replaced_for });
-  const local = findLocalAddress(projects, source, entry);
-  const share = local && projects.byId(local.source)?.shares.states[local.id];
-  const labels = [
-    ...listConcernNotes(row),
-    ...(needsUpdate ? ['update available'] : []),
-    ...listLabels(entry, getStageNotes(entry)),
-    ...warnings.map(({ label, text }) => (needsAnswer ? text : label)),
-    // The other share states have a row under "For you".
-    ...(share?.state === 'behind' && !hasDraftChange(entry)
-      ? [getBehindLabel({ revertedTo: share.newerVersion?.revertedTo })]
-      : []),
-  ];
+  const labels = listRowLabels(row, projects, warnings);
   const caveat = isInFeed ? findCaveat(entry) : undefined;
   const reason = isInFeed ? findRetirementReason(entry) : undefined;
-  const notes = [
-    ...(reason === undefined ? [] : [reason]),
-    ...labels.filter(
-      (label) => caveat === undefined || ![caveat, getStateLabel({ ...entry, archived: undefined })].includes(label),
-    ),
-    ...(isInFeed && caveat === undefined && entry.edited !== undefined ? ['updated'] : []),
-  ];
+
+  const repeatsCaveat = (label: string): boolean =>
+    caveat !== undefined && [caveat, getStateLabel({ ...entry, archived: undefined })].includes(label);
+  const notes = labels.filter((label) => !repeatsCaveat(label));
+  if (reason !== undefined) notes.unshift(reason);
+  if (isInFeed && caveat === undefined && entry.edited !== undefined) notes.push('updated');
   if (namesProject) notes.push(escapeLine(origin));
+
   const number = isInFeed && entry.label !== undefined && title !== entry.title ? [escapeLine(entry.label)] : [];
   const [prefix, timestamp] = describeTime(entry, isInFeed);
   const timeArguments = [timestamp, Date.now(), vscode.env.language] as const;
   const rowTitle = toRowLabel(isInFeed ? entry.title : title);
+
   const stateIcon = needsUpdate ? 'sync' : STAGE_ICONS[hasDraftChange(entry) ? 'draft' : stage];
   const icon = (warnings.length > 0 || entry.held !== undefined ? 'warning' : stateIcon) ?? getKindInfo(kind).icon;
   const stageColor = stage === 'obsolete' ? OBSOLETE_COLOR : undefined;
   const color = unread ? UNREAD_COLOR : stageColor;
   const iconColor = needsAnswer ? ATTENTION_COLOR : color && new vscode.ThemeColor(color);
-  const spokenDetails = [
-    caveat ?? [],
-    prefix + formatRelativeTime(...timeArguments),
-    unread ? 'unread' : [],
-    notes,
-  ].flat();
+  const hasBadge = isInFeed && !needsAnswer && color !== undefined;
+  const badge = unread ? UNREAD_BADGE : '';
+
+  const spokenDetails = [prefix + formatRelativeTime(...timeArguments)];
+  if (caveat !== undefined) spokenDetails.unshift(caveat);
+  if (unread) spokenDetails.push('unread');
+
   return Object.assign(new vscode.TreeItem(caveat === undefined ? rowTitle : `${capitalize(caveat)} · ${rowTitle}`), {
     id: row.key,
-    resourceUri:
-      !isInFeed || needsAnswer || color === undefined ? undefined : getBadgeUri(unread ? UNREAD_BADGE : '', color),
+    resourceUri: hasBadge ? getBadgeUri(badge, color) : undefined,
     description: [...notes, ...number, prefix + formatShortAge(...timeArguments)].join(' · '),
     iconPath: new vscode.ThemeIcon((concern && CONCERN_ICONS[concern.kind]) ?? icon, iconColor),
     contextValue: getEntryContextValue(row, projects),
     accessibilityInformation: {
-      label: `${kind} from ${escapeLine(origin)}, ${spokenDetails.join(', ')}: ${toPlainTitle(title)}`,
+      label: `${kind} from ${escapeLine(origin)}, ${[...spokenDetails, ...notes].join(', ')}: ${toPlainTitle(title)}`,
     },
     command: createOpenCommand(row),
   });

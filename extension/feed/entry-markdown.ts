@@ -62,7 +62,7 @@ export function toCodeSpan(text: string): string {
 }
 
 const renderDestination = ({ href, title }: Tokens.Link | Tokens.Image): string =>
-  ` (${toCodeSpan([href, ...(title ? [`"${title}"`] : [])].join(' '))})`;
+  ` (${toCodeSpan(title ? `${href} "${title}"` : href)})`;
 
 export function toLink(label: string, href: string, tooltip: string): string {
   const destination = href.replaceAll(/[\\|`<>]/g, encodeURIComponent).replaceAll('&', '&amp;');
@@ -76,11 +76,13 @@ function renderLink(link: Tokens.Link | Tokens.Image, scope: Scope): string {
   const text = renderInline(tokens, { ...nest(scope), isInLink: true });
   const imageLabel = text === '' ? 'Image' : `Image: ${text}`;
   const label = type === 'link' ? text : imageLabel;
+
   const url = toSafeLink(href);
   const isBare = link.text === href && !title;
   const isRuleImage = type === 'image' && scope.links === undefined;
   if (scope.isInLink === true || isRuleImage || url === undefined)
     return isBare ? toCodeSpan(href) : label + renderDestination(link);
+
   const showsDestination = scope.links === undefined ? !isBare : hidesDestination(text, url);
   const destination = showsDestination ? renderDestination({ ...link, href: url.href }) : '';
   return toLink(label, url.href, title ? `${url.href} (${title})` : url.href) + destination;
@@ -139,8 +141,9 @@ export const getCodeLanguage = (language = ''): string | undefined =>
 
 function renderCodeBlock(text: string, language = ''): string {
   const safeLanguage = getCodeLanguage(language);
-  const label = language === '' || safeLanguage !== undefined ? [] : [escapeMarkdown(language), ''];
-  return [...label, wrapInFence(text, safeLanguage)].join('\n');
+  const block = wrapInFence(text, safeLanguage);
+  if (language === '' || safeLanguage !== undefined) return block;
+  return `${escapeMarkdown(language)}\n\n${block}`;
 }
 
 /** A pipe ends a cell even inside a code span. */
@@ -198,8 +201,10 @@ function renderBlock(token: Token, scope: Scope): string {
     case 'space':
     case 'checkbox':
       return '';
-    case 'heading':
-      return `${'#'.repeat(scope.isRecord === true ? Math.max(2, (token as Tokens.Heading).depth) : 4)} ${renderInline(tokens, nest(scope)).replaceAll('\n', ' ')}`;
+    case 'heading': {
+      const level = scope.isRecord === true ? Math.max(2, (token as Tokens.Heading).depth) : 4;
+      return `${'#'.repeat(level)} ${renderInline(tokens, nest(scope)).replaceAll('\n', ' ')}`;
+    }
     case 'paragraph':
       return renderParagraph(token as Tokens.Paragraph, nest(scope));
     case 'code':

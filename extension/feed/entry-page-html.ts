@@ -58,10 +58,11 @@ function buildReferences(name: string, value: string, { resolve, getHref }: Entr
 
 function renderByline({ lead, byline, sections }: PageParts): string {
   const status = lead === undefined ? '' : `<span class="status ${lead.tone}">${escapeHtml(lead.status)}</span> `;
-  const shortcuts = sections.flatMap(({ shortcut }, index) =>
-    shortcut === undefined ? [] : `<a href="#related-${index}">${shortcut}</a>`,
-  );
-  return `<p class="byline muted">${status}${[marked.parseInline(byline, { async: false }), ...shortcuts].join(' · ')}</p>`;
+  const details = [marked.parseInline(byline, { async: false })];
+  for (const [index, { shortcut }] of sections.entries()) {
+    if (shortcut !== undefined) details.push(`<a href="#related-${index}">${shortcut}</a>`);
+  }
+  return `<p class="byline muted">${status}${details.join(' · ')}</p>`;
 }
 
 async function buildBody({ body }: PageParts, links: PageLinks, highlight: Highlighter) {
@@ -127,6 +128,7 @@ export async function renderPageHtml(parts: PageParts, links: PageLinks, highlig
   const outline = page.outline.length === 0 ? '' : `<ul>${printHtml([page.outline, relatedItems], printCode)}</ul>`;
   const renderSection = ({ title: name, list }: PageParts['sections'][number], index: number): string =>
     `<section class="related muted"><h2 id="related-${index}">${name}</h2>${marked.parse(list, { async: false })}</section>`;
+
   return [
     '<main class="entry">',
     `<h1>${marked.parseInline(title, { async: false })}</h1>`,

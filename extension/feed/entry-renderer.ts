@@ -81,19 +81,22 @@ function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
   const facts = shared?.entry ?? { kind: getEntryKind(text), stage: getStage(text) };
   const stageActions = owner === undefined ? [] : listStageActions(facts, local !== undefined, entry.share);
   const isOpenTask = facts.kind === 'task' && stageActions.includes('retire');
-  const actions: (keyof typeof ACTION_TITLES)[] = [
-    ...(awaitsShare(entry) ? (['shareEntry'] as const) : []),
-    ...(isOpenTask ? (['finish'] as const) : []),
-    ...(findOpenChange(entry) === undefined ? [] : (['compare'] as const)),
-    ...(local === undefined ? [] : (['edit'] as const)),
-    // A draft is meant to be merged, so only its row's menu offers to accept it without that.
-    ...(record?.actions.filter(
-      (action) => action !== 'share' && (action !== 'restore' || facts.stage === 'obsolete'),
-    ) ?? stageActions.filter((action) => action !== 'accept' || facts.stage === 'proposed')),
-  ];
 
-  const canAnswer = owner !== undefined && shared?.entry.flag !== undefined;
-  return canAnswer ? ['answer', ...actions] : actions;
+  const actions: (keyof typeof ACTION_TITLES)[] = [];
+  if (owner !== undefined && shared?.entry.flag !== undefined) actions.push('answer');
+  if (awaitsShare(entry)) actions.push('shareEntry');
+  if (isOpenTask) actions.push('finish');
+  if (findOpenChange(entry) !== undefined) actions.push('compare');
+  if (local !== undefined) actions.push('edit');
+
+  // A draft is meant to be merged, so only its row's menu offers to accept it without that.
+  const statusActions =
+    record === undefined
+      ? stageActions.filter((action) => action !== 'accept' || facts.stage === 'proposed')
+      : record.actions
+          .filter((action) => action !== 'share')
+          .filter((action) => action !== 'restore' || facts.stage === 'obsolete');
+  return [...actions, ...statusActions];
 }
 
 /** Treats an unusable cache as empty. The feed logs the reason. */
@@ -119,10 +122,11 @@ function explainText(entry: ReadEntry): string | undefined {
   const { shared, local, owner, share } = entry;
   if (shared === undefined && entry.record?.entry.stage === 'draft')
     return 'Not shared yet. Other projects get this ADR when you share or merge it.';
-  if (shared === undefined)
-    return share?.state === 'pending' || share?.state === 'rejected'
-      ? toMessageText(describeShare(share), 400)
-      : undefined;
+  if (shared === undefined) {
+    const isWaiting = share?.state === 'pending' || share?.state === 'rejected';
+    return isWaiting ? toMessageText(describeShare(share), 400) : undefined;
+  }
+
   if (getEntryKind(shared.newest) === 'rule') return undefined;
   if (hasUnsentText(entry)) return 'This page shows your text.';
   if (shared.entry.draft !== undefined && shared.entry.proposed !== undefined)
@@ -145,6 +149,7 @@ function describeEntry(entry: ReadEntry) {
   const { origin, type, id } = version;
   const fields = shared?.entry;
   const content = (hasUnsentText(entry) ? local?.content : undefined) ?? fields?.content ?? version.content;
+
   // The note on a draft already says what a newer version did.
   const isExplained = share?.state === 'behind' && fields?.draft !== undefined;
   const { doubt, rejection, retired_by } = entry.record?.entry ?? fields ?? {};
@@ -192,6 +197,7 @@ async function loadRelations(
   const findLocal = async () => (await catalog.get([local?.id ?? ''], { requiresFullId: true }))[0]?.entry;
   const view = record?.entry ?? shared?.entry ?? (await findLocal().catch(onHubError(() => undefined)));
   if (view === undefined) return undefined;
+
   const toProblem = (error: unknown): CitingFiles => ({ files: [], problem: getErrorMessage(error) });
   const findCiting = async (): Promise<CitingFiles> =>
     (await search.get(() => findCitingFiles(catalog, view).catch(toProblem))) ?? { files: [] };
@@ -215,6 +221,7 @@ async function describePage(entry: ReadEntry, slow: SlowParts): Promise<PageCont
   if (shown === undefined) return undefined;
   const { reader, owner, shared, local } = entry;
   const { origin, type, id, content } = shown;
+
   const related = await loadRelations(entry, content, slow.citing);
   const page = { source: reader.id, origin, path: related?.path ?? getSourcePath(content), owner };
   const targets = await loadPathTargets(
@@ -231,6 +238,7 @@ async function describePage(entry: ReadEntry, slow: SlowParts): Promise<PageCont
     findImage: await loadImages(entry, origin, content, slow.images),
     findCited: createMentionFinder(related?.mentioned ?? [], page),
   };
+
   const { number, first_id } = shared?.entry ?? {};
   const selected = {
     source: reader.id,
@@ -284,17 +292,20 @@ export async function renderListedEntry(
   const shown = { ...entry, timestamp, content: getPreviewText(kind, entry.content) };
   const getHref: PageLinks['getHref'] = (linked) => buildActionHref('open', { source, entry: linked });
   const resolve = await loadReferences(reader, shown);
+
   const change = mark && (await describeListedChange(reader.openCatalog(), entry, mark));
   const changeLink = ['Show change', buildActionHref('compare', { source, entry })] as const;
   const actions = change === undefined ? [] : [changeLink];
   const flagNotes = entry.flag && (await loadNotes(reader, entry));
   const parts = layOutEntry(shown, { resolve, getHref }, { omitsProject, actions, flagNotes });
+
   const { text, isRecord } = parts.body;
   const isLong = isRecord || text.length > MAX_LISTED_LENGTH || text.split('\n').length > MAX_LISTED_LINES;
   const pathReader = { paths: reader.paths, project: reader.origin, env: process.env };
   const targets = isLong ? new Map() : await loadPathTargets(pathReader, shown);
   const pathLinks = toPathLinks(targets, { source, origin, path: entry.path, owner: undefined });
   const paths = new Map([...pathLinks].map(([path, target]) => [path, withoutImage(target)]));
+
   const summary = isLong ? extractSentences(blankFencedCode(shown.content)) : undefined;
   const isPartial = isLong || change?.isEnough === true;
   const quote = isPartial && mentioned !== undefined ? quoteMention(shown.content, mentioned) : undefined;

@@ -76,8 +76,10 @@ function showPage(projects: WorkspaceProjects, uri: vscode.Uri, panel: vscode.We
     };
     return script;
   });
+
   const isGuide = uri.scheme === GUIDE_SCHEME;
-  const loader = (isGuide ? createGuideLoader : createEntryLoader)(projects, uri, () => draws.request());
+  const createLoader = isGuide ? createGuideLoader : createEntryLoader;
+  const loader = createLoader(projects, uri, () => draws.request());
   let place: RequestedPlace | undefined;
   const draws = coalesce(async () => {
     place = getPlace(uri);
@@ -90,15 +92,19 @@ function showPage(projects: WorkspaceProjects, uri: vscode.Uri, panel: vscode.We
     };
     show(await loader.load(place).then(render).catch(describeError));
   });
+
   const drawThrottle = throttle(REFRESH_MS, draws.request);
   let wasVisible = panel.visible;
   const loadAgain = (): void => {
     loader.invalidate();
     drawThrottle.changed();
   };
+  // A guide is never in the feed.
+  const feedListeners = isGuide
+    ? []
+    : [projects.onFeedEvent(drawThrottle.changed), projects.onDidChange(drawThrottle.changed)];
   const listeners = [
-    // A guide is never in the feed.
-    ...(isGuide ? [] : [projects.onFeedEvent(drawThrottle.changed), projects.onDidChange(drawThrottle.changed)]),
+    ...feedListeners,
     onDidChangePlace((key) => key === uri.toString() && draws.request()),
     vscode.workspace.onDidSaveTextDocument(() => panel.visible && loadAgain()),
     panel.onDidChangeViewState(() => {
@@ -106,6 +112,7 @@ function showPage(projects: WorkspaceProjects, uri: vscode.Uri, panel: vscode.We
       wasVisible = panel.visible;
     }),
   ];
+
   panel.onDidDispose(() => {
     vscode.Disposable.from(...listeners).dispose();
     drawThrottle.close();

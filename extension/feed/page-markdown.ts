@@ -128,6 +128,7 @@ function findRedundantStatus(entry: ShownEntry, links: EntryLinks, reason: strin
     return status;
   if (stage !== 'obsolete') return undefined;
   if (entry.type === 'task' && status === findFinishedState(entry.content)) return status;
+
   const reference = findSuccessor(entry, links) && findSuccessorReference(entry.content);
   const verdict = reference === undefined ? 'Retired' : `${reference.id})`;
   const start = status.indexOf(verdict);
@@ -186,10 +187,11 @@ function renderBanner(
   notes: PageExtras & { readonly reason: string | undefined },
 ): string {
   const { flag, replaced_for, archived, held, forgotten, doubt, retired_by, conflicts_with: rival } = entry;
-  const shareText = [getShareNote(entry)?.text ?? [], notes.notice ?? []].flat().join(' ');
+  const shareText = [getShareNote(entry)?.text, notes.notice].filter((text) => text !== undefined).join(' ');
   const openNotes = notes.flagNotes?.notes.filter(({ isOpen }) => isOpen) ?? [];
   // An entry's own flag has only the start of the last note.
   const briefFlag = openNotes.length === 0 ? flag : undefined;
+
   const paragraphs = [
     describeStage(entry, links),
     held === 'unpublished'
@@ -212,15 +214,17 @@ function renderByline(entry: ShownEntry, namesEditor: boolean, { omitsProject = 
   const { origin, client, timestamp, sequence, number = sequence, author = client, imported, edited } = entry;
   const record = parseRecordContent(entry.content);
   const { label, authors, date = timestamp } = record ?? {};
-  const details = [
-    formatKindAndName(getEntryKind(entry), { label, number }),
-    ...(omitsProject ? [] : [escapeLine(origin)]),
-    // A mirror knows the authors only of records.
-    ...listCredits({ authors, imported, author: author === repositoryClientName(origin) ? undefined : author }),
-    ...(date === undefined ? [] : [formatDay(date)]),
-    ...(namesEditor ? listCredits({ edited }, new Date()) : []),
-    ...(number === undefined && record === undefined ? ['not shared yet'] : []),
-  ];
+
+  const details = [formatKindAndName(getEntryKind(entry), { label, number })];
+  if (!omitsProject) details.push(escapeLine(origin));
+  // A mirror knows the authors only of records.
+  const knownAuthor = author === repositoryClientName(origin) ? undefined : author;
+  for (const credit of listCredits({ authors, imported, author: knownAuthor })) details.push(credit);
+  if (date !== undefined) details.push(formatDay(date));
+  if (namesEditor) {
+    for (const credit of listCredits({ edited }, new Date())) details.push(credit);
+  }
+  if (number === undefined && record === undefined) details.push('not shared yet');
   return escapeMarkdown(details.join(' · '));
 }
 
@@ -231,6 +235,7 @@ function describeLead(entry: ShownEntry, links: EntryLinks): RecordLead {
   const label = (isReplaced ? 'replaced' : getStateLabel(entry)) ?? (doubt === undefined ? undefined : 'check status');
   if (label !== undefined)
     return { status: capitalize(label), tone: getStage(entry) === 'obsolete' ? 'obsolete' : 'uncertain', sentence };
+
   // A record without a status is current too, but has never been accepted.
   const status = /^accepted\b/i.test(getField(content, 'status') ?? '') ? 'Accepted' : 'Current';
   return { status, tone: held === undefined ? 'current' : 'uncertain', sentence };
@@ -244,18 +249,16 @@ function renderHistory({ type }: ShownEntry, { history }: PageExtras): string {
     const { id, received_at: receivedAt, added, removed } = version;
     const day = formatDay(receivedAt);
     const hasChange = version !== versions[0] && added.length + removed.length > 0;
-    return [
-      escapeMarkdown(describeVersionChange(version, type)),
-      ...(day === formatDay(listed[index - 1]?.received_at ?? '') ? [] : [day]),
-      ...(hasChange ? [toLink('Show change', getHref(id), 'Show change')] : []),
-    ].join(' · ');
+    const parts = [escapeMarkdown(describeVersionChange(version, type))];
+    if (day !== formatDay(listed[index - 1]?.received_at ?? '')) parts.push(day);
+    if (hasChange) parts.push(toLink('Show change', getHref(id), 'Show change'));
+    return parts.join(' · ');
   };
-  const lines = [
-    ...versions.slice(-MAX_LISTED_VERSIONS).toReversed().map(renderVersion),
-    ...(versions.length > MAX_LISTED_VERSIONS
-      ? [toLink(`Show all ${pluralize(versions.length, 'version')}`, getHref(''), 'Show History')]
-      : []),
-  ];
+
+  const lines = versions.slice(-MAX_LISTED_VERSIONS).toReversed().map(renderVersion);
+  if (versions.length > MAX_LISTED_VERSIONS) {
+    lines.push(toLink(`Show all ${pluralize(versions.length, 'version')}`, getHref(''), 'Show History'));
+  }
   return lines.map((line) => `- ${line}`).join('\n');
 }
 
@@ -278,6 +281,7 @@ function readBody(entry: ShownEntry, status: string | undefined): EntryBody {
     const shownText = omitFields(text, listRedundantFields(text, status));
     return { isRecord: false, fields: [], frontMatter: '', text: escapeInvisible(shownText) };
   }
+
   const { frontMatter, body: text } = splitDocument(escapeInvisible(record.document));
   const fields = listPageFields(record)
     .filter((name) => name !== 'Status' || status === undefined)

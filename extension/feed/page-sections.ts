@@ -36,9 +36,10 @@ function toList<T>(items: readonly T[], renderItem: (item: T, index: number) => 
     .slice(start, start + MAX_LISTED_ITEMS)
     .map((item, index) => renderItem(item, start + index).join(' · '));
   const restCount = items.length - start - shown.length;
-  return [...(start > 0 ? [`${start} earlier`] : []), ...shown, ...(restCount > 0 ? [`${restCount} more`] : [])]
-    .map((line) => `- ${line}`)
-    .join('\n');
+
+  const lines = start > 0 ? [`${start} earlier`, ...shown] : shown;
+  if (restCount > 0) lines.push(`${restCount} more`);
+  return lines.map((line) => `- ${line}`).join('\n');
 }
 
 function renderChain(chain: readonly ChainLink[], links: EntryLinks): string {
@@ -48,20 +49,19 @@ function renderChain(chain: readonly ChainLink[], links: EntryLinks): string {
     // After a split or before a merge, the order doesn't tell.
     const isInLine = successors.length <= 1 && successors[0]?.id === chain[index + 1]?.id;
     const names = successors.map(({ label, title: name }) => label ?? toPlainTitle(name, 40)).join(', ');
-    return [
+
+    const parts = [
       isSelf ? `**${escapeMarkdown(toPlainTitle(title))}**` : renderTitleLink({ ...step, origin, title }, links),
-      isInLine || names === ''
-        ? (getStateLabel({ stage, successor: successors[0] }) ?? stage)
-        : escapeMarkdown(`replaced by ${names}`),
-      ...(date === '' ? [] : [formatDay(date)]),
     ];
+    if (isInLine || names === '') parts.push(getStateLabel({ stage, successor: successors[0] }) ?? stage);
+    else parts.push(escapeMarkdown(`replaced by ${names}`));
+    if (date !== '') parts.push(formatDay(date));
+    return parts;
   };
+
   const selfIndex = chain.findIndex(({ isSelf }) => isSelf);
-  return toList(
-    chain,
-    renderStep,
-    Math.max(0, Math.min(selfIndex - MAX_LISTED_ITEMS / 2, chain.length - MAX_LISTED_ITEMS)),
-  );
+  const start = Math.max(0, Math.min(selfIndex - MAX_LISTED_ITEMS / 2, chain.length - MAX_LISTED_ITEMS));
+  return toList(chain, renderStep, start);
 }
 
 function renderCitingFiles({ files, problem, getHref }: NonNullable<PageRelations['citing']>): string {
@@ -75,10 +75,12 @@ function renderCitingFiles({ files, problem, getHref }: NonNullable<PageRelation
 export function listRelatedSections(relations: PageRelations | undefined, links: EntryLinks): PageSection[] {
   if (relations === undefined) return [];
   const { origin, chain, mentioning, citing } = relations;
-  const mentions = toList(mentioning, (entry) => [
-    renderTitleLink({ ...entry, origin, title: formatLabeledTitle(entry) }, links),
-    ...(entry.stage === 'current' ? [] : [getStateLabel(entry) ?? entry.stage]),
-  ]);
+  const mentions = toList(mentioning, (entry) => {
+    const parts = [renderTitleLink({ ...entry, origin, title: formatLabeledTitle(entry) }, links)];
+    if (entry.stage !== 'current') parts.push(getStateLabel(entry) ?? entry.stage);
+    return parts;
+  });
+
   // The banner already links to an obsolete entry's only successor. A record's list adds the numbers and dates.
   const [first] = chain;
   const isInBanner =

@@ -58,12 +58,13 @@ function renderBar(
   const canMark = listedCount > 0 || forYou.cards.some(({ isUnread }) => isUnread);
   const count = listedCount + newCount;
   const projectCount = sections.filter(({ unreadCount }) => unreadCount > 0).length;
-  const details = [
-    ...(count === 0 ? [] : [formatUnreadCount(count)]),
-    ...(projectCount > 1 ? [`${projectCount} projects`] : []),
-    ...(notice === undefined ? [] : [notice]),
-  ];
+
+  const details: string[] = [];
+  if (count !== 0) details.push(formatUnreadCount(count));
+  if (projectCount > 1) details.push(`${projectCount} projects`);
+  if (notice !== undefined) details.push(notice);
   const summary = textToHtml(details.join(' · '));
+
   const markButton =
     project === undefined
       ? renderButton('Mark All as Read', 'markAllRead', 'primary')
@@ -104,14 +105,14 @@ function renderSection({ project, entries, unreadCount, restCount }: WhatsNewSec
     `<span class="count${unreadCount === 0 ? ' none' : ''}">${state}</span>`,
     unreadCount === 0 ? '' : renderButton('Mark as Read', 'markProjectRead', 'quiet', project),
   ];
+
   const moreLabel = `Show ${formatCount(Math.min(restCount, WHATS_NEW_PAGE_SIZE))} More`;
   const restText = restCount > WHATS_NEW_PAGE_SIZE ? `<span class="muted">${formatCount(restCount)} left</span>` : '';
   const more = renderButton(moreLabel, 'loadMore', 'quiet', project) + restText;
-  const children = [
-    ...(hasHeading ? [{ key: 'heading', className: 'heading', html: heading.join('') }] : []),
-    ...entries.map(toCardBlock),
-    ...(restCount === 0 ? [] : [{ key: 'more', className: 'more', html: more }]),
-  ];
+
+  const children = entries.map(toCardBlock);
+  if (hasHeading) children.unshift({ key: 'heading', className: 'heading', html: heading.join('') });
+  if (restCount !== 0) children.push({ key: 'more', className: 'more', html: more });
   return { key: `project ${project}`, className: 'project', children };
 }
 

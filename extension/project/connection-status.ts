@@ -100,6 +100,7 @@ function getFeedState(status: ProjectStatus): FeedState {
   if (status.kind !== 'connected') return status.kind;
   if (isLocalHubStopped(status)) return 'localStopped';
   if (isSignInExpired(status)) return 'signInExpired';
+
   const { connection, sync } = status;
   const offlineState = connection.isLocal ? 'localUnreachable' : 'unreachable';
   if (sync.phase === 'live') return connection.types.length === 0 ? 'nothingSubscribed' : 'empty';
@@ -130,6 +131,7 @@ function getStatusDisplay(status: ProjectStatus): StatusDisplay {
     return { icon: 'warning', label: `connection file ignored. ${status.reason}`, problem: true };
   if (isLocalHubStopped(status)) return { icon: 'debug-pause', label: 'the local hub is stopped' };
   if (isSignInExpired(status)) return { icon: 'account', label: 'sign-in expired', problem: true };
+
   const { sync } = status;
   switch (sync.phase) {
     case 'idle':
@@ -171,15 +173,14 @@ export function formatStatusText(
 ): { readonly text: string; readonly problem: boolean } | undefined {
   if (status === undefined || status.kind === 'noContext') return undefined;
   const { icon, problem = false } = trusted ? getStatusDisplay(status) : { icon: 'shield' };
-  const stateLabels: string[] = [];
-  if (isLocalHubStopped(status)) stateLabels.push('stopped');
-  else if (isSignInExpired(status)) stateLabels.push('sign-in expired');
-  const counts = [
-    ...(forYouCount > 0 ? [`${formatCount(forYouCount)} for you`] : []),
-    ...(unreadCount > 0 ? [formatUnreadCount(unreadCount)] : []),
-    ...(pendingCount > 0 ? [`${pendingCount} queued`] : []),
-  ];
-  return { text: [`$(${icon}) ctx Hub`, ...stateLabels, ...counts].join(' · '), problem };
+
+  const parts = [`$(${icon}) ctx Hub`];
+  if (isLocalHubStopped(status)) parts.push('stopped');
+  else if (isSignInExpired(status)) parts.push('sign-in expired');
+  if (forYouCount > 0) parts.push(`${formatCount(forYouCount)} for you`);
+  if (unreadCount > 0) parts.push(formatUnreadCount(unreadCount));
+  if (pendingCount > 0) parts.push(`${pendingCount} queued`);
+  return { text: parts.join(' · '), problem };
 }
 
 /** Returns the reason that syncing has stopped, or `undefined` if it hasn't stopped. */

@@ -57,11 +57,12 @@ function listActions(entry: EntryView, file: DecisionRecord, unmergedSuccessor: 
   if (isRecord !== true || unmergedSuccessor?.source === 'record') return [];
   const isUnshared =
     source === 'record' || dormant === true || ['edited', 'rejected', 'diverged', 'retracted'].includes(state);
-  return [
-    // An archived project merges nothing, so a shared record would stay a draft.
-    ...(isUnshared && archived !== true ? (['share'] as const) : []),
-    ...(unmergedSuccessor === undefined ? listStatusActions(file).filter((action) => isPossible(action, entry)) : []),
-  ];
+
+  const actions =
+    unmergedSuccessor === undefined ? listStatusActions(file).filter((action) => isPossible(action, entry)) : [];
+  // An archived project merges nothing, so a shared record would stay a draft.
+  if (isUnshared && archived !== true) actions.unshift('share');
+  return actions;
 }
 
 const isUnmerged = ({ stage, draft, proposed }: EntryView): boolean =>
@@ -72,23 +73,27 @@ export async function readProjectRecords(catalog: Catalog): Promise<ProjectRecor
   const warnings = [...found.warnings, ...found.doubts];
   warnings.forEach(catalog.warn);
   if (found.count === 0) return NO_RECORDS;
+
   const { records, folders } = (await found.read()).collection;
   const files = new Map(records.map((record) => [record.path, record]));
   const entries = await catalog.listRecords();
   const unmerged = entries.filter(isUnmerged);
-  const all = entries.flatMap((entry) => {
+
+  const all: ProjectRecord[] = [];
+  for (const entry of entries) {
     const { path = '' } = entry;
     const file = files.get(path);
     // A record that was renamed on this branch still has the hub's path.
-    if (file === undefined && entry.isRecord !== true) return [];
+    if (file === undefined && entry.isRecord !== true) continue;
     const folder = folders.findLast((name) => name !== '' && isInFolder(path, name)) ?? getParent(path);
     const unmergedSuccessor =
       entry.source === 'record'
         ? undefined
         : unmerged.find((other) => file?.replacedBy.some((by) => by.path === other.path));
     const actions = file === undefined ? [] : listActions(entry, file, unmergedSuccessor);
-    return { entry, path, folder, actions, unmergedSuccessor };
-  });
+    all.push({ entry, path, folder, actions, unmergedSuccessor });
+  }
+
   // A record keeps its place after it has moved to a subfolder such as `archived`.
   all.sort(
     (a, b) =>

@@ -43,18 +43,21 @@ function createRecordItem(row: RecordRow): vscode.TreeItem {
   const { stage, flag, held, doubt } = entry;
   const title = formatLabeledTitle(entry);
   const notes = [
-    getStateLabel(entry) ?? [],
-    held === undefined ? [] : HELD_LABELS[held],
-    doubt === undefined ? [] : 'check status',
-    flag?.kind ?? [],
-  ].flat();
+    getStateLabel(entry),
+    held && HELD_LABELS[held],
+    doubt === undefined ? undefined : 'check status',
+    flag?.kind,
+  ].filter((note) => note !== undefined);
+  const capabilities = ['file.editable.record', ...actions];
+  if (canWithdraw(entry)) capabilities.push('withdrawable');
+
   const icon = entry.source === 'record' && stage === 'draft' ? 'cloud-upload' : (STAGE_ICONS[stage] ?? 'law');
   return Object.assign(new vscode.TreeItem(toRowLabel(title)), {
     id: getRowId(row),
     description: notes.join(' · '),
     resourceUri: stage === 'obsolete' ? getBadgeUri('', OBSOLETE_COLOR) : undefined,
     iconPath: new vscode.ThemeIcon((flag ?? held ?? doubt) === undefined ? icon : 'warning'),
-    contextValue: ['file.editable.record', ...actions, ...(canWithdraw(entry) ? ['withdrawable'] : [])].join('.'),
+    contextValue: capabilities.join('.'),
     accessibilityInformation: { label: [toPlainTitle(title), ...notes].join(', ') },
     command: createOpenCommand(row),
   });
@@ -113,7 +116,8 @@ export class RecordsView implements vscode.Disposable {
       ),
     );
     const warnings = all.flatMap(({ records }) => records.warnings.map((warning) => ({ warning })));
-    return [...(folders.length > 1 ? folders : folders.flatMap(({ rows }) => rows)), ...warnings];
+    const topNodes = folders.length > 1 ? folders : folders.flatMap(({ rows }) => rows);
+    return [...topNodes, ...warnings];
   }
 
   async select(open: OpenEntry): Promise<boolean> {

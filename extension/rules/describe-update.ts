@@ -36,12 +36,12 @@ function toTextChange({ kind, oldRule, newRule, author, reason = 'deleted' }: Ru
   };
 }
 
-const listNotes = (update: SourceUpdate, isUnreviewed: boolean): string[] =>
-  [
-    ...(isUnreviewed ? [UNREVIEWED_NOTE] : []),
-    ...update.flags.map(({ rule, flag }) => `${rule.name} was flagged: ${formatFlag(flag)}`),
-    ...listUpdateWarnings(update),
-  ].map((note) => toSingleLine(note, MAX_NOTE_LENGTH));
+function listNotes(update: SourceUpdate, isUnreviewed: boolean): string[] {
+  const flagNotes = update.flags.map(({ rule, flag }) => `${rule.name} was flagged: ${formatFlag(flag)}`);
+  const notes = [...flagNotes, ...listUpdateWarnings(update)];
+  if (isUnreviewed) notes.unshift(UNREVIEWED_NOTE);
+  return notes.map((note) => toSingleLine(note, MAX_NOTE_LENGTH));
+}
 
 /** Lists what to know before following a source. */
 export const listOfferNotes = (update: SourceUpdate): string[] => listNotes(update, !update.nextSource.reviewed);
@@ -50,14 +50,18 @@ export function describeRuleUpdate(update: SourceUpdate, isNewSource: boolean): 
   // A new source may have a leftover pinned file, but nothing in that file applies yet.
   const changes = isNewSource ? [] : update.changes;
   const repinNotes = update.changes.length === 0 ? ['No rule changes. Accepting regenerates the pinned file.'] : [];
+
+  const withheld: string[] = [];
+  for (const { oldRule, reason } of changes) {
+    if (oldRule !== undefined && isWithheld(reason)) withheld.push(oldRule.id);
+  }
+
   return {
     source: update.source.name,
     isNewSource,
     summary: summarize(update, isNewSource),
     notes: [...repinNotes, ...listNotes(update, isUnreviewedUpdate(update))],
     changes: changes.map(toTextChange),
-    withheld: changes.flatMap(({ oldRule, reason }) =>
-      oldRule !== undefined && isWithheld(reason) ? [oldRule.id] : [],
-    ),
+    withheld,
   };
 }

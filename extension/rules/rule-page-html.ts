@@ -67,6 +67,7 @@ export function renderMatches(root: string, matches: MatchList): string {
     });
     return `<div>${textToHtml(file)}</div><ul class="matches">${rows.join('')}</ul>`;
   });
+
   const unlistedCount = matches.count - matches.listed.length;
   const unlistedNote =
     unlistedCount > 0
@@ -93,12 +94,13 @@ export const renderNotes = (notes: readonly string[]): string =>
 function renderActions({ root, rule, details }: RulePageContent): string {
   if (details === undefined) return '';
   const isOwn = details.source === undefined;
-  const links = [
-    ...(isOwn ? [ACTIONS.edit] : []),
-    ...(details.off === undefined ? [ACTIONS.turnOff] : []),
-    ...(details.hasException ? [ACTIONS.turnOn] : []),
-    ...(isOwn ? [ACTIONS.delete] : []),
-  ].map(([label, command]) => {
+  const actions: (readonly [label: string, command: string])[] = [];
+  if (isOwn) actions.push(ACTIONS.edit);
+  if (details.off === undefined) actions.push(ACTIONS.turnOff);
+  if (details.hasException) actions.push(ACTIONS.turnOn);
+  if (isOwn) actions.push(ACTIONS.delete);
+
+  const links = actions.map(([label, command]) => {
     const href = toCommandHref(command, { target: { root, ruleId: rule.id } });
     return `<a class="button secondary" href="${href}">${label}</a>`;
   });
@@ -107,11 +109,13 @@ function renderActions({ root, rule, details }: RulePageContent): string {
 
 export function renderRulePage(content: RulePageContent): string {
   const { root, rule, details, warnings, matches } = content;
+  const place = details === undefined ? '' : ` in ${textToHtml(path.basename(root))}`;
+  const notes = details?.off === undefined ? warnings : [...warnings, details.off];
   return [
     `<h1>${titleToHtml(rule.title)}</h1>`,
-    `<p class="muted">Rule ${textToHtml(rule.id)}${details === undefined ? '' : ` in ${textToHtml(path.basename(root))}`}</p>`,
+    `<p class="muted">Rule ${textToHtml(rule.id)}${place}</p>`,
     renderActions(content),
-    renderNotes([...warnings, ...(details?.off === undefined ? [] : [details.off])]),
+    renderNotes(notes),
     renderRuleDetails({ ...rule, exceptions: rule.exceptions.filter((exception) => exception !== details?.off) }),
     typeof matches === 'string' ? `<p class="muted">${textToHtml(matches)}</p>` : '',
     typeof matches === 'object' ? renderMatches(root, matches) : '',

@@ -73,6 +73,12 @@ export function createRuleRow(rule: RuleDetails, isWithheld: boolean, note?: str
   const description = toSingleLine(details.join(' · '), MAX_DETAIL_LENGTH);
   // The count is a badge, which a screen reader doesn't announce.
   const spokenDetails = violationText === undefined ? description : `${violationText}, ${description}`;
+  const tooltipNotes = [isWithheld ? WITHHELD_NOTE : undefined, off, note, violationText];
+
+  const contextWords = ['rule', source === undefined ? 'own' : 'followed'];
+  if (off === undefined) contextWords.push('on');
+  if (rule.hasException) contextWords.push('excepted');
+
   return {
     id: `rule:${root}:${id}`,
     label,
@@ -82,9 +88,9 @@ export function createRuleRow(rule: RuleDetails, isWithheld: boolean, note?: str
     getTooltip: () =>
       buildTooltip(
         rule,
-        [isWithheld ? WITHHELD_NOTE : undefined, off, note, violationText].filter((text) => text !== undefined),
+        tooltipNotes.filter((text) => text !== undefined),
       ),
-    contextValue: `rule.${source === undefined ? 'own' : 'followed'}${off === undefined ? '.on' : ''}${rule.hasException ? '.excepted' : ''}`,
+    contextValue: contextWords.join('.'),
     accessibilityInformation: { label: `Rule from ${source ?? 'this project'}, ${spokenDetails}: ${label}` },
     command: toStableCommand('Open Rule', 'ctxHub.openRule', { file: path, line }),
     target: { root, source, ruleId: id, path },

@@ -80,18 +80,21 @@ export function draftRuleFromEntry(content: string): RuleDraft {
   const title = getTitle(text);
   const bodyText = METADATA_FIELD_NAMES.reduce(removeField, text.slice(title.length)).trim();
   const paragraphs = removeHeadingContext(`\n\n${bodyText}`).trim().split('\n\n');
+
   const appliesTo = paragraphs.find((paragraph) => paragraph.startsWith(APPLIES_TO));
   const globs = [
     ...listAboutPaths(text).map((about) => (about.includes('*') ? about : toLiteralGlob(about))),
     ...[...(appliesTo ?? '').matchAll(/`([^`]+)`/g)].map(([, glob = '']) => glob),
   ];
+
   const body = paragraphs.filter(
     (paragraph) => paragraph !== renderField('decision', title) && paragraph !== appliesTo,
   );
+  // A title that is cut off is kept whole in the body.
+  if (title.length > MAX_RULE_TITLE_LENGTH) body.unshift(title);
   return {
     title: toSingleLine(title, MAX_RULE_TITLE_LENGTH),
-    // A title that is cut off is kept whole in the body.
-    body: [...(title.length > MAX_RULE_TITLE_LENGTH ? [title] : []), ...body].join('\n\n').trim(),
+    body: body.join('\n\n').trim(),
     globs,
     pattern: '',
   };

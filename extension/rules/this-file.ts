@@ -18,10 +18,13 @@ const getSeverityRank = ({ off, severity }: RuleDetails): number =>
   off === undefined ? SEVERITY_ORDER.indexOf(severity) : SEVERITY_ORDER.length;
 
 /** Lists the ID of the violated rule for each violation that the editor shows in a file. */
-const listViolatedRules = (file: string | undefined): string[] =>
-  (file === undefined ? [] : vscode.languages.getDiagnostics(vscode.Uri.file(file)))
+function listViolatedRules(file: string | undefined): string[] {
+  if (file === undefined) return [];
+  return vscode.languages
+    .getDiagnostics(vscode.Uri.file(file))
     .filter((diagnostic) => getLinkedRule(diagnostic) !== undefined)
     .map(({ code }) => (typeof code === 'object' ? String(code.value) : ''));
+}
 
 export class ThisFile implements vscode.Disposable {
   private readonly changeEmitter = new vscode.EventEmitter<void>();
@@ -77,6 +80,7 @@ export class ThisFile implements vscode.Disposable {
       this.violatedRuleIds.filter((ruleId) => ruleId === id).length;
     const compare = (a: RuleDetails, b: RuleDetails): number =>
       Math.sign(countViolations(b)) - Math.sign(countViolations(a)) || getSeverityRank(a) - getSeverityRank(b);
+
     const toRow = (rule: RuleDetails): RuleRow => {
       const isWithheld = this.workspaceRules.byRoot(rule.root)?.isWithheld(rule) === true;
       const origin = rule.source ?? (spansProjects ? path.basename(rule.root) : undefined);
@@ -84,6 +88,7 @@ export class ThisFile implements vscode.Disposable {
       return { ...createRuleRow(rule, isWithheld, origin, countViolations(rule)), id: `file:${rule.root}:${rule.id}` };
     };
     const rows = rules.toSorted(compare).map(toRow);
+
     const name = toSingleLine(path.basename(file));
     const { length } = this.violatedRuleIds;
     let prefix = '';

@@ -64,7 +64,8 @@ function renderPart(part: SelectedText, fileSpan: string | undefined, language: 
   const fencedCode = wrapInFence(dedent(lines).join('\n'), toFenceLanguage(language));
   // Conflict markers at the start of a line would block sharing from the whole file. Markdown ignores the indentation.
   const block = findConflicts(fencedCode).length === 0 ? fencedCode : fencedCode.replaceAll(/^(?=.)/gm, '  ');
-  return `${fileSpan === undefined ? rangeLabel : `${fileSpan}, ${rangeLabel}`}\n\n${block}`;
+  const place = fileSpan === undefined ? rangeLabel : `${fileSpan}, ${rangeLabel}`;
+  return `${place}\n\n${block}`;
 }
 
 /** Adds `**About**` and `**Code**`. The code gets a field of its own so that it isn't taken for the answer to a prompt. */
@@ -74,8 +75,8 @@ export function addCodeSelection(draft: Draft, { language, file, parts }: CodeSe
   const code = parts.map((part) => renderPart(part, fileSpan, language)).join('\n\n');
   const linkedDraft = addMetadataFields(draft, { about: fileSpan ?? '' });
   if (hasHeadingEntries(draft.type)) return { ...linkedDraft, fields: { ...linkedDraft.fields, code } };
-  return {
-    ...linkedDraft,
-    body: `${linkedDraft.body === undefined ? '' : `${linkedDraft.body}\n\n`}${renderLabel('code')} ${code}`,
-  };
+
+  const codeField = `${renderLabel('code')} ${code}`;
+  const body = linkedDraft.body === undefined ? codeField : `${linkedDraft.body}\n\n${codeField}`;
+  return { ...linkedDraft, body };
 }

@@ -29,6 +29,7 @@ export async function showRestoreOffer(
 ): Promise<void> {
   const replacedEntries = await (await openEditorCheckout(project.paths)).listSuperseded(replacementIds);
   if (replacedEntries.length === 0) return;
+
   const titles = replacedEntries.map(({ entry }) => `"${toPlainTitle(entry.title)}"`).join(', ');
   const restore = async (): Promise<void> => {
     await saveEntryFiles(project);
@@ -49,6 +50,7 @@ export async function showFollowUpOffers(project: Project, { steps, outcomes }: 
   );
   const versions = retirements.length === 0 ? undefined : await readVersionIds(project.folder);
   const retiredIds = retirements.flatMap(({ id }) => (versions?.get(id) ?? []).map((version) => version.id));
+
   if (retiredIds.length > 0) await showRestoreOffer(project, retiredIds, true);
   await showFlagOffers(project, outcomes);
 }

@@ -20,16 +20,19 @@ export type FileBaseline = Pick<CheckedText, 'previousPaths' | 'hasGeneratedAttr
 /** Finds the blobs of a file's previous versions, and their paths in the repository. */
 async function findPreviousBlobs(repository: string, folder: string, file: string) {
   const committedBlobs = await findCommittedBlobs(repository, file);
-  const versions = committedBlobs.flatMap((blob) => (blob === undefined ? [] : [{ path: file, blob }]));
+  const versions = committedBlobs.filter((blob) => blob !== undefined).map((blob) => ({ path: file, blob }));
   if (versions.length === committedBlobs.length || !fs.existsSync(path.join(repository, file))) return versions;
+
   // Only a diff of the whole repository can tell a moved file from a new one.
   const { files } = await listChangedFiles(repository, folder, {});
   const change = files.find((candidate) => candidate.path.normalize('NFC') === file.normalize('NFC'));
-  return (
-    change?.previousVersions.flatMap(({ path: previousPath, blob }) =>
-      blob === undefined ? [] : [{ path: previousPath, blob }],
-    ) ?? versions
-  );
+  if (change === undefined) return versions;
+
+  const movedVersions: typeof versions = [];
+  for (const { path: previousPath, blob } of change.previousVersions) {
+    if (blob !== undefined) movedVersions.push({ path: previousPath, blob });
+  }
+  return movedVersions;
 }
 
 async function wereMarkedGenerated(repository: string, files: readonly string[]): Promise<boolean> {
@@ -51,6 +54,7 @@ export async function readFileBaseline(root: string, file: string): Promise<File
   }
   const repositoryPath = path.posix.join(folder, file);
   if (repositoryPath.startsWith('.git/') || (await isFolderIgnored(repository, repositoryPath))) return undefined;
+
   const [attributes, previousBlobs] = await Promise.all([
     readAttributes(repository, [repositoryPath]),
     findPreviousBlobs(repository, folder, repositoryPath),
@@ -59,15 +63,13 @@ export async function readFileBaseline(root: string, file: string): Promise<File
   if (previousBlobs.length === 0) return { previous: [], hasGeneratedAttribute: isMarkedGenerated };
   const filter = attributes.get(repositoryPath)?.filter;
   if (filter !== undefined && filter !== 'lfs') return undefined;
+
   const paths = previousBlobs.map((version) => version.path);
   const previousTexts: string[] = [];
   const previousPaths: string[] = [];
   let index = 0;
-  for await (const content of readGitBlobs(
-    repository,
-    previousBlobs.map(({ blob }) => blob),
-    MAX_CHECKED_FILE_BYTES,
-  )) {
+  const blobs = previousBlobs.map(({ blob }) => blob);
+  for await (const content of readGitBlobs(repository, blobs, MAX_CHECKED_FILE_BYTES)) {
     const previousPath = path.posix.relative(`/${folder}`, `/${paths[index++] ?? repositoryPath}`);
     const text = decodeCheckedContent(content);
     if (text === undefined) continue;
@@ -76,6 +78,7 @@ export async function readFileBaseline(root: string, file: string): Promise<File
     previousTexts.push(...texts);
     previousPaths.push(...texts.map(() => previousPath));
   }
+
   if (filter === 'lfs' && previousTexts.some(isLfsPointer)) return undefined;
   return {
     previous: previousTexts,

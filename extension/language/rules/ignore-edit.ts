@@ -20,7 +20,8 @@ function toCommentText(reason: string, [open]: CommentSyntax): string {
 
 function formatComment(syntax: CommentSyntax, rule: Rule, reason: string): string {
   const [open, close] = syntax;
-  return `${open} ctx-ignore ${rule.id}: ${toCommentText(reason, syntax)}${close === undefined ? '' : ` ${close}`}`;
+  const comment = `${open} ctx-ignore ${rule.id}: ${toCommentText(reason, syntax)}`;
+  return close === undefined ? comment : `${comment} ${close}`;
 }
 
 /** Adds to the comment that is above the line. A second comment would move the first one out of range. */
@@ -28,8 +29,10 @@ function extendComment(document: TextDocument, line: number, rule: Rule, reason:
   const text = line < 0 ? '' : getLineText(document, line);
   const comments = findIgnoreComments([text]);
   const [firstComment] = comments;
-  if (firstComment === undefined || /[\p{L}\p{N}]/u.test(text.slice(0, firstComment.start).replace('REM', '')))
-    return undefined;
+  if (firstComment === undefined) return undefined;
+  const followsCode = /[\p{L}\p{N}]/u.test(text.slice(0, firstComment.start).replace('REM', ''));
+  if (followsCode) return undefined;
+
   const addedRuleName = comments.some((comment) => refersToRule(comment.rule, rule)) ? '' : `, ${rule.id}`;
   const end =
     firstComment.reason === ''
@@ -56,19 +59,23 @@ export function createIgnoreEdit(
   const targetLine = line ?? (hasFrontMatter ? document.lineCount : topLine);
   const syntax = findCommentSyntax(document, targetLine);
   if (syntax === undefined || (line === 0 && PROLOG.test(firstLine))) return undefined;
+
   const comment = formatComment(syntax, rule, reason);
   const newline = /\r?\n/.exec(document.getText())?.[0] ?? '\n';
   if (targetLine >= document.lineCount) {
     const text = document.getText();
     return TextEdit.insert(document.positionAt(text.length), (text.endsWith('\n') ? '' : newline) + comment + newline);
   }
+
   const text = getLineText(document, targetLine);
   // Only a Dockerfile allows a comment line in the middle of a continued line.
   const isDockerfile = /dockerfile|containerfile/i.test(document.languageId + (document.uri.split('/').at(-1) ?? ''));
-  if (targetLine > 0 && getLineText(document, targetLine - 1).endsWith('\\') && !isDockerfile) {
+  const isContinuedLine = targetLine > 0 && getLineText(document, targetLine - 1).endsWith('\\');
+  if (isContinuedLine && !isDockerfile) {
     const hasNoRoom = text.endsWith('\\') || findIgnoreComments([text]).length > 0;
     return hasNoRoom ? undefined : TextEdit.insert(Position.create(targetLine, text.length), ` ${comment}`);
   }
+
   const extendingEdit =
     line === undefined ? undefined : extendComment(document, line - 1, rule, toCommentText(reason, syntax));
   const indent = /^[ \t]*/.exec(text)?.[0] ?? '';

@@ -47,9 +47,9 @@ export function mergeViolations(results: readonly ProjectFindings[]): ProjectVio
 function listIgnoreProblems(results: readonly ProjectFindings[]): RuleIgnore[] {
   const ignores = results.flatMap((findings) => findings.ignores);
   const groups = groupBy(ignores, ({ line, reference }) => `${line} ${reference}`);
-  return [...groups.values()].flatMap((group) =>
-    group.some(({ state }) => state === 'used') ? [] : group.slice(0, 1),
-  );
+  return [...groups.values()]
+    .filter((group) => !group.some(({ state }) => state === 'used'))
+    .flatMap((group) => group.slice(0, 1));
 }
 
 /** Removes emphasis, but keeps the backticks, which are the only way to mark code in a diagnostic. */
@@ -96,23 +96,17 @@ export function getViolationDiagnostics(
     const description = descriptions.get(rule) ?? describeRule(rule, findings.project.root);
     descriptions.set(rule, description);
     const { reason, origin, href } = description;
+
+    const title = showsReason ? toDiagnosticText(message, MAX_TITLE_LENGTH) : toPlainTitle(message, MAX_TITLE_LENGTH);
+    const lines = [title, toSingleLine(detail)];
+    if (showsReason) lines.push(reason, isNew ? origin : `${origin} This violation isn't new.`);
     return {
       range: locate(violation),
       severity: isNew ? DIAGNOSTIC_SEVERITIES[rule.severity] : DiagnosticSeverity.Hint,
       code: rule.id,
       codeDescription: { href },
       source: DIAGNOSTIC_SOURCE,
-      message: (showsReason
-        ? [
-            toDiagnosticText(message, MAX_TITLE_LENGTH),
-            toSingleLine(detail),
-            reason,
-            isNew ? origin : `${origin} This violation isn't new.`,
-          ]
-        : [toPlainTitle(message, MAX_TITLE_LENGTH), toSingleLine(detail)]
-      )
-        .filter((line) => line !== '')
-        .join('\n'),
+      message: lines.filter((line) => line !== '').join('\n'),
     };
   };
   const toIgnoreDiagnostic = (ignore: RuleIgnore): Diagnostic => ({
@@ -127,12 +121,15 @@ export function getViolationDiagnostics(
   const violations = mergeViolations(results);
   const isNew = ({ violation }: ProjectViolation): boolean => violation.isNew;
   const hiddenCount = violations.filter(isNew).length - MAX_SHOWN_VIOLATIONS;
-  const notices = [
-    ...results.flatMap(({ failure }) => (failure === undefined ? [] : [`Not checked. ${failure}`])),
-    ...(hiddenCount > 0 ? [`${pluralize(hiddenCount, 'more violation')} not shown. Run "ctx check" to list all.`] : []),
-  ];
+  const notices = new Set<string>();
+  for (const { failure } of results) {
+    if (failure !== undefined) notices.add(`Not checked. ${failure}`);
+  }
+  if (hiddenCount > 0)
+    notices.add(`${pluralize(hiddenCount, 'more violation')} not shown. Run "ctx check" to list all.`);
+
   return [
-    ...[...new Set(notices)].map((message) => ({
+    ...[...notices].map((message) => ({
       range: getLineRange(document, 0),
       severity: DiagnosticSeverity.Warning,
       source: DIAGNOSTIC_SOURCE,
