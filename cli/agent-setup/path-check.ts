@@ -57,17 +57,21 @@ function suggestFix(env: Env): string {
     if (program === launcher) return `Add this folder to your PATH: ${path.dirname(launcher)}`;
     return `Install it: npm install --global "${path.dirname(path.dirname(script))}"`;
   }
+
   const home = userHome(env);
   const commonBinDirs = [path.join(home, '.local/bin'), path.join(home, 'bin'), '/usr/local/bin'];
   const folders = listPathFolders(env);
   const writableBinDir = commonBinDirs.find((dir) => folders.includes(dir) && canWrite(dir));
-  const links = [
-    ...(program === launcher || findCommand('node', env) !== undefined ? [] : [[process.execPath, 'node'] as const]),
-    [program, 'ctx'] as const,
-  ];
   const linkDir = writableBinDir ?? '/usr/local/bin';
   const sudoPrefix = writableBinDir === undefined ? 'sudo ' : '';
-  return `Run: ${links.map(([linkTarget, name]) => `${sudoPrefix}ln -s ${shellQuote(linkTarget)} ${shellQuote(path.join(linkDir, name))}`).join(' && ')}`;
+  const formatLinkCommand = (linkTarget: string, name: string): string =>
+    `${sudoPrefix}ln -s ${shellQuote(linkTarget)} ${shellQuote(path.join(linkDir, name))}`;
+
+  const commands: string[] = [];
+  const needsNode = program !== launcher && findCommand('node', env) === undefined;
+  if (needsNode) commands.push(formatLinkCommand(process.execPath, 'node'));
+  commands.push(formatLinkCommand(program, 'ctx'));
+  return `Run: ${commands.join(' && ')}`;
 }
 
 /** Checks a login shell's PATH, which may lack directories that tools like nvm add only for interactive shells. */

@@ -49,6 +49,7 @@ async function describeChange(change: ConfigChange, dryRun: boolean, cwd: string
   const agentTitles = target.readers.length === 0 ? 'all agents' : target.readers.map(({ title }) => title).join(', ');
   const agentsLabel = target.inProject ? agentTitles : `${agentTitles}, for all your projects`;
   if (!dryRun) return `${pastTense} ${file} (${agentsLabel})\n`;
+
   const { formatLineDiff } = await import('../common/line-diff');
   const diff = formatLineDiff(decodeForDisplay(oldText), decodeForDisplay(newText));
   return `Would ${verb} ${file} (${agentsLabel})\n${diff}`;
@@ -61,29 +62,28 @@ async function describeChange(change: ConfigChange, dryRun: boolean, cwd: string
 async function findUninstallTargets(agentNames: readonly AgentName[], root: string, env: Env) {
   const allTargets = findConfigTargets(CLIENT_NAMES, root, env);
   // Sharing only the skill, which has no values, doesn't tie agents together.
-  const selectedAgents = allTargets.flatMap(({ readers, config }) =>
-    config?.values.length !== 0 && agentNames.some((name) => readers.includes(AGENTS[name])) ? readers : [],
-  );
+  const selectedAgents = allTargets
+    .filter(
+      ({ readers, config }) => config?.values.length !== 0 && agentNames.some((name) => readers.includes(AGENTS[name])),
+    )
+    .flatMap(({ readers }) => readers);
   const selectedTargets = allTargets.filter(({ readers }) => readers.some((agent) => selectedAgents.includes(agent)));
+
   const { changes } = await applyAgentEdits(allTargets, { root, env, isInstall: false, dryRun: true });
   const installedTargets = changes.filter(({ wasSetUp }) => wasSetUp).map(({ target }) => target);
-  if (
-    selectedTargets.length < allTargets.length &&
-    !installedTargets.some((target) => selectedTargets.includes(target))
-  )
-    return selectedTargets;
-  const otherAgents = installedTargets.flatMap((target) => (selectedTargets.includes(target) ? [] : target.readers));
+  const isAnySelectedInstalled = installedTargets.some((target) => selectedTargets.includes(target));
+  if (selectedTargets.length < allTargets.length && !isAnySelectedInstalled) return selectedTargets;
+
+  const otherAgents = installedTargets
+    .filter((target) => !selectedTargets.includes(target))
+    .flatMap(({ readers }) => readers);
   const remainingAgents = CLIENT_NAMES.filter((name) => otherAgents.includes(AGENTS[name]));
   if (remainingAgents.length === 0) return [...selectedTargets, ...findInstructionTargets(agentNames, root, env)];
+
   // Keep the blocks that a remaining agent reads. If such a block only refers to a removed block, replace the reference
   // with the full text.
-  return [
-    ...selectedTargets,
-    ...findInstructionTargets(remainingAgents, root, env, await listRecordFolders(root, env)).map((target) => ({
-      ...target,
-      edit: asUpdateEdit(target.edit),
-    })),
-  ];
+  const keptBlocks = findInstructionTargets(remainingAgents, root, env, await listRecordFolders(root, env));
+  return [...selectedTargets, ...keptBlocks.map((target) => ({ ...target, edit: asUpdateEdit(target.edit) }))];
 }
 
 export async function runAgentSetup(options: SetupOptions, context: CommandContext): Promise<void> {
@@ -92,6 +92,7 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
   const { root } = paths;
   const isInstall = options.install === true;
   const dryRun = options.dryRun === true;
+
   const detectedAgents = detectAgents(root, io.env);
   const agentNames = options.client ?? (isInstall ? detectedAgents : CLIENT_NAMES);
   const agentsInUse = [...new Set([...agentNames, ...detectedAgents])];
@@ -103,6 +104,7 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
     : await findUninstallTargets(agentNames, root, io.env);
   const { changes: allChanges, problems } = await applyAgentEdits(targets, { root, env: io.env, isInstall, dryRun });
   const changes = allChanges.filter(({ oldText, newText }) => oldText !== newText);
+
   // Uninstalling frees up lines for the index, and may remove an import of AGENTS.md that the index still needs.
   const affectsIndex = isInstall || (changes.length > 0 && containsRuleIndex(root));
   const shouldRefreshIndex = affectsIndex && !dryRun && hasRuleFiles(root);
@@ -111,19 +113,21 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
     return (await changeRules(await openRuleCheckout(paths, io), { kind: 'index' }, io)).files;
   };
   const indexFiles = shouldRefreshIndex ? await refreshIndex() : [];
+
   for (const { message } of problems) io.stderr(`ctx: ${sanitizeLine(message)}\n`);
-  const warnings = [
-    ...allChanges.flatMap(({ warning }) => warning ?? []),
-    // Refreshing the index already reports these files.
-    ...(dryRun || shouldRefreshIndex ? [] : listStaleGeneratedFiles(root)),
-    ...(isInstall ? listTextLinks(root) : []),
-  ];
-  for (const warning of warnings) io.stderr(`ctx: warning: ${sanitizeLine(warning)}\n`);
-  const projectFiles = allChanges.flatMap(({ target, newText }) =>
-    target.inProject && newText !== undefined ? [target.file] : [],
-  );
+  const editWarnings = allChanges.map(({ warning }) => warning).filter((warning) => warning !== undefined);
+  // Refreshing the index already reports these files.
+  const staleFileWarnings = dryRun || shouldRefreshIndex ? [] : listStaleGeneratedFiles(root);
+  const linkWarnings = isInstall ? listTextLinks(root) : [];
+  for (const warning of [...editWarnings, ...staleFileWarnings, ...linkWarnings]) {
+    io.stderr(`ctx: warning: ${sanitizeLine(warning)}\n`);
+  }
+  const projectFiles = allChanges
+    .filter(({ target, newText }) => target.inProject && newText !== undefined)
+    .map(({ target }) => target.file);
   if (isInstall) await warnIfIgnored(paths, projectFiles, io);
   context.exit.code = problems[0]?.codeInfo.exit ?? 0;
+
   const loginShellAgent = agentNames.map((name) => AGENTS[name]).find(({ hasLoginShell }) => hasLoginShell);
   const pathProblem = isInstall && agentNames.length > 0 ? findPathProblem(io.env, loginShellAgent) : undefined;
   if (options.json === true) {
@@ -142,6 +146,7 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
     );
     return;
   }
+
   for (const change of changes) io.stdout(await describeChange(change, dryRun, io.cwd));
   if (indexFiles.length > 0) io.stdout(`Updated the rule index in ${indexFiles.join(', ')}\n`);
   if (!isInstall && shouldRefreshIndex) io.stderr('Kept the rule index, so that agents can still find your rules.\n');

@@ -16,14 +16,20 @@ import { parseContext } from '../../core/markdown/parse';
 const readText = (file: string): string => fs.readFileSync(file, 'utf8');
 
 function listRepeatedIds(type: EntryType, text: string): readonly string[] {
-  const ids = parseContext(type, text).entries.flatMap(({ id }) => (id === undefined ? [] : { id, file: '' }));
-  return findDuplicateIds(ids).flatMap(([first]) => first?.id ?? []);
+  const ids: { id: string; file: string }[] = [];
+  for (const { id } of parseContext(type, text).entries) {
+    if (id !== undefined) ids.push({ id, file: '' });
+  }
+  return findDuplicateIds(ids)
+    .map(([first]) => first?.id)
+    .filter((id) => id !== undefined);
 }
 
 /** If both sides add an entry in different places, merging their lines keeps both copies. */
 function repeatsEntry(type: EntryType, mergedText: string, sideFiles: readonly string[]): boolean {
   const repeatedIds = listRepeatedIds(type, mergedText);
-  const earlierIds = repeatedIds.length === 0 ? [] : sideFiles.flatMap((file) => listRepeatedIds(type, readText(file)));
+  if (repeatedIds.length === 0) return false;
+  const earlierIds = sideFiles.flatMap((file) => listRepeatedIds(type, readText(file)));
   return repeatedIds.some((id) => !earlierIds.includes(id));
 }
 
@@ -36,9 +42,11 @@ export function runMergeDriver(args: readonly string[], cwd: string): number {
   if (oursFile === undefined || baseFile === undefined || theirsFile === undefined || targetPath === undefined) {
     throw new HubError('usage', 'Git runs this command to merge .context files: ctx merge-file %A %O %B %P');
   }
+
   const gitProgram = requireGit('ctx needs Git to merge files. Install Git and try again.');
   const lineMerge = mergeByLines(gitProgram, oursFile, baseFile, theirsFile);
   const type = ENTRY_TYPES.find((entryType) => getTypeInfo(entryType).file === path.basename(targetPath));
+
   let result = lineMerge;
   if (type !== undefined && (!lineMerge.isClean || repeatsEntry(type, lineMerge.text, [oursFile, theirsFile]))) {
     const tempFolder = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-merge-'));
@@ -52,16 +60,13 @@ export function runMergeDriver(args: readonly string[], cwd: string): number {
       return { ...mergeResult, text: mergeResult.text.replace(/\n$/, '') };
     };
     try {
-      result =
-        mergeContext(
-          type,
-          { base: readText(baseFile), ours: readText(oursFile), theirs: readText(theirsFile) },
-          mergeLines,
-        ) ?? lineMerge;
+      const texts = { base: readText(baseFile), ours: readText(oursFile), theirs: readText(theirsFile) };
+      result = mergeContext(type, texts, mergeLines) ?? lineMerge;
     } finally {
       fs.rmSync(tempFolder, { recursive: true, force: true });
     }
   }
+
   fs.writeFileSync(oursFile, result.text);
   return result.isClean ? 0 : CONFLICT_EXIT_CODE;
 }

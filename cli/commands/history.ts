@@ -71,18 +71,17 @@ async function runHistory(reference: string, options: JsonFlag, { io }: CommandC
     const advice = `For the history of its file, run: git log -p ${sanitizeLine(target)}`;
     throw new HubError('bad_data', `This machine has no shared version of "${sanitizeLine(reference)}".`, { advice });
   }
+
   const { entry: fields, changes: history, shown } = result;
   const title = fields.title;
   const style = getTerminalStyle(io);
   // The heading has a word of its own for an archived project.
   const state = io.stdoutIsTty ? getStateLabel({ ...fields, type: shown.type, archived: undefined }) : undefined;
-  const heading = [
-    `${formatKindAndName(kind, fields)} from ${origin}`,
-    state ?? fields.stage,
-    ...(fields.archived === true ? ['archived'] : []),
-    ...(fields.held === undefined ? [] : [HELD_LABELS[fields.held]]),
-    ...listCredits(fields),
-  ];
+  const heading = [`${formatKindAndName(kind, fields)} from ${origin}`, state ?? fields.stage];
+  if (fields.archived === true) heading.push('archived');
+  if (fields.held !== undefined) heading.push(HELD_LABELS[fields.held]);
+  for (const credit of listCredits(fields)) heading.push(credit);
+
   const versions = await Promise.all(history.versions.map((version) => nameReferences(version, entry, catalog)));
   const sections = [
     formatRow([[heading.join(' · '), 'dim']], style) + formatRow([[`  ${toPlainTitle(title)}`, 'bold']], style),

@@ -38,12 +38,15 @@ function formatTable(projects: readonly ListedProject[], currentName: string): s
         ] as const,
     ),
   ];
+
   const width = rows.reduce((maxLength, [name]) => Math.max(maxLength, name.length), 0);
   const hasGuides = projects.some(({ guides = 0 }) => guides > 0);
   const formatRow = ([name, entries, rules, guides, day, note]: (typeof rows)[number]): string => {
-    const counts = [entries.padStart(7), rules.padStart(5), ...(hasGuides ? [guides.padStart(6)] : [])];
-    const activity = note === '' ? [day] : [day.padEnd(13), note];
-    return `${[name.padEnd(width), ...counts, ...activity].join('  ')}\n`;
+    const cells = [name.padEnd(width), entries.padStart(7), rules.padStart(5)];
+    if (hasGuides) cells.push(guides.padStart(6));
+    if (note === '') cells.push(day);
+    else cells.push(day.padEnd(13), note);
+    return `${cells.join('  ')}\n`;
   };
   return rows.map(formatRow).join('');
 }
@@ -58,6 +61,7 @@ async function runProjects(flags: JsonFlag, { io }: CommandContext): Promise<voi
   });
   const catalog = await openCatalog(paths, io);
   const totals = await catalog.listProjects().catch(warn);
+
   const mirrorList = await fetchMirrors(paths, io.env, io.signal).catch(
     onHubError(() =>
       createNoticePrinter(io)("The hub didn't answer, so this list can't show guides or the state of mirrors."),
@@ -66,6 +70,7 @@ async function runProjects(flags: JsonFlag, { io }: CommandContext): Promise<voi
   const mirrors = new Map(mirrorList?.map((mirror) => [mirror.project, mirror]));
   const guides = mirrors.size === 0 ? undefined : await listMirroredGuides(paths, io.env);
   if (guides?.notice !== undefined) createNoticePrinter(io)(guides.notice);
+
   // Outside a connected project, the name is empty.
   const knownNames = new Set(['', ...totals.map(({ name }) => name)]);
   const emptyNames = [...new Set([currentName, ...mirrors.keys()])].filter((name) => !knownNames.has(name));
@@ -84,6 +89,7 @@ async function runProjects(flags: JsonFlag, { io }: CommandContext): Promise<voi
     current: project.name === currentName,
     mirror: mirrors.get(project.name),
   }));
+
   printResult(flags, io, 'projects', { projects }, projects.length === 0 ? '' : formatTable(projects, currentName));
   if (projects.length === 0) io.stderr('No project that you can read has shared anything yet.\n');
   if ((types ?? origins ?? days) !== undefined)

@@ -41,35 +41,39 @@ export async function recordVerdicts(
   const { io } = context;
   const checkout = await openCurrentCheckout(context);
   await checkout.receive();
+
   const replacement =
     retirement?.by === undefined ? undefined : await requireReference(checkout, retirement.by, { prefersOwn: true });
   const verdict: Verdict = retirement
     ? { kind: 'retire', reason: retirement.reason, by: replacement }
     : { kind: 'confirm' };
   const updates: EntryUpdate[] = [];
-  for (const reference of references)
-    updates.push({
-      id: await requireOwnId(checkout, reference, retirement ? 'retire' : 'review confirm', io),
-      verdict,
-    });
+  for (const reference of references) {
+    const id = await requireOwnId(checkout, reference, retirement ? 'retire' : 'review confirm', io);
+    updates.push({ id, verdict });
+  }
+
   const prompter = createPrompter(flags, io);
   const ask = (question: Question, { title }: Step) =>
     question === 'unshared edits'
       ? prompter?.confirm(`"${sanitizeTitle(title)}" has edits that you haven't shared. Share them too?`)
       : undefined;
   const result = await checkout.change({ kind: 'update', updates }, { ask });
+
   context.exit.code = reportRejections(result.outcomes, io);
   reportHeld(result, io);
   const text = result.steps.map((step) => formatStep(retirement ? 'Retired' : 'Confirmed', step, io)).join('');
   printResult(flags, io, 'reviewed', { entries: result.steps.map(toJson) }, text);
-  for (const { title } of flags.json === true ? result.steps.filter(hasSentEdits) : [])
-    createNoticePrinter(io)(`The change to "${title}" includes your earlier edits, which weren't shared yet.`);
+  // The text for people already says this.
+  if (flags.json === true) {
+    for (const { title } of result.steps.filter(hasSentEdits)) {
+      createNoticePrinter(io)(`The change to "${title}" includes your earlier edits, which weren't shared yet.`);
+    }
+  }
+
   if (retirement === undefined || replacement !== undefined) return;
-  for (const { id, outcome, held } of result.steps)
-    await offerToRestore(
-      checkout,
-      [id],
-      { prompter, shouldShare: outcome?.kind !== 'refused' && held === undefined },
-      io,
-    );
+  for (const { id, outcome, held } of result.steps) {
+    const shouldShare = outcome?.kind !== 'refused' && held === undefined;
+    await offerToRestore(checkout, [id], { prompter, shouldShare }, io);
+  }
 }

@@ -72,14 +72,18 @@ const formatPlace = (place: string, details: readonly string[], style: TerminalS
 function formatTerminalEntry(hit: Hit<EntryView>, id: string, position: number, style: TerminalStyle): string {
   const { entry } = hit;
   const { kind, origin, title, date } = entry;
-  const project = origin === undefined || isInCheckout(entry) || id.startsWith(`${origin}/`) ? [] : [origin];
+  const details: string[] = [];
+  if (origin !== undefined && !isInCheckout(entry) && !id.startsWith(`${origin}/`)) details.push(origin);
+  details.push(kind);
+  if (date !== undefined) details.push(date.slice(0, 'YYYY-MM-DD'.length));
+
   const titleParts: RowPart[] = [
     [formatLabels(entry), 'yellow'],
     [getCheckbox(entry) + toTitleLine(title), 'bold'],
   ];
   return [
     formatRow(titleParts, style),
-    formatPlace(id, [...project, kind, ...(date === undefined ? [] : [date.slice(0, 'YYYY-MM-DD'.length)])], style),
+    formatPlace(id, details, style),
     ...getWarnings(entry).map((warning) => formatRow([[INDENT + formatWarning(warning), 'yellow']], style)),
     formatLines(listBody(hit, position), style),
   ].join('');
@@ -121,16 +125,18 @@ function formatForTerminal(
   let entryCount = 0;
   for (const [position, result] of results.entries()) {
     const id = isGuideHit(result) ? '' : (ids[entryCount++] ?? '');
-    const format = (detail: number): string =>
-      (position === 0 ? '' : '\n') +
-      (isGuideHit(result)
-        ? formatTerminalGuide(result, detail, style)
-        : formatTerminalEntry(result, id, detail, style));
+    const separator = position === 0 ? '' : '\n';
+    const format = (detail: number): string => {
+      if (isGuideHit(result)) return separator + formatTerminalGuide(result, detail, style);
+      return separator + formatTerminalEntry(result, id, detail, style);
+    };
+
     // On a small screen, a few brief results help more than one long passage.
     const share = position === 0 ? freeRows - 2 * MIN_RESULT_ROWS : freeRows / 2;
     let text = format(position);
     for (let detail = position + 1; detail <= DETAILED_RESULTS && countRows(text, style) > share; detail++)
       text = format(detail);
+
     freeRows -= countRows(text, style);
     if (freeRows < 0 && position > 0) break;
     texts.push(text);
@@ -166,6 +172,7 @@ export async function formatResults(
     const screenRows = query.limit === undefined ? height : Infinity;
     return formatForTerminal(results, await catalog.listShortIds(entries), style, screenRows);
   }
+
   const rows = await formatEntryRows(catalog, entries, query, io);
   return results.map((result, position) =>
     isGuideHit(result)

@@ -50,6 +50,7 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
   if (text.trim() === '*' && isGuidesOnly)
     throw new HubError('usage', 'Search guides for at least one word. To count them by folder, run "ctx doctor".');
   if (text.trim() === '*') return (await import('./list-and-show')).runList(kind, options, context);
+
   const rankedLimit = options.json === true ? JSON_LIMIT : undefined;
   const defaultLimit = options.allWords === true ? Infinity : rankedLimit;
   const { limit = defaultLimit, ...filters } = parseEntryQuery(kind, options);
@@ -58,6 +59,7 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
   const onWarning = createOncePrinter(io);
   if (isGuidesOnly && !allowsGuides(query))
     onWarning('Guides have no date, status or author, so none meets this filter.');
+
   const { paths, noProjectError } = await requireSearchScope(io.cwd, io.env, onWarning);
   const sync = async () => (source === 'local' ? paths : syncBeforeRead(paths, io));
   const [reader, { similar, notice, hint }] =
@@ -70,7 +72,8 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
     onWarning,
     onProgress: createProgressPrinter(io),
   });
-  const words = (options.allWords === true ? parseAllWordsQuery : parseQuery)(text);
+
+  const words = options.allWords === true ? parseAllWordsQuery(text) : parseQuery(text);
   const rules = toRuleMode(query);
   const access =
     source !== 'local' && allowsGuides(query)
@@ -84,10 +87,12 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
       isOffline: isBackingOff(io.env, access.connection),
     });
   const answer = await catalog.answer(words, query, { rules, hubGuides, meaning: similar && { text, similar } });
+
   const meaningNotice = hubGuides === undefined ? notice : hubGuides.describeMeaning(notice);
   if (meaningNotice !== undefined) io.stderr(`ctx: warning: ${meaningNotice}\n`);
   if (hubGuides?.notice !== undefined) onWarning(hubGuides.notice);
   if (noProjectError !== undefined && (await catalog.countGuides()) === 0) throw noProjectError;
+
   const { results, notices } = answer;
   const wantsOnlyOthers = source === 'hub' || projectFilter !== undefined;
   if (source !== 'local' && projectFilter !== catalog.project && (results.length === 0 || wantsOnlyOthers))
@@ -97,16 +102,19 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
       ? await checkProjectName(catalog, projectFilter)
       : undefined;
   if (projectWarning !== undefined) onWarning(projectWarning);
+
   if (options.json === true) {
     const searchKeywords = () =>
       catalog.answer({ ...words, words: [] }, query, { rules, hubGuides, isKeywordsOnly: true });
     io.stdout(formatJsonOutput('entries', await toSearchJson(answer, searchKeywords)));
     return;
   }
+
   const texts = await formatResults(catalog, results, query, io);
   for (const note of [describeWeakMatch(notices.missingWords), describeCorrections([notices])])
     if (note) io.stderr(`${wrapParts([[sanitizeLine(note)]], getTerminalStyle(io)).join('\n')}\n`);
   io.stdout(texts.join(''));
+
   const projectSuffix = projectFilter === undefined ? '' : ` in the project "${sanitizeLine(projectFilter)}"`;
   const advice = projectWarning === undefined ? ' Try synonyms or technology names.' : '';
   if (results.length === 0) io.stderr(`Nothing found${projectSuffix}.${advice}\n`);

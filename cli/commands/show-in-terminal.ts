@@ -132,7 +132,11 @@ async function createRecordDescriber(targets: LocalPathTargets, catalog: Catalog
 function describeDestination(target: LocalPathTarget, project: string | undefined, cwd: string): string | undefined {
   const { line, guide, file, url } = target;
   const localPath = file && path.relative(cwd, file);
-  if (guide === undefined) return localPath === undefined ? url : localPath + (line === undefined ? '' : `:${line}`);
+  if (guide === undefined) {
+    if (localPath === undefined) return url;
+    return line === undefined ? localPath : `${localPath}:${line}`;
+  }
+
   const id = project === undefined ? (localPath ?? guide.path) : `${project}/${guide.path}`;
   return `${shellCommand`ctx show ${toPlaceId(id, target)}`}  # ${toPlainTitle(guide.title, 60)}`;
 }
@@ -155,6 +159,7 @@ async function renderLinks(
       target.record === undefined ? describeDestination(target, project, io.cwd) : describeRecord(target.record);
     if (destination !== undefined && destination !== name) destinations.set(destination, name);
   }
+
   const lines = [...destinations].flatMap(([destination, name]) => [
     INDENT + paint(sanitizeLine(name), 'dim', style),
     INDENT + INDENT + sanitizeLine(destination),
@@ -173,7 +178,9 @@ export async function showGuideInTerminal(guide: GuideView, details: GuideDetail
   const { catalog, pages, sourceUrl, note } = details;
   const style = getPageStyle(io);
   const header = joinDetails([`Guide from ${guide.project}`, guide.path, ...listGuideDetails(guide)]);
-  const footer = [...(sourceUrl ? [`Source: ${sourceUrl}`] : []), `Link: ${shellCommand`ctx show ${guide.id} --link`}`];
+  const footer = [`Link: ${shellCommand`ctx show ${guide.id} --link`}`];
+  if (sourceUrl) footer.unshift(`Source: ${sourceUrl}`);
+
   const targets = await loadGuideTargets(catalog.options, guide, pages);
   const linkLines = await renderLinks(targets, guide.origin, catalog, io);
   const lines = [
@@ -196,42 +203,35 @@ export async function showInTerminal(
   const { source, id, file, line, newer_version: newerVersion } = entry;
   const render = (version: EntryView, notes: readonly string[]): string[] =>
     renderVersion(version.content, formatHeader(version, catalog.project), notes, style);
+
   const number = getEntryNumber(entry) ?? newerVersion?.sequence;
   const commandName = getEntryNumber(entry) === undefined ? number : await findCommandName(catalog, entry);
   const targets = await loadEntryTargets(entry, catalog);
-  const linkLines = await renderLinks(
-    targets,
-    entry.origin === catalog.project ? undefined : entry.origin,
-    catalog,
-    io,
-  );
+  const otherProject = entry.origin === catalog.project ? undefined : entry.origin;
+  const linkLines = await renderLinks(targets, otherProject, catalog, io);
   const footer = joinDetails([
     source !== 'hub' ? `${path.relative(io.cwd, file)}:${line}` : undefined,
     // A record's ID is only a hash of its path.
     isDocument(entry) ? getShortName(entry, catalog.project) : `ID ${isRevisionId(id) ? (entry.first_id ?? id) : id}`,
     number !== undefined && `Link: ctx show ${commandName} --link`,
   ]);
-  const lines = [
-    ...(olderVersion === undefined
-      ? []
-      : render(olderVersion, ['This is an earlier version. The current one follows.'])),
-    ...render(entry, getWarnings(entry).map(formatWarning)),
-    // A rule is shown from the hub, so it is the newer version itself.
-    ...(source !== 'hub' && newerVersion?.content !== undefined
-      ? renderVersion(
-          newerVersion.content,
-          joinDetails(['Newer version', formatAuthor(newerVersion.client ?? '')]),
-          [],
-          style,
-        )
-      : []),
-    ...(entry.draft && entry.proposed
-      ? renderVersion(entry.proposed.content, "Proposed text, which isn't current yet", [], style)
-      : []),
-    ...renderNotes(entryNotes, style),
-    ...linkLines,
-    ...(entry.draft?.url === undefined ? [] : [paint(`Branch: ${sanitizeLine(entry.draft.url)}`, 'dim', style)]),
-    paint(footer, 'dim', style),
-  ];
+
+  const blocks: string[][] = [];
+  if (olderVersion !== undefined)
+    blocks.push(render(olderVersion, ['This is an earlier version. The current one follows.']));
+  blocks.push(render(entry, getWarnings(entry).map(formatWarning)));
+  // A rule is shown from the hub, so it is the newer version itself.
+  if (source !== 'hub' && newerVersion?.content !== undefined) {
+    const header = joinDetails(['Newer version', formatAuthor(newerVersion.client ?? '')]);
+    blocks.push(renderVersion(newerVersion.content, header, [], style));
+  }
+  if (entry.draft && entry.proposed) {
+    blocks.push(renderVersion(entry.proposed.content, "Proposed text, which isn't current yet", [], style));
+  }
+  blocks.push(renderNotes(entryNotes, style), linkLines);
+
+  const lines = blocks.flat();
+  if (entry.draft?.url !== undefined) lines.push(paint(`Branch: ${sanitizeLine(entry.draft.url)}`, 'dim', style));
+  lines.push(paint(footer, 'dim', style));
   await printPaged(`${lines.join('\n')}\n`, io);
 }

@@ -43,6 +43,7 @@ async function runUninstall(flags: UninstallFlags, { io, exit }: CommandContext)
     io.stderr(`ctx: ${sanitizeLine(error.message)}\n`);
     exit.code = error.codeInfo.exit;
   };
+
   if (flags.json !== true && removals.length > 0) {
     const lines = removals.map(({ description }) => `  ${sanitizeLine(description)}\n`);
     io.stdout(`ctx added these to ${sanitizeLine(paths.root)}:\n${lines.join('')}`);
@@ -55,11 +56,16 @@ async function runUninstall(flags: UninstallFlags, { io, exit }: CommandContext)
       `${subject} reached the hub, and can't be sent without a connection. To send now: ctx sync`,
     );
   }
+
   const isDryRun = flags.dryRun === true;
   const isConfirmed = !isDryRun && removals.length > 0 && (await confirmRemoval(flags, io));
   const completedRemovals: Removal[] = [];
-  for (const removal of isConfirmed ? removals : [])
-    await removal.remove().then(() => completedRemovals.push(removal), onHubError(reportProblem));
+  if (isConfirmed) {
+    for (const removal of removals) {
+      await removal.remove().then(() => completedRemovals.push(removal), onHubError(reportProblem));
+    }
+  }
+
   const removed = (isDryRun ? removals : completedRemovals).map(({ description }) => description);
   const outcome = isConfirmed
     ? `Removed ${pluralize(completedRemovals.length, 'item')}. Your entries and rules stay in .context/, unless you delete that folder.`

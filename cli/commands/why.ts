@@ -56,6 +56,7 @@ async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext
   const lineCount = lines.length - Number(lines.at(-1) === '');
   if (range !== undefined && problem === undefined && range.start > lineCount)
     throw new HubError('usage', `${name} has ${pluralize(lineCount, 'line')}, so there is no line ${range.start}.`);
+
   const reader = await syncBeforeRead(paths, io);
   const catalog = await openCatalog(paths, io, { reader, needsLineNumbers: flags.json === true });
   const { allLinks, linked } = await findFileEntries(catalog, { file, lines }, range);
@@ -63,6 +64,7 @@ async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext
     io.stdout(formatJsonOutput('why', { file, entries: linked.map(toLinkedJson) }));
     return;
   }
+
   const entries = linked.map(({ entry }) => entry);
   const style = getTerminalStyle(io);
   const rows = formatEntryLines(entries, true, io, await listNames(catalog, entries));
@@ -72,14 +74,16 @@ async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext
       entry.stage === 'obsolete' ? '' : extractSentences(entry.content),
       capitalize(describeLinks(links)),
     ];
-    const detailRows = details.flatMap((text) => (text === '' ? [] : formatRow([[`    ${text}`, 'dim']], style)));
+    const detailRows = details.filter((text) => text !== '').map((text) => formatRow([[`    ${text}`, 'dim']], style));
     io.stdout(getAt(rows, index) + detailRows.join(''));
   }
+
   if (linked.length === 0) io.stderr(`No entries are about ${range === undefined ? name : `this part of ${name}`}.\n`);
   const omittedCount = groupByEntry(allLinks).length - linked.length;
   if (omittedCount > 0)
     io.stderr(`${pluralize(omittedCount, 'more entry is', 'more entries are')} about other lines of this file.\n`);
   if (lines.length === 0 && problem === undefined) io.stderr("This is a folder, so its files weren't searched.\n");
+
   const unknownCitations = formatUnknownCitations({ file, lines }, allLinks);
   if (unknownCitations === '') return;
   await catalog.warnAboutDoubts();

@@ -50,6 +50,7 @@ export function formatEntryLines(
   );
   const origins = entries.map((entry, index) => getOriginBeside(ids[index] ?? '', entry));
   const originWidth = origins.reduce((width, { length }) => Math.max(width, length), 0);
+
   return entries.map((entry, index) => {
     const { kind, date = '', title } = entry;
     const columns: RowPart[] = [
@@ -80,8 +81,8 @@ export async function formatEntryRows(
 }
 
 async function describeProject({ reader, options }: Catalog, project: string): Promise<string> {
-  const { guides = [] } =
-    (isProjectName(project) ? await listMirroredGuides(reader, options.env, project) : undefined) ?? {};
+  const mirrored = isProjectName(project) ? await listMirroredGuides(reader, options.env, project) : undefined;
+  const guides = mirrored?.guides ?? [];
   const first = guides.find(({ path }) => /^(?:readme|index)\.\w+$/i.test(path)) ?? guides[0];
   if (first === undefined) return 'Run "ctx projects" to see the project names.';
   const command = shellCommand`ctx show ${`${project}/${first.path}`}`;
@@ -96,7 +97,9 @@ export async function describeEmptyFilter(
   const projectText = project === undefined ? '' : ` from the project "${project}"`;
   const authorText = author === undefined ? '' : ` by "${toSingleLine(author)}"`;
   const sinceText = since === undefined ? '' : ` since ${formatLocalDay(since)}`;
-  const stageText = stage === undefined ? '' : `${stage === 'obsolete' ? 'retired or replaced' : stage} `;
+  const stageName = stage === 'obsolete' ? 'retired or replaced' : stage;
+  const stageText = stageName === undefined ? '' : `${stageName} `;
+  const kindText = kind === undefined ? 'entries' : `${kind}s`;
   const advice = project === undefined ? '' : ` ${await describeProject(catalog, project)}`;
-  return `There are no ${stageText}${kind === undefined ? 'entries' : `${kind}s`}${authorText}${projectText}${sinceText}.${advice}`;
+  return `There are no ${stageText}${kindText}${authorText}${projectText}${sinceText}.${advice}`;
 }

@@ -47,7 +47,7 @@ const ELEMENT_COLORS: Readonly<Partial<Record<string, Color>>> = {
 const toPart = (text: string, color?: Color): RowPart => [text.replaceAll(/[ \t]?\n[ \t]*/g, ' '), color];
 
 function toLinkParts(label: readonly RowPart[], link: Omit<Destination, 'text'>, isImage: boolean): RowPart[] {
-  const destination = escapeInvisible([link.href, ...(link.title ? [`"${link.title}"`] : [])].join(' '));
+  const destination = escapeInvisible(link.title ? `${link.href} "${link.title}"` : link.href);
   if (!isImage && label.map(([text]) => text).join('') === destination) return [...label];
   return [[isImage ? 'Image: ' : '', 'dim'], ...label, toPart(` (${destination})`, 'dim')];
 }
@@ -89,6 +89,7 @@ function toParts(
   // The lexer rewrites some text, and then only the source can be trusted.
   if (!style.isDocument && source !== (written ?? source)) return [toPart(written ?? '', color)];
   if (depth > MAX_DEPTH) return [toPart(style.isDocument ? getShownText(tokens) : source, color)];
+
   let end = 0;
   return shownTokens.flatMap((token): RowPart[] => {
     const { type, raw } = token;
@@ -133,6 +134,7 @@ function renderTable({ header, rows }: Tokens.Table, style: TextStyle, depth: nu
   const widths = headings.map((heading, column) =>
     cellRows.reduce((width, row) => Math.max(width, measure(row[column])), measure(heading)),
   );
+
   if (rows.length > 0 && widths.reduce((sum, width) => sum + COLUMN_GAP.length + width) > style.width) {
     // The first row lists every header, so that none is left out.
     const shortHeadings = headings.map((heading) => (measure(heading) > style.width ? [] : heading));
@@ -146,6 +148,7 @@ function renderTable({ header, rows }: Tokens.Table, style: TextStyle, depth: nu
       cellRows.map((row, index) => row.flatMap((cell, column) => renderCell(cell, column, index === 0))),
     );
   }
+
   const renderRow = (row: readonly (readonly RowPart[])[]): string =>
     row
       .map((cell, column) => {
@@ -161,7 +164,9 @@ function renderList({ ordered, start, items, loose }: Tokens.List, style: TextSt
     // This is a cron schedule, and not a list within a list.
     if (/^ *\* +\*[ /]/.test(raw)) return raw.trim().split('\n');
     const bullet = ordered ? `${(start === '' ? 1 : start) + index}. ` : '• ';
-    const marker = bullet + (task ? `[${checked === true ? 'x' : ' '}] ` : '');
+    const checkbox = checked === true ? '[x] ' : '[ ] ';
+    const marker = task ? bullet + checkbox : bullet;
+
     const blocks = listBlocks(tokens, style).map((token) => renderBlock(token, narrow(style, marker.length), depth));
     const lines = loose ? joinWithBlankLines(blocks) : blocks.flat();
     return indentLines(lines.length === 0 ? [''] : lines, marker, ' '.repeat(marker.length));
@@ -205,11 +210,11 @@ function renderBlock(token: Token, style: TextStyle, depth: number): string[] {
     case 'paragraph':
     case 'text':
       return wrapParts(toParts({ text, tokens }, style, depth + 1), style);
-    case 'code':
-      return indentLines(
-        [...(lang ? [paint(lang, 'dim', style)] : []), ...renderVerbatim(text, 'cyan', style)],
-        '    ',
-      );
+    case 'code': {
+      const lines = renderVerbatim(text, 'cyan', style);
+      if (lang) lines.unshift(paint(lang, 'dim', style));
+      return indentLines(lines, '    ');
+    }
     case 'hr':
       return [paint(token.raw.includes('* * * *') ? token.raw.trim() : '─'.repeat(MIN_WIDTH), 'dim', style)];
     case 'blockquote':

@@ -48,6 +48,7 @@ export async function runReviewTool(
   const { catalog } = await knowledgeBase.open(folder);
   const findings = await reviewProject(catalog, new Date());
   const reasonsById = new Map(findings.map(({ entry, why: reasons }) => [entry.id, reasons]));
+
   const { entries: localEntries } = await catalog.list({ source: 'local' });
   const activeEntries = localEntries
     .filter(({ stage }) => stage !== 'obsolete')
@@ -55,11 +56,14 @@ export async function runReviewTool(
   const reviewEntries = onlyWithoutQuestions
     ? activeEntries.filter(({ content }) => getField(content, 'questions') === undefined)
     : [...findings.map(({ entry }) => entry), ...activeEntries.filter(({ id }) => !reasonsById.has(id))];
+
   const parts: string[] = [];
   let remainingBytes = MAX_RESULT_BYTES;
   for (const entry of reviewEntries.slice(skipCount)) {
     const { id, name = id, type, date = '', content, state = 'open' } = entry;
-    const heading = [name, type, date.slice(0, 10) || 'no date', ...(state === 'open' ? [] : [state])].join(' · ');
+    const details = [name, type, date.slice(0, 10) || 'no date'];
+    if (state !== 'open') details.push(state);
+    const heading = details.join(' · ');
     const reasons = reasonsById.get(id) ?? [getShareNote(entry, RELEASED_WORDING)?.text ?? []].flat();
     const reasonLines = reasons.map((reason) => `${reason}\n`).join('');
     const text = renderFencedEntry(
@@ -228,6 +232,7 @@ export async function updateAndDescribe(checkout: Checkout, update: EntryUpdate)
   if (!isChanged) return `${place} is already up to date.${sharingNote}`;
   const { formatLineDiff } = await import('../common/line-diff');
   const diff = formatLineDiff(`${contents.before}\n`, `${contents.after}\n`).trimEnd();
+
   const replacedEntries = isRetiredButNotSuperseded({ type, content: contents.after })
     ? await checkout.listSuperseded([id])
     : [];

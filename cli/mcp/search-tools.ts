@@ -73,8 +73,9 @@ export async function runSearchTool(
   const { catalog, freshnessNote: syncNote, isOffline } = await knowledgeBase.openWithGuides(folder);
   const { query, ...filters } = parseAgentSearch(args);
   const { project, limit, isGuidesOnly = false } = filters;
-  const pathResult = isGuidesOnly ? { hits: [], note: '' } : await searchByPath(catalog, query, filters);
+  const pathResult = isGuidesOnly ? NO_RESULT : await searchByPath(catalog, query, filters);
   const fileHits = pathResult.hits.slice(0, limit ?? MAX_FILE_HITS);
+
   const access = await readAccess(catalog);
   const hubGuides = access && new HubGuideSearch(access, { text: query, isOffline });
   const answer = await catalog.answer(parseQuery(query), filters, {
@@ -86,6 +87,7 @@ export async function runSearchTool(
     !fileHits.some((hit) => hit.entry.id === entry.id && hit.entry.origin === entry.origin);
   const room = Math.max(0, (limit ?? SHORT_ANSWER_RESULTS) - fileHits.length);
   const results = fileHits.length === 0 ? answer.results : answer.results.filter(isNew).slice(0, room);
+
   const notes = [
     describeExpiredDrafts(answer.notices.expiredDrafts),
     pathResult.note + syncNote,
@@ -99,6 +101,7 @@ export async function runSearchTool(
       project === undefined || hubGuides?.mayHaveGuides === true ? undefined : await checkProjectName(catalog, project);
     return `${gapNotice}${formatNothingFound(projectWarning)} ${note}`;
   }
+
   const shortIds = await catalog.findShortIds(
     [...fileHits, ...listEntryHits<EntryView>(results)].map(({ entry }) => entry),
   );
@@ -128,7 +131,8 @@ export async function runReadTool(
 ): Promise<string> {
   const { catalog, connectionProblem } = await knowledgeBase.openWithGuides(folder);
   const entriesByPosition = await findEntries(catalog, ids);
-  const foundEntries = entriesByPosition.flatMap((entry) => entry ?? []);
+  const foundEntries = entriesByPosition.filter((entry) => entry !== undefined);
+
   const guides: RequestedGuide[] = [];
   const missingIds: string[] = [];
   const problems: string[] = [];
@@ -140,6 +144,7 @@ export async function runReadTool(
     if (guide === undefined) missingIds.push(id);
     else guides.push({ ...guide, ...place });
   }
+
   const [problem] = problems;
   if (missingIds.length === ids.length && problem !== undefined) throw new HubError('bad_data', problem);
   if (missingIds.length === ids.length)

@@ -118,7 +118,8 @@ function parseHubOption(text: string, host: HostKind): string {
 }
 
 function getWorkflowFolder(repositoryRoot: string, host: HostKind): string {
-  if (host !== 'gitea') return host === 'github' ? '.github/workflows' : '.gitlab';
+  if (host === 'github') return '.github/workflows';
+  if (host === 'gitlab') return '.gitlab';
   return (
     GITEA_WORKFLOW_FOLDERS.find((folder) => fs.existsSync(path.join(repositoryRoot, folder))) ?? '.gitea/workflows'
   );
@@ -143,21 +144,20 @@ function planFiles(repositoryRoot: string, host: HostKind, workflow: WorkflowOpt
   if (existingText !== '' && existingText !== text && !force) {
     throw new HubError('cannot_create', `${file} already exists with other settings. To replace it, add --force.`);
   }
+
   const updatedPipeline = host === 'gitlab' ? addGitLabInclude(pipeline, file, workflow.name) : pipeline;
-  return [
-    ...(existingText === text ? [] : [{ file, text }]),
-    ...(updatedPipeline === pipeline ? [] : [{ file: GITLAB_PIPELINE, text: updatedPipeline }]),
-  ];
+  const plannedFiles: PlannedFile[] = [];
+  if (existingText !== text) plannedFiles.push({ file, text });
+  if (updatedPipeline !== pipeline) plannedFiles.push({ file: GITLAB_PIPELINE, text: updatedPipeline });
+  return plannedFiles;
 }
 
 function listLinkSteps(host: HostKind, { folder }: WorkflowOptions, project?: string): string[] {
-  const command = [
-    host === 'gitlab' ? 'glab api projects/:id' : "gh api 'repos/{owner}/{repo}'",
-    '| ctx hub link',
-    ...(project === undefined ? [] : [project]),
-    '--from -',
-    ...(folder === '' ? [] : ['--folder', sanitizeLine(shellQuote(folder))]),
-  ];
+  const command = [host === 'gitlab' ? 'glab api projects/:id' : "gh api 'repos/{owner}/{repo}'", '| ctx hub link'];
+  if (project !== undefined) command.push(project);
+  command.push('--from -');
+  if (folder !== '') command.push('--folder', sanitizeLine(shellQuote(folder)));
+
   return [
     "Protect the default branch. If the repository isn't linked yet, ask a hub operator to run this in a clone:",
     `  ${command.join(' ')}`,
@@ -168,34 +168,33 @@ function listLinkSteps(host: HostKind, { folder }: WorkflowOptions, project?: st
 function listNextSteps(host: HostKind, root: string, workflow: WorkflowOptions, project?: string): string[] {
   const { origin, sharesEntries, shareSecretName, hubAddress, runnerLabels } = workflow;
   const { sources } = requireValidConfig(root);
-  const hubSecrets = [
-    ...(sharesEntries
-      ? [`${shareSecretName}: a repository token, from "ctx hub invite --repository ${project ?? '<project>'}"`]
-      : []),
-    ...(sources.some(({ git }) => git === undefined)
-      ? ['CTX_JOIN: a read-only token, from "ctx hub invite ci --agent"']
-      : []),
-  ];
-  const secrets = [
-    ...(hubAddress === undefined ? hubSecrets : []),
-    ...(sources.some(({ git }) => git !== undefined) ? ['CTX_SOURCE_TOKEN: only for a private Git source'] : []),
-    ...HOST_TOKENS[host],
-  ];
-  return [
-    `Next, commit the changes and set these ${host === 'gitlab' ? 'CI/CD variables' : 'secrets'}:`,
-    ...secrets.map((secret) => `  ${secret}`),
-    ...(hubAddress === undefined ? [] : listLinkSteps(host, workflow, project)),
-    ...(host === 'gitlab' ? ['To get rule updates, add a pipeline schedule for the default branch.'] : []),
-    ...(sharesEntries && runnerLabels === undefined
-      ? ['The runners must be able to reach your hub. To choose them, add --runs-on <labels>.']
-      : []),
-    ...(host === 'gitea' && origin.server === undefined
-      ? [
-          `Warning: Gitea loads ${origin.path} from github.com, unless its DEFAULT_ACTIONS_URL is "self".`,
-          `To name your own server, use --from https://<host>/${origin.path}@${origin.ref}.`,
-        ]
-      : []),
-  ];
+
+  const secrets: string[] = [];
+  const needsHubTokens = hubAddress === undefined;
+  if (needsHubTokens && sharesEntries) {
+    secrets.push(
+      `${shareSecretName}: a repository token, from "ctx hub invite --repository ${project ?? '<project>'}"`,
+    );
+  }
+  if (needsHubTokens && sources.some(({ git }) => git === undefined)) {
+    secrets.push('CTX_JOIN: a read-only token, from "ctx hub invite ci --agent"');
+  }
+  if (sources.some(({ git }) => git !== undefined)) secrets.push('CTX_SOURCE_TOKEN: only for a private Git source');
+
+  const lines = [`Next, commit the changes and set these ${host === 'gitlab' ? 'CI/CD variables' : 'secrets'}:`];
+  for (const secret of [...secrets, ...HOST_TOKENS[host]]) lines.push(`  ${secret}`);
+  if (!needsHubTokens) lines.push(...listLinkSteps(host, workflow, project));
+  if (host === 'gitlab') lines.push('To get rule updates, add a pipeline schedule for the default branch.');
+  if (sharesEntries && runnerLabels === undefined) {
+    lines.push('The runners must be able to reach your hub. To choose them, add --runs-on <labels>.');
+  }
+  if (host === 'gitea' && origin.server === undefined) {
+    lines.push(
+      `Warning: Gitea loads ${origin.path} from github.com, unless its DEFAULT_ACTIONS_URL is "self".`,
+      `To name your own server, use --from https://<host>/${origin.path}@${origin.ref}.`,
+    );
+  }
+  return lines;
 }
 
 export async function setUpCi(
@@ -213,6 +212,7 @@ export async function setUpCi(
   const host = options.host ?? (await detectHostKind(repositoryRoot));
   const isConnected = fs.existsSync(root) && (await readConnection(projectPaths(root), io.env)) !== undefined;
   const defaultBranch = await findDefaultBranchName(fs.existsSync(root) ? root : repositoryRoot);
+
   const suffix = getProjectSuffix(folder, sha256Hex);
   const workflowName = `ctx${suffix}`;
   const previousFeatures = readEnabledFeatures(
@@ -231,6 +231,7 @@ export async function setUpCi(
     scheduleMinute: Number.parseInt(sha256Hex(path.basename(root)).slice(0, 6), 16) % 60,
     runnerLabels: options.runsOn && parseRunnerLabels(options.runsOn),
   };
+
   // Plan first, so that a mistake in the options leaves the repository unchanged.
   if (workflow.sharesEntries && defaultBranch !== undefined) await requireSharingBranch(root, defaultBranch);
   const plannedFiles = planFiles(repositoryRoot, host, workflow, options.force === true);
@@ -241,11 +242,10 @@ export async function setUpCi(
   const sources = (options.follow ?? []).map((source) =>
     source.startsWith('.') ? `./${path.relative(root, path.resolve(io.cwd, source))}` : source,
   );
-  const steps = [
-    ...(options.connect === true && !isConnected ? [['connection', 'register', '--no-input']] : []),
-    ...sources.map((source) => ['rules', 'follow', '--', source]),
-    ...(sources.length === 0 ? [['rules', 'update', '--offline']] : []),
-  ];
+  const steps = sources.map((source) => ['rules', 'follow', '--', source]);
+  if (sources.length === 0) steps.push(['rules', 'update', '--offline']);
+  if (options.connect === true && !isConnected) steps.unshift(['connection', 'register', '--no-input']);
+
   const layoutArgs = options.oneFilePerEntry === true ? ['--one-file-per-entry'] : [];
   if (layoutArgs.length > 0 || !fs.existsSync(projectPaths(root).contextDir))
     exit.code = await run(['init', ...layoutArgs, root], { ...io, stdout });
@@ -260,6 +260,7 @@ export async function setUpCi(
     withFileErrors('create', targetPath, () => fs.mkdirSync(path.dirname(targetPath), { recursive: true }));
     await writeFileAtomic(targetPath, text);
   }
+
   const files = plannedFiles.map(({ file }) => file);
   const summary = files.length === 0 ? 'The CI configuration is up to date' : `Wrote ${sanitizeLine(files.join(', '))}`;
   printResult(options, io, 'ci_setup', { project: root, host, files }, `${summary}\n`);

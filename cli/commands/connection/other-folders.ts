@@ -30,10 +30,12 @@ export async function findWaitingFolders(paths: ProjectPaths, env: Env): Promise
   const projects = (await listConnectedProjects(env)).toSorted(
     (a, b) => Number(a.link !== undefined) - Number(b.link !== undefined),
   );
+
   const waitingByRoot = new Map<string, WaitingFolder>();
   for (const { connection, link, folder, backup } of projects) {
     const root = folder?.realRoot ?? link?.main;
     if (root === undefined || connection.project === '' || backup.dir === ownFolder?.backupDir) continue;
+
     const isCounted = countedProjects.has(getProjectKey(connection));
     countedProjects.add(getProjectKey(connection));
     // Another project's broken files are reported there, and must not fail a command here.
@@ -42,6 +44,7 @@ export async function findWaitingFolders(paths: ProjectPaths, env: Env): Promise
       .catch(onHubError(() => 0));
     const flagCount = isCounted ? 0 : await countOpenFlags(connection, env).catch(onHubError(() => 0));
     if (pendingCount + flagCount === 0) continue;
+
     const { waiting = 0, flags = 0 } = waitingByRoot.get(root) ?? {};
     const counts = { waiting: waiting + pendingCount, flags: flags + flagCount };
     waitingByRoot.set(root, { project: connection.project, folder: root, ...counts });
@@ -50,13 +53,12 @@ export async function findWaitingFolders(paths: ProjectPaths, env: Env): Promise
 }
 
 export function formatWaitingFolders(folders: readonly WaitingFolder[], { queued }: Wording): string[] {
-  const lines = folders.flatMap(({ project, folder, waiting, flags }) => {
+  const lines: string[] = [];
+  for (const { project, folder, waiting, flags } of folders) {
     const formatLine = (count: string, command: string): string =>
       sanitizeLine(`${project}: ${count}: ${formatCommandInFolder(folder, `ctx ${command}`)}`);
-    return [
-      ...(waiting === 0 ? [] : [formatLine(pluralize(waiting, `${queued} entry`, `${queued} entries`), 'sync')]),
-      ...(flags === 0 ? [] : [formatLine(pluralize(flags, 'open flag'), 'status')]),
-    ];
-  });
+    if (waiting !== 0) lines.push(formatLine(pluralize(waiting, `${queued} entry`, `${queued} entries`), 'sync'));
+    if (flags !== 0) lines.push(formatLine(pluralize(flags, 'open flag'), 'status'));
+  }
   return lines.length === 0 ? [] : ['', 'In your other folders:', ...lines.map((line) => `  ${line}`)];
 }

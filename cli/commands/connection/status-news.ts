@@ -75,10 +75,11 @@ export const newsToJson = ({ unreadItems, flags, outdatedSources, otherFolders, 
 /** Summarizes unread entries, for example `3 decisions, 1 rule from ledger, warehouse`. */
 function summarizeUnread({ unreadItems, hasMore }: News): string[] {
   if (unreadItems.length === 0) return [];
-  const counts = ENTRY_KINDS.flatMap((kind) => {
+  const counts: string[] = [];
+  for (const kind of ENTRY_KINDS) {
     const { length } = unreadItems.filter((item) => item.kind === kind);
-    return length === 0 ? [] : [pluralize(length, kind)];
-  });
+    if (length > 0) counts.push(pluralize(length, kind));
+  }
   const origins = [...new Set(unreadItems.map(({ origin }) => origin))].sort();
   return [`  ${counts.join(', ')} from ${origins.join(', ')}${hasMore ? ', and more' : ''}`];
 }
@@ -105,7 +106,10 @@ export function formatNews(news: News, wording: Wording): string[] {
     [formatHeading('For you:', 'ctx feed'), summarizeForYou(news)],
     [formatHeading('Unread:', 'ctx feed'), summarizeUnread(news)],
   ];
-  const ownLines = sections.flatMap(([heading, lines]) => (lines.length === 0 ? [] : ['', heading, ...lines]));
+
+  const ownLines = sections
+    .filter(([, lines]) => lines.length > 0)
+    .flatMap(([heading, lines]) => ['', heading, ...lines]);
   const droppedLines = news.dropped.length === 0 ? [] : ['', ...formatDroppedEntries(news.dropped)];
   return [...droppedLines, ...ownLines, ...formatWaitingFolders(news.otherFolders, wording)];
 }

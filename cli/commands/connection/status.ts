@@ -100,6 +100,7 @@ async function collectStatus(
   const connection = await requireConnection(paths, env);
   const nameWarning = explainWorktreeName(paths, connection.project);
   if (nameWarning !== undefined) createNoticePrinter(io)(`${nameWarning.problem} ${nameWarning.advice}`);
+
   const folder = { ...ensureHubFolder(paths, env), askGit };
   const outbox = viewOutbox(folder);
   const cursor = await readCursor(paths, env);
@@ -110,6 +111,7 @@ async function collectStatus(
   const wasProbeInterrupted =
     'history' in probeResult && probeResult.history instanceof HubError && probeResult.history.code !== 'diverged';
   const hub = wasProbeInterrupted ? (probeResult.history as HubError) : probeResult;
+
   const readStates = (): Promise<ProjectStates> => readUnsettledStates(folder, connection.project);
   // A teammate or CI job may already have shared these changes, and a new machine has no sharing history yet.
   const needsFreshHistory =
@@ -119,12 +121,14 @@ async function collectStatus(
   if (syncResult?.failure !== undefined) createNoticePrinter(io)(syncResult.failure);
   // A timeout doesn't matter if there was nothing to receive.
   const isHarmlessTimeout = syncResult?.isTimeout === true && !(hub instanceof HubError) && getLag(hub, cursor) === 0;
+
   const readVersions = () => readIndexedVersions(folder, connection.project);
   if (isBrief && !(hub instanceof HubError) && (await usesRules(folder, await readVersions()))) {
     for (const { message } of await fetchWithheldRules({ paths, env, signal })) createNoticePrinter(io)(message);
   }
   const isCurrent = syncResult !== undefined && syncResult.failure === undefined;
   if (isCurrent) await promoteDrafts(paths, { ...toCheckoutOptions(io, 'ctx'), askGit });
+
   const isMirrored = hub instanceof HubError ? connection.mirrored === true : hub.hello.mirrored === true;
   const { mirrors = [] } = hub instanceof HubError || hub.status instanceof HubError ? {} : hub.status;
   const { held = {} } = (isMirrored ? await readSyncProgress(paths, env) : undefined) ?? {};
@@ -237,16 +241,17 @@ function formatHubLines({ connection, cursor, hub }: ProjectStatus): string[] {
   const limitsNote = limits === '' ? '' : `limited by the operator to ${sanitizeLine(limits)}`;
   const accessNote = access.pending === true ? formatPendingApproval(getClientId(connection)) : limitsNote;
   const lastSyncNote = `last synced with hub ${connection.hub_id} at ${formatPosition(cursor)}`;
-  return [
+
+  const lines = [
     `Hub:      ${hub.address}, ${role}, id ${sanitizeLine(id)}`,
     `Hub at:   ${formatPosition(head)}`,
     `Lag:      ${getLag(hub, cursor)}`,
-    ...(accessNote === '' ? [] : [`Access:   ${accessNote}`]),
-    ...getHubProblems(hub).map((problem) => `Problem:  the hub reports: ${sanitizeLine(problem)}`),
-    ...(isRestored(hub)
-      ? [`History:  the hub was restored (${lastSyncNote}). Run "ctx sync" to download its entries again.`]
-      : []),
   ];
+  if (accessNote !== '') lines.push(`Access:   ${accessNote}`);
+  for (const problem of getHubProblems(hub)) lines.push(`Problem:  the hub reports: ${sanitizeLine(problem)}`);
+  if (isRestored(hub))
+    lines.push(`History:  the hub was restored (${lastSyncNote}). Run "ctx sync" to download its entries again.`);
+  return lines;
 }
 
 function formatDetails(status: ProjectStatus): string[] {
@@ -269,15 +274,16 @@ function formatDetails(status: ProjectStatus): string[] {
   ];
 }
 
-const formatMirrorLines = (mirror: MirrorInfo, heldCount: number): string[] => [
-  `This project is ${describeMirrorState(mirror)}.`,
-  ...(mirror.stale ? ['Readers may lack what was merged. An operator can see why: ctx hub mirror'] : []),
-  ...(heldCount > 0
-    ? [
-        `The hub hasn't published what was merged for ${pluralize(heldCount, 'entry', 'entries')}. An operator can see why: ctx hub mirror`,
-      ]
-    : []),
-];
+function formatMirrorLines(mirror: MirrorInfo, heldCount: number): string[] {
+  const lines = [`This project is ${describeMirrorState(mirror)}.`];
+  if (mirror.stale) lines.push('Readers may lack what was merged. An operator can see why: ctx hub mirror');
+  if (heldCount > 0) {
+    lines.push(
+      `The hub hasn't published what was merged for ${pluralize(heldCount, 'entry', 'entries')}. An operator can see why: ctx hub mirror`,
+    );
+  }
+  return lines;
+}
 
 /**
  * Formats a summary in the style of `git status`: the client, the connection state and the entries that need attention.
@@ -302,6 +308,7 @@ function formatSummary(
 ): string[] {
   const { project, client, hub_addr } = connection;
   const isOffline = hub instanceof HubError;
+
   const unsettledItems = states.items.filter(
     (item) => !['shared', 'local', 'retracted'].includes(item.state) && isOwnBusiness(item),
   );
@@ -320,6 +327,7 @@ function formatSummary(
     ].some((items) => items.length > 0) ||
     mirror?.stale === true ||
     heldCount > 0;
+
   const isLeaderless = !isOffline && hub.hello.leaderless === true;
   let connectionLabel = needsAttention ? 'connected' : 'up to date';
   const explanationLines: string[] = [];
@@ -363,6 +371,7 @@ async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?
   const printLines = (lines: readonly string[]): void => context.io.stdout(`${lines.join('\n')}\n`);
   if (isBrief === true) await warnAboutNestedProjects('status', context.io);
   if (isBrief === true && (await showRecordStatus(json === true, context.io))) return;
+
   const paths = await requireHubProject(context.io.cwd, context.io.env);
   const staleImports = await findStaleSources(paths, context.io.signal);
   const cloneLines = isBrief === true && json !== true ? await describeClone(paths, context.io) : undefined;
@@ -374,10 +383,12 @@ async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?
     if (json !== true && staleImports.length > 0) printLines(formatStaleImports(staleImports).slice(1));
     throw error;
   });
+
   const displayState = { ...status, states: await omitStaleImports(paths, status.states, staleImports) };
   if (json === true) context.io.stdout(formatJsonOutput('connection_status', statusToJson(status)));
   else if (isBrief === true) printLines(formatSummary(displayState, cloneLines));
   else printLines(formatDetails(displayState));
+
   const branchProblem =
     status.drafts.length > 0 && status.mirror === undefined ? await findBranchProblem(paths.root, askGit) : undefined;
   if (branchProblem !== undefined) createNoticePrinter(context.io)(formatBranchProblem(branchProblem));

@@ -36,14 +36,18 @@ export function parseSubscriptionFlags({ from, days }: SubscriptionFlags): Subsc
     const advice = `--from takes up to ${MAX_SUBSCRIBED_PROJECTS} comma-separated names, or "all".`;
     throw new HubError('usage', `${problem}. ${advice}`);
   }
+
   const dayCount = Number(days);
-  if (days !== undefined && days !== 'all' && !(Number.isInteger(dayCount) && dayCount >= 1 && dayCount <= MAX_DAYS)) {
+  const isDayCount = Number.isInteger(dayCount) && dayCount >= 1 && dayCount <= MAX_DAYS;
+  if (days !== undefined && days !== 'all' && !isDayCount) {
     throw new HubError('usage', `--days must be a whole number from 1 to ${MAX_DAYS} or "all", not "${days}".`);
   }
-  return {
-    ...(from === undefined ? {} : { origins: from === 'all' ? undefined : origins }),
-    ...(days === undefined ? {} : { days: days === 'all' ? undefined : dayCount }),
-  };
+
+  // An absent key keeps the connection's filter, and an undefined one removes it.
+  const subscription: { origins?: Subscription['origins']; days?: Subscription['days'] } = {};
+  if (from !== undefined) subscription.origins = from === 'all' ? undefined : origins;
+  if (days !== undefined) subscription.days = days === 'all' ? undefined : dayCount;
+  return subscription;
 }
 
 /** Formats a subscription, for example `decision, task from alpha, beta, last 90 days`. */
@@ -66,6 +70,7 @@ async function changeSubscription(
   if (typeArgs.length === 0 && Object.keys(filters).length === 0) {
     throw new HubError('usage', 'Specify the types to receive, or use --from or --days.');
   }
+
   const namedTypes = typeArgs.flatMap((typeArg) =>
     typeArg.toLowerCase() === 'all' ? ENTRY_TYPES : parseType(typeArg, ', or all'),
   );
@@ -77,8 +82,10 @@ async function changeSubscription(
     : previousTypes.filter((type) => !namedTypes.includes(type));
   const selectedTypes = isSubscribing ? [...remainingTypes, ...namedTypes] : remainingTypes;
   const types = typeArgs.length === 0 ? connection.types : ENTRY_TYPES.filter((type) => selectedTypes.includes(type));
+
   const newConnection = { ...connection, types, ...filters };
   await replaceConnection(paths, io.env, connection, newConnection);
+
   const { origins = 'all', days = 'all' } = newConnection;
   const droppedTypes = previousTypes.filter((type) => types?.includes(type) === false);
   const droppedNote = droppedTypes.length === 0 ? '' : ` (unsubscribed from ${droppedTypes.join(', ')})`;

@@ -52,20 +52,19 @@ export async function summarizeUnshared(
   );
   if (states === undefined) return { editCount: 0, text: '' };
   describeHiddenEntries(states).forEach(createNoticePrinter(io));
+
   const { items, conflicts } = states;
   const changed = items.filter(({ hasUnsharedEdit }) => hasUnsharedEdit);
   const otherCount = items.filter(
     ({ state, hasUnsharedEdit, awaitedId }) =>
       !hasUnsharedEdit && (state === 'diverged' || state === 'deleted' || awaitedId !== undefined),
   ).length;
-  const lines = [
-    ...(changed.length === 0
-      ? []
-      : [`${pluralize(changed.length, 'edit is', 'edits are')} not shared. To share: ctx share --changed`]),
-    ...(otherCount + conflicts.length === 0
-      ? []
-      : ['Some changes are not shared, and need your decision. To see them: ctx status']),
-    ...(includesNew ? describeNewEntries(states) : []),
-  ];
+
+  const lines: string[] = [];
+  if (changed.length > 0)
+    lines.push(`${pluralize(changed.length, 'edit is', 'edits are')} not shared. To share: ctx share --changed`);
+  if (otherCount + conflicts.length > 0)
+    lines.push('Some changes are not shared, and need your decision. To see them: ctx status');
+  if (includesNew) lines.push(...describeNewEntries(states));
   return { editCount: changed.length + otherCount, text: lines.map((line) => `${line}\n`).join('') };
 }

@@ -62,17 +62,23 @@ function formatSource(source: SourceAdoption): string[] {
     ['Rules:', ...formatRows(rules)],
     ['Projects:', ...formatRows([...followers, ...nonFollowers])],
   ];
-  return [formatSummary(source), ...sections.flatMap((lines) => (lines.length > 1 ? ['', ...lines] : []))];
+  const sectionsWithRows = sections.filter((lines) => lines.length > 1);
+  return [formatSummary(source), ...sectionsWithRows.flatMap((lines) => ['', ...lines])];
 }
 
 function formatStatuses(source: SourceAdoption, query: AdoptionQuery): string[] {
   const rule = source.rules.find((candidate) => candidate.rule === query.rule);
   const follower = source.projects.find(({ project }) => project === query.project);
   if (rule === undefined && follower === undefined) return [`${source.source}: ${ADOPTION_LABELS.not_following}`];
-  const heading =
-    rule === undefined
-      ? [`${source.source}: ${follower ? formatFollower(follower) : ''}`]
-      : [`${source.source}/${rule.rule}${rule.title === null ? '' : `: ${rule.title}`}`, formatRuleCounts(rule), ''];
+
+  const heading: string[] = [];
+  if (rule !== undefined) {
+    const title = rule.title === null ? '' : `: ${rule.title}`;
+    heading.push(`${source.source}/${rule.rule}${title}`, formatRuleCounts(rule), '');
+  } else if (follower !== undefined) {
+    heading.push(`${source.source}: ${formatFollower(follower)}`);
+  }
+
   const rows = (source.statuses ?? []).toSorted(compareByState).map(({ state, exceptions, ...status }) => {
     // The exceptions of a rule that is off already state that it is.
     const label = state === 'off' ? [] : [ADOPTION_LABELS[state]];

@@ -78,13 +78,12 @@ export async function listOfferedSources(options: FollowOptions, context: Comman
   const projects = await listRuleOffers(toFetchContext(context));
   const width = Math.max(0, ...projects.map(({ project }) => project.length));
   const rows = projects.map(({ project, rules: ruleCount, reviewed: isReviewed, followed: isFollowed }) => {
-    const notes = [
-      pluralize(ruleCount, 'rule'),
-      ...(isReviewed ? ['reviewed'] : []),
-      ...(isFollowed ? ['followed'] : []),
-    ];
+    const notes = [pluralize(ruleCount, 'rule')];
+    if (isReviewed) notes.push('reviewed');
+    if (isFollowed) notes.push('followed');
     return `${project.padEnd(width)}  ${notes.join(', ')}`;
   });
+
   const emptyMessage = 'No project on the hub shares rules yet. To share yours, run "ctx share --rules".';
   printResult(
     options,
@@ -107,6 +106,7 @@ export async function followSource(argument: string, options: FollowOptions, con
     printWarnings(io, listUpdateWarnings(update));
     return (await import('./try')).printDryRun(rules, options, context);
   }
+
   const checkout = await openRuleCheckout(fetchContext.paths, io);
   const { files } = await changeRules(checkout, { kind: 'follow', update }, io);
   const lines = [...formatUpdate(update), ...formatWrittenFiles(files)];
@@ -141,9 +141,11 @@ async function prepareAllUpdates(sources: readonly RuleSource[], context: FetchC
     const updatePromises = batch.map((source) => fetchSource(source, context).catch(onHubError((error) => error)));
     results.push(...(await Promise.all(updatePromises)));
   }
+
   const failures = results.filter((result) => result instanceof HubError);
-  const updates = results.flatMap((result) => (result instanceof HubError ? [] : [result]));
+  const updates = results.filter((result): result is PreparedUpdate => !(result instanceof HubError));
   if (failures[0] === undefined) return updates;
+
   const otherNames = updates.map(({ source }) => source.name).join(' ');
   const advice = otherNames === '' ? [] : [`To update the other sources, run "ctx rules update ${otherNames}".`];
   throw new HubError(failures[0].code, [...failures.map(({ message }) => message), ...advice].join('\nctx: '));
@@ -174,6 +176,7 @@ export async function applySourceUpdates(
     const { files, problems = [] } = await checkout.changeRules({ kind: 'update', updates });
     return { updates, files, problems };
   }
+
   const pinnedFiles = listChangedPinnedFiles(updates);
   // The index is built from the pinned files, so it can't be checked while those files are out of date.
   const { files = [], problems = [] } = pinnedFiles.length > 0 ? {} : await updateRuleIndex(root, io.env, true);
@@ -207,10 +210,12 @@ export async function updateSources(names: readonly string[], options: UpdateOpt
   const { check: isCheckOnly = false, offline: isOffline = false } = options;
   const result = await applySourceUpdates(names, options, context);
   const { updates, files, problems } = result;
+
   const outOfDateMessage = `Out of date: ${files.join(', ')}. Run "ctx rules update${isOffline ? ' --offline' : ''}".`;
   const upToDateLines = problems.length > 0 || updates.length > 0 ? [] : ['The generated rule files are up to date'];
   let summary: readonly string[] = upToDateLines;
   if (files.length > 0) summary = isCheckOnly ? [outOfDateMessage] : formatWrittenFiles(files);
+
   const json = {
     check: isCheckOnly,
     up_to_date: files.length + problems.length === 0,

@@ -28,7 +28,10 @@ const formatCount = (count: number, noun: string, plural = `${noun}s`): string =
 /** Returns the part of a line around its match. A minified line can be megabytes long. */
 function getExcerpt({ lineText, column }: FileViolation, maxLength: number): string {
   const start = column > maxLength * 0.75 ? column - Math.floor(maxLength / 3) : 0;
-  return `${start > 0 ? '…' : ''}${lineText.slice(start, start + maxLength)}${start + maxLength < lineText.length ? '…' : ''}`;
+  const end = start + maxLength;
+  const prefix = start > 0 ? '…' : '';
+  const suffix = end < lineText.length ? '…' : '';
+  return prefix + lineText.slice(start, end) + suffix;
 }
 
 /** Picks evenly spaced items. */
@@ -121,39 +124,46 @@ function formatFlaggedCommit(
 
 const countExamples = ({ rule: { examples } }: RuleTrial): number => examples.pass.length + examples.fail.length;
 
-const formatUnknownTypes = ({ unknownFileTypes: types }: RuleTrial): string =>
-  [...types.slice(0, MAX_SHOWN_TYPES), ...(types.length > MAX_SHOWN_TYPES ? ['…'] : [])].join(', ');
-
-const describeUnknownTypes = (trial: RuleTrial): string[] =>
-  trial.unknownFileTypes.length === 0
-    ? []
-    : [`  Comments and strings aren't skipped in these unknown languages: ${formatUnknownTypes(trial)}`];
+function formatUnknownTypes({ unknownFileTypes: types }: RuleTrial): string {
+  const shownTypes = types.slice(0, MAX_SHOWN_TYPES);
+  if (types.length > MAX_SHOWN_TYPES) shownTypes.push('…');
+  return shownTypes.join(', ');
+}
 
 function formatDetails(trial: RuleTrial, commitCount: number, rebasePath: PathRebaser): string[] {
   const { rule, failedExamples, matches = [], reportedCommits } = trial;
   const heading = `${rule.id}: ${rule.title}`;
   if (!hasChecks(rule))
     return [heading, `This rule has no check. It applies to ${formatCount(trial.fileCount, 'file')}.`];
+
+  const lines = [heading];
   const exampleCount = countExamples(trial);
+  if (exampleCount > 0) lines.push(`Examples: ${exampleCount - failedExamples.length} of ${exampleCount} as expected`);
+  for (const { message } of failedExamples) lines.push(`  ${message}`);
+
+  lines.push(`Today: ${describeCurrentMatches(trial)}${describeSkippedMatches(trial)}`);
+  if (trial.unknownFileTypes.length > 0) {
+    lines.push(`  Comments and strings aren't skipped in these unknown languages: ${formatUnknownTypes(trial)}`);
+  }
   const sample = sampleMatches(matches);
+  for (const match of sample) {
+    lines.push(`  ${formatMatch(match, rebasePath)}`);
+    for (const line of formatMatchTail(match)) lines.push(line);
+  }
   const omittedMatchCount = matches.length - sample.length;
+  if (omittedMatchCount > 0) {
+    lines.push(
+      `  … and ${omittedMatchCount.toLocaleString('en-US')} more. To see them all: ctx check --all --rule ${rule.id}`,
+    );
+  }
+
+  lines.push(`History: ${describeHistory(trial, commitCount)}`);
+  for (const commit of reportedCommits.slice(0, MAX_SHOWN_COMMITS)) {
+    for (const line of formatFlaggedCommit(commit, rebasePath)) lines.push(line);
+  }
   const omittedCommitCount = reportedCommits.length - MAX_SHOWN_COMMITS;
-  return [
-    heading,
-    ...(exampleCount === 0 ? [] : [`Examples: ${exampleCount - failedExamples.length} of ${exampleCount} as expected`]),
-    ...failedExamples.map(({ message }) => `  ${message}`),
-    `Today: ${describeCurrentMatches(trial)}${describeSkippedMatches(trial)}`,
-    ...describeUnknownTypes(trial),
-    ...sample.flatMap((match) => [`  ${formatMatch(match, rebasePath)}`, ...formatMatchTail(match)]),
-    ...(omittedMatchCount > 0
-      ? [
-          `  … and ${omittedMatchCount.toLocaleString('en-US')} more. To see them all: ctx check --all --rule ${rule.id}`,
-        ]
-      : []),
-    `History: ${describeHistory(trial, commitCount)}`,
-    ...reportedCommits.slice(0, MAX_SHOWN_COMMITS).flatMap((commit) => formatFlaggedCommit(commit, rebasePath)),
-    ...(omittedCommitCount > 0 ? [`  … and ${omittedCommitCount} more. To see them all, add --json.`] : []),
-  ];
+  if (omittedCommitCount > 0) lines.push(`  … and ${omittedCommitCount} more. To see them all, add --json.`);
+  return lines;
 }
 
 function formatOverview({ trials, replayedCommitCount }: TrialResult): string[] {

@@ -38,10 +38,8 @@ function formatChange(change: RuleChange): string[] {
     kind === 'renamed' ? `${oldRule?.name ?? ''} -> ${newRule?.name ?? ''}` : ((newRule ?? oldRule)?.name ?? '');
   const title = getTitle(change);
   const details = `${title === undefined ? '' : `: ${title}`}${REMOVAL_NOTES[reason]}`;
-  return [
-    `  ${kind.padEnd(7)}  ${name}${details}${author === undefined ? '' : ` (by ${formatAuthor(author)})`}`,
-    ...formatDiff(change),
-  ];
+  const byAuthor = author === undefined ? '' : ` (by ${formatAuthor(author)})`;
+  return [`  ${kind.padEnd(7)}  ${name}${details}${byAuthor}`, ...formatDiff(change)];
 }
 
 export function formatUpdate(update: PreparedUpdate): string[] {
@@ -52,14 +50,16 @@ export function formatUpdate(update: PreparedUpdate): string[] {
     previousSource === undefined || previousSource.version === nextSource.version
       ? ''
       : `${shortenVersion(previousSource)} -> `;
-  return [
+
+  const lines = [
     newFileText === undefined
       ? `${name}: up to date (${ruleCountText})`
       : `${name}: ${previousVersionText}${shortenVersion(nextSource)} (${ruleCountText})`,
     ...changes.flatMap(formatChange),
     ...flags.map(({ rule, flag }) => `  flagged  ${rule.name}: ${formatFlag(flag)}`),
-    ...(isUnreviewedUpdate(update) ? [`  ${UNREVIEWED_NOTE}`] : []),
   ];
+  if (isUnreviewedUpdate(update)) lines.push(`  ${UNREVIEWED_NOTE}`);
+  return lines;
 }
 
 export function toUpdateJson(update: PreparedUpdate): SourceUpdateSummary & Readonly<Record<string, unknown>> {
