@@ -45,9 +45,11 @@ interface ReadOptions {
 function readLink(text: string, links: LinkResolver): RecordReference | undefined {
   const [wikiLink, name = ''] = WIKI_LINK.exec(text) ?? [];
   if (wikiLink !== undefined) return { text: wikiLink, target: name.trim(), title: name };
+
   const [anchor, href, anchorText] = HTML_ANCHOR.exec(text) ?? [];
   const [link = anchor, label = anchorText ?? '', inline = href, definition] = LINK.exec(text) ?? [];
   if (link === undefined) return undefined;
+
   const destination =
     inline ?? links.findDefinition(definition === undefined || definition === '' ? label : definition);
   const file = destination === undefined ? '' : links.resolve(destination);
@@ -59,12 +61,14 @@ function readLink(text: string, links: LinkResolver): RecordReference | undefine
 function readReference(text: string, links: LinkResolver, isExplicit: boolean): RecordReference | undefined {
   const link = readLink(text, links);
   if (link !== undefined) return link;
+
   const [fileText, name = ''] = FILE.exec(text) ?? [];
   if (fileText !== undefined) {
     // A path that isn't a link often starts at the project's root.
     const target = links.exists(name) ? name : (links.resolve(name) ?? name);
     return { text: fileText, target, exists: links.exists(target) };
   }
+
   const [numberText, , series, digits = ''] = PLAIN_NUMBER.exec(text) ?? [];
   if (numberText === undefined) return undefined;
   const isReference =
@@ -72,15 +76,15 @@ function readReference(text: string, links: LinkResolver, isExplicit: boolean): 
       ? /^0\d\d/.test(digits) || (isExplicit && AFTER_BARE_NUMBER.test(text.slice(numberText.length)))
       : RECORD_WORD.test(series) || (isExplicit && /^\p{Lu}+[-_]/u.test(numberText));
   if (!isReference) return undefined;
+
   // The link in `ADR 12 (0012-queue.md)` is more precise than the number.
   const [opening = ''] = /^:? \((?=\[|\S+\.md\))/.exec(text.slice(numberText.length)) ?? [];
   const rest = text.slice(numberText.length + opening.length);
   const inner = opening === '' ? undefined : readReference(rest, links, false);
   const number = { series: toSeries(series ?? ''), value: Number(digits) };
   const isSameRecord = inner?.target?.includes(String(number.value)) === true && rest[inner.text.length] === ')';
-  return isSameRecord
-    ? { ...inner, number, text: `${numberText}${opening}${inner.text})` }
-    : { text: numberText, number };
+  if (!isSameRecord) return { text: numberText, number };
+  return { ...inner, number, text: `${numberText}${opening}${inner.text})` };
 }
 
 /**
@@ -97,14 +101,16 @@ export function readReferences(text: string, links: LinkResolver, { isExplicit, 
     // In "ADR 64 / #362", the second number is a pull request.
     if (reference === undefined || (reference.text.startsWith('#') && references[0]?.text.startsWith('#') === false))
       break;
+
     length = offset + reference.text.length;
     references.push({ ...reference, remark: /^[*_]*( \([^()]{1,200}\))/.exec(text.slice(length))?.[1] ?? '' });
     const [separator] = SEPARATOR.exec(text.slice(length)) ?? [];
     if (separator === undefined) break;
     offset = length + separator.length;
   }
-  const [title = ''] = references.length === 0 && allowsTitle ? text.split(/\n|\.\s|\.$|;/, 1) : [];
-  return title.trim() === ''
-    ? { references, length }
-    : { references: [{ text: title, title, isText: true }], length: title.length };
+  if (references.length > 0 || !allowsTitle) return { references, length };
+
+  const [title = ''] = text.split(/\n|\.\s|\.$|;/, 1);
+  if (title.trim() === '') return { references, length };
+  return { references: [{ text: title, title, isText: true }], length: title.length };
 }

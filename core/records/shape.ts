@@ -10,20 +10,26 @@ import { isDatedName, toNameWords } from './paths';
 const RFC_SECTION =
   /^(?:motivation|propos(?:al|ed \w+)|detailed (?:design|explanation)|drawbacks|non goals|unresolved questions)$/;
 
+/** Lists the typical parts that a section's name stands for. */
+function classifySection(name: string): readonly string[] {
+  const words = normalizeFieldName(name);
+  const field = classifyFieldName(name.split(':', 1)[0] ?? '') ?? '';
+
+  if (RFC_SECTION.test(words)) return field === 'context' ? ['proposal', field] : ['proposal'];
+  if (/^(?:deciders|decision (?:drivers|makers))$/.test(words)) return ['drivers'];
+  // Guides and tickets have these too.
+  if (/^(?:solution|resolution|outcome|issue|impact|why)$/.test(words)) return ['context'];
+  if (/^(?:considered )?(?:options|alternatives)(?: considered)?$/.test(words)) return ['options'];
+  if (words === 'decisions') return ['decision'];
+  if (/^(?:context|decision|rationale|consequence)$/.test(field)) return [field];
+  return [];
+}
+
 /** Lists the typical parts that a document has, such as `status`, `context`, `decision` and `proposal`. */
 export function listSections({ parts }: RecordParts, hasStatus: boolean): readonly string[] {
-  const sections = parts.flatMap(({ name }) => {
-    const words = normalizeFieldName(name);
-    const field = classifyFieldName(name.split(':', 1)[0] ?? '') ?? '';
-    if (RFC_SECTION.test(words)) return field === 'context' ? ['proposal', field] : 'proposal';
-    if (/^(?:deciders|decision (?:drivers|makers))$/.test(words)) return 'drivers';
-    // Guides and tickets have these too.
-    if (/^(?:solution|resolution|outcome|issue|impact|why)$/.test(words)) return 'context';
-    if (/^(?:considered )?(?:options|alternatives)(?: considered)?$/.test(words)) return 'options';
-    if (words === 'decisions') return 'decision';
-    return /^(?:context|decision|rationale|consequence)$/.test(field) ? field : [];
-  });
-  return [...new Set(sections), ...(hasStatus ? ['status'] : [])];
+  const sections = [...new Set(parts.flatMap(({ name }) => classifySection(name)))];
+  if (hasStatus) sections.push('status');
+  return sections;
 }
 
 /** Whether a document consists mostly of links to other documents. */
@@ -49,6 +55,7 @@ function isUnchosenStatus(statusText: string): boolean {
     // An example of a successor would look like a real one.
     return hasAlternatives || isStatusMenu(line.replaceAll(/ by .*/gi, ''));
   };
+
   if (lines.some(isMenu)) return lines.every((line) => isMenu(line) || classifyStatusText(line) === undefined);
   return isMenu(lines.join(lines.every((line) => line.includes('[ ]')) ? ' | ' : ', '));
 }
@@ -62,8 +69,10 @@ export function isRecordTemplate(name: string, record: RecordParts, statusText: 
   );
   const hasBlankTitle = title !== '' && isPlaceholderTitle(title.replace(BLANK_NUMBER, ''));
   const isUnfilled = !hasOwnNumber && (hasBlankDate || isUnchosenStatus(statusText));
+
   // Number 0 may also be a team's first decision, but that one is filled in.
   if (isUnfilled && getNameNumber(name) !== undefined) return true;
+
   const signs = [
     TEMPLATE_WORD.test(toNameWords(name)),
     BLANK_NUMBER.test(name) || BLANK_NUMBER.test(title) || name.startsWith('_'),
@@ -71,6 +80,7 @@ export function isRecordTemplate(name: string, record: RecordParts, statusText: 
     hasBlankDate || isUnfilled,
   ];
   if (signs.filter(Boolean).length > 1) return true;
+
   // `0012-templates.md` and `0012-go-template.md` are about templates.
   if (hasOwnNumber && isTemplateName(name)) return /(?:^|adr |\d |decision |record )template$/.test(toNameWords(name));
   if (hasOwnNumber) return hasBlankTitle && isTemplate(name, record);

@@ -50,16 +50,20 @@ export function readTitle(name: string, { title: heading = '', parts }: RecordPa
     /^(?:(?:table of )?contents|meta(?:data)?)$/i.test(heading) ||
     (level > 1 && /\p{L} \p{L}/u.test(declared) && !heading.includes(declared));
   const texts = [isSection ? '' : heading, declared].map(clean);
+
   const id = parts.find((part) => /^(?:id|no|#|(?:adr[-_ ]?)?(?:number|id)|adr)$/i.test(part.name))?.text;
   const numbered = texts.find((text) => splitTitleNumber(text, getNameNumber(name)).number !== undefined);
   const number = chooseNumber(name, numbered ?? '', id?.trim());
+
   // In `0007-7-day-trials.md`, the title starts with the same number by chance.
   const isNumberRepeated = /^0*([1-9]\d*)[-_]\1\D/.test(name);
   const titles = texts.map((text) => removePrefixes(text, isNumberRepeated ? undefined : number));
   const found = titles.find((text) => /[\p{L}\p{N}]/u.test(text) && !isPlaceholderTitle(text));
+
   // RFCs declare names such as `feature_flags`.
   const [, slug] = found === titles[0] ? [] : (/^`?([a-z\d]+(?:[-_][a-z\d]+)+)`?$/.exec(found ?? '') ?? []);
   const title = slug === undefined && found !== undefined ? found : convertFileNameToTitle(slug ?? name) || name;
+
   return {
     title,
     number,

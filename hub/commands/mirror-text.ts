@@ -21,8 +21,11 @@ const MAX_LISTED_FOLDERS = 5;
 const countEntries = (count: number): string => pluralize(count, 'entry', 'entries');
 
 export function formatList(heading: string, items: readonly string[], limit = MAX_LISTED): string[] {
-  const rest = items.length > limit ? [`and ${items.length - limit} more (--json lists all)`] : [];
-  return items.length === 0 ? [] : [heading, ...[...items.slice(0, limit), ...rest].map((item) => `  ${item}`)];
+  if (items.length === 0) return [];
+
+  const listed = items.slice(0, limit);
+  if (items.length > limit) listed.push(`and ${items.length - limit} more (--json lists all)`);
+  return [heading, ...listed.map((item) => `  ${item}`)];
 }
 
 const formatProblem = ({ file, message }: FileProblem): string => `${file}: ${message}`;
@@ -31,11 +34,11 @@ const formatProblem = ({ file, message }: FileProblem): string => `${file}: ${me
 function formatAddCommand(settings: MirrorSettings, { recordFolders }: PassReport, added: readonly string[]): string {
   const { url, project, branch, followsDefault, folder, records } = settings;
   const paths = new Set([...(records.length > 0 ? records : recordFolders), ...added]);
-  const options = [
-    ...(followsDefault === false ? ['--branch', branch] : []),
-    ...(folder === '' ? [] : ['--folder', folder]),
-    ...[...paths].flatMap((file) => ['--records', file || '.']),
-  ];
+
+  const options: string[] = [];
+  if (followsDefault === false) options.push('--branch', branch);
+  if (folder !== '') options.push('--folder', folder);
+  for (const file of paths) options.push('--records', file || '.');
   return shellCommand`ctx hub mirror ${hideLogins(url)} --project ${project} ${options}`;
 }
 
@@ -46,11 +49,12 @@ function formatOmissions(report: PassReport, settings: MirrorSettings): string[]
     `${formatProblem(folder)} To add it: ${formatAddCommand(settings, report, [folder.file])}`;
   const noRecords = `No decision records were found. If there are any: ${formatAddCommand(settings, report, [])} --records <folder>`;
   const reread = `ctx now reads ${pluralize(waiting.length, 'file')} differently, and readers keep what they had. To preview the change: ctx hub mirror --reread`;
-  return [
-    ...(found.records + leftOut.length === 0 && !hasGuides ? [noRecords] : []),
-    ...formatList('Left out:', leftOut.map(describe)),
-    ...(waiting.length > 0 ? [reread] : []),
-  ];
+
+  const lines: string[] = [];
+  if (found.records + leftOut.length === 0 && !hasGuides) lines.push(noRecords);
+  lines.push(...formatList('Left out:', leftOut.map(describe)));
+  if (waiting.length > 0) lines.push(reread);
+  return lines;
 }
 
 const formatFindings = ({ held, problems }: PassReport, project: string): string[] => [
@@ -96,20 +100,22 @@ function formatGuideOmissions(report: GuideReport, project: string): string[] {
   const command = shellCommand`ctx hub mirror --project ${project} --guides`;
   const awaiting = `ctx now reads ${pluralize(awaitingCount, 'more page')} as guides. To preview and publish them: ${command}`;
   const others = leftOut.filter(({ reason }) => reason !== 'new_kind');
-  return [
-    ...(others.length > 0 ? [`Pages left out: ${formatPageOmissions(others)}`] : []),
-    ...adviseAddingGuides(report, project),
-    ...(awaitingCount > 0 ? [awaiting] : []),
-  ];
+
+  const lines: string[] = [];
+  if (others.length > 0) lines.push(`Pages left out: ${formatPageOmissions(others)}`);
+  lines.push(...adviseAddingGuides(report, project));
+  if (awaitingCount > 0) lines.push(awaiting);
+  return lines;
 }
 
 function formatGuidePreview({ guides, guideChanges, settings }: MirrorPreview): string[] {
   if (guides === undefined) return [];
   const links = guides.filesUrl === undefined ? [] : [`Readers of its guides get links to ${guides.filesUrl}`];
-  if (settings.guides !== true)
-    return guides.count === 0
-      ? []
-      : [`Not published without --guides: ${describeGuides(guides)}`, ...links, ...formatImages(guides, settings)];
+  if (settings.guides !== true) {
+    if (guides.count === 0) return [];
+    return [`Not published without --guides: ${describeGuides(guides)}`, ...links, ...formatImages(guides, settings)];
+  }
+
   return [
     `Publishes ${describeGuides(guides)}`,
     ...formatList('Guides that readers gain:', guideChanges?.gained ?? []),
@@ -153,18 +159,20 @@ function hasOnlyGuides(
 }
 
 function formatChanges({ publishedIds, rereadCount = 0, retired }: PassReport): string[] {
-  const missing = retired.flatMap(({ title, file }) => (file === undefined ? toSingleLine(title) : []));
-  const leftovers = retired.flatMap(({ title, file }) =>
-    file === undefined ? [] : `${toSingleLine(title)} (${file})`,
-  );
+  const missing: string[] = [];
+  const leftovers: string[] = [];
+  for (const { title, file } of retired) {
+    if (file === undefined) missing.push(toSingleLine(title));
+    else leftovers.push(`${toSingleLine(title)} (${file})`);
+  }
+
   const converted =
     rereadCount === 0 ? '' : ` (${rereadCount} converted to the text as written, with the same numbers and flags)`;
-  return [
-    `To publish: ${publishedIds.length}${converted}`,
-    ...formatList(`To retire, because the branch doesn't have them: ${missing.length}`, missing),
-    ...(missing.length > 0 ? ['Merging a retired entry makes it current again.'] : []),
-    ...formatList(`To retire, because they aren't records of their own: ${leftovers.length}`, leftovers),
-  ];
+  const lines = [`To publish: ${publishedIds.length}${converted}`];
+  lines.push(...formatList(`To retire, because the branch doesn't have them: ${missing.length}`, missing));
+  if (missing.length > 0) lines.push('Merging a retired entry makes it current again.');
+  lines.push(...formatList(`To retire, because they aren't records of their own: ${leftovers.length}`, leftovers));
+  return lines;
 }
 
 export const formatReaders = (readers: readonly string[]): string =>
@@ -175,20 +183,26 @@ export const MERGE_NOTICE = 'Anyone who can merge can publish. Everything else b
 export function formatPreview(preview: MirrorPreview, isReread: boolean): string {
   const { settings, commit, found, recordFolders, notes, readers, replaces } = preview;
   const folders = recordFolders.length === 0 ? '' : ` (in ${toSingleLine(recordFolders.join(', '), 300)})`;
-  return formatLines(`${isReread ? 'Reread' : 'Mirror'} ${formatSource(settings)} as the project ${settings.project}`, [
+  const heading = `${isReread ? 'Reread' : 'Mirror'} ${formatSource(settings)} as the project ${settings.project}`;
+
+  const lines = [
     `Branch: ${formatBranch(settings.branch, commit)}`,
     `Found: ${pluralize(found.records, 'decision record')}${folders}, ${countEntries(found.entries)} and ${pluralize(found.rules, 'rule')}`,
     ...formatOmissions(preview, settings),
-    ...(hasOnlyGuides(preview, settings) ? [] : formatChanges(preview)),
+  ];
+  if (!hasOnlyGuides(preview, settings)) lines.push(...formatChanges(preview));
+  lines.push(
     ...formatFindings(preview, settings.project),
     ...formatGuidePreview(preview),
     ...formatList('Notes:', notes.map(formatProblem)),
     formatReaders(readers),
-    ...(replaces === undefined || isReread ? [] : [REPLACED_PUBLISHERS[replaces]]),
-    ...(preview.isUnrelated === true ? ['Warning: the branch has no commit in common with what was mirrored.'] : []),
-    ...(preview.wasArchived === true ? ['The project is then no longer archived.'] : []),
-    MERGE_NOTICE,
-  ]);
+  );
+
+  if (replaces !== undefined && !isReread) lines.push(REPLACED_PUBLISHERS[replaces]);
+  if (preview.isUnrelated === true) lines.push('Warning: the branch has no commit in common with what was mirrored.');
+  if (preview.wasArchived === true) lines.push('The project is then no longer archived.');
+  lines.push(MERGE_NOTICE);
+  return formatLines(heading, lines);
 }
 
 function describeState({ state, stale }: MirrorStatus): string {
@@ -200,15 +214,16 @@ function formatNotices({ project, settings, otherDefaultBranch, reachWarning }: 
   if (settings === undefined) return [];
   const command = shellCommand`ctx hub mirror ${hideLogins(settings.url)} --project ${project}`;
   const branchNotice = `The repository's default branch is ${otherDefaultBranch}. To follow it: ${command} --branch HEAD. To stay, name the present branch instead.`;
-  return [
-    ...(reachWarning === undefined
-      ? []
-      : [`Warning: ${reachWarning}. Give every node read access, so that each can serve its guides and take over.`]),
-    ...(otherDefaultBranch === undefined ? [] : [branchNotice]),
-    ...(hasLogin(settings.url)
-      ? [`Its stored address has a user name, which may be a token. To drop it: ${command}`]
-      : []),
-  ];
+
+  const notices: string[] = [];
+  if (reachWarning !== undefined)
+    notices.push(
+      `Warning: ${reachWarning}. Give every node read access, so that each can serve its guides and take over.`,
+    );
+  if (otherDefaultBranch !== undefined) notices.push(branchNotice);
+  if (hasLogin(settings.url))
+    notices.push(`Its stored address has a user name, which may be a token. To drop it: ${command}`);
+  return notices;
 }
 
 const countHeldImages = (guides: GuideReport | undefined): number => guides?.images?.held.length ?? 0;
@@ -236,15 +251,18 @@ function formatGuideCount(guides: GuideReport, printedLines: ReadonlySet<string>
 function formatPass(status: MirrorStatus, printedLines: ReadonlySet<string>): readonly string[] {
   const { project, settings, lastPass } = status;
   const guides = findGuideReport(status);
-  const parts = [
-    lastPass && settings ? formatOmissions(lastPass, settings) : [],
-    lastPass ? formatFindings(lastPass, project) : [],
-    guides ? [formatGuideCount(guides, printedLines)] : [],
-    guides && settings ? formatAddedGuides(settings) : [],
-    guides ? formatGuideOmissions(guides, project) : [],
-    guides ? formatGuideFindings(guides) : [],
-    guides && settings ? formatImages(guides, settings) : [],
-  ];
+
+  const parts: (readonly string[])[] = [];
+  if (lastPass) {
+    if (settings) parts.push(formatOmissions(lastPass, settings));
+    parts.push(formatFindings(lastPass, project));
+  }
+  if (guides) {
+    parts.push([formatGuideCount(guides, printedLines)]);
+    if (settings) parts.push(formatAddedGuides(settings));
+    parts.push(formatGuideOmissions(guides, project), formatGuideFindings(guides));
+    if (settings) parts.push(formatImages(guides, settings));
+  }
   return parts.flatMap((lines) => omitPrinted(lines, printedLines));
 }
 
@@ -253,23 +271,27 @@ export function formatMirror(status: MirrorStatus, isUpdate: boolean, printedLin
   const { project, branch, commit, checked_at, settings, failure, lastPass, state, stale } = status;
   const lastSuccess = checked_at === undefined ? 'no success yet' : `last success ${formatUtcTime(checked_at)}`;
   const takeOver = `If its node is gone for good, add it here: ctx hub mirror <url> --project ${project}`;
-  const changes =
-    lastPass === undefined || hasOnlyGuides(lastPass, settings)
-      ? undefined
-      : `Published ${lastPass.publishedIds.length}, retired ${lastPass.retired.length}.`;
-  return formatLines(`${project}: ${describeState(status)}`, [
-    ...(settings === undefined ? [] : [formatSource(settings)]),
-    `${formatBranch(branch, commit)}, ${lastSuccess}`,
-    ...(state === 'elsewhere' ? describeUnsharedRunner(status.node) : describeRunner(status.node, stale)),
-    ...(state === 'elsewhere' && stale ? [takeOver] : []),
-    ...[
-      failure?.problem,
-      failure?.advice,
-      isUpdate && state === 'ok' && status.node === undefined ? changes : undefined,
-    ].flatMap((line) => line ?? []),
-    ...formatNotices(status),
-    ...formatPass(status, printedLines),
-  ]);
+
+  const lines: string[] = [];
+  if (settings !== undefined) lines.push(formatSource(settings));
+  lines.push(`${formatBranch(branch, commit)}, ${lastSuccess}`);
+
+  if (state === 'elsewhere') {
+    lines.push(...describeUnsharedRunner(status.node));
+    if (stale) lines.push(takeOver);
+  } else {
+    lines.push(...describeRunner(status.node, stale));
+  }
+
+  if (failure) lines.push(failure.problem);
+  if (failure?.advice !== undefined) lines.push(failure.advice);
+
+  const hasPassedHere = state === 'ok' && status.node === undefined;
+  if (isUpdate && hasPassedHere && lastPass !== undefined && !hasOnlyGuides(lastPass, settings))
+    lines.push(`Published ${lastPass.publishedIds.length}, retired ${lastPass.retired.length}.`);
+
+  lines.push(...formatNotices(status), ...formatPass(status, printedLines));
+  return formatLines(`${project}: ${describeState(status)}`, lines);
 }
 
 /** Summarizes a mirror in one line, for `ctx hub status`. */
@@ -278,17 +300,17 @@ export function summarizeMirror(status: Omit<MirrorStatus, 'state'>): string {
   const { held = [], problems = [] } = lastPass ?? {};
   const since = checked_at === undefined ? '' : ` since ${formatUtcTime(checked_at)}`;
   const guides = findGuideReport(status);
-  const findings = [
-    ...(guides ? [pluralize(guides.count, 'guide')] : []),
-    ...(guides && guides.held.length > 0 ? [`${pluralize(guides.held.length, 'guide')} held back`] : []),
-    ...(countHeldImages(guides) > 0 ? [`${pluralize(countHeldImages(guides), 'image')} held back`] : []),
-    ...(archived ? ['archived'] : []),
-    ...(stale ? [`stale${since}`] : []),
-    ...(held.length > 0 ? [`${countEntries(held.length)} held back`] : []),
-    ...(problems.length > 0 ? [pluralize(problems.length, 'problem')] : []),
-    ...(status.reachWarning === undefined ? [] : [status.reachWarning]),
-  ];
-  return escapeLine([project, formatBranch(branch, commit), ...findings].join(', '));
+
+  const parts = [project, formatBranch(branch, commit)];
+  if (guides) parts.push(pluralize(guides.count, 'guide'));
+  if (guides && guides.held.length > 0) parts.push(`${pluralize(guides.held.length, 'guide')} held back`);
+  if (countHeldImages(guides) > 0) parts.push(`${pluralize(countHeldImages(guides), 'image')} held back`);
+  if (archived) parts.push('archived');
+  if (stale) parts.push(`stale${since}`);
+  if (held.length > 0) parts.push(`${countEntries(held.length)} held back`);
+  if (problems.length > 0) parts.push(pluralize(problems.length, 'problem'));
+  if (status.reachWarning !== undefined) parts.push(status.reachWarning);
+  return escapeLine(parts.join(', '));
 }
 
 /** With many mirrors, only those that need attention get a line. */

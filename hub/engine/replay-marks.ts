@@ -33,6 +33,7 @@ function foldMarks(marks: readonly MarkRecord[]): WithheldEntries {
   const uniqueMarks = [...new Map(marks.map((mark) => [mark.id, mark])).values()];
   // Sort by time. Sequence numbers are reused after a restore, so they serve only as a tiebreaker.
   uniqueMarks.sort((a, b) => Date.parse(a.received_at) - Date.parse(b.received_at) || a.sequence - b.sequence);
+
   const withheld = new Map<string, 'redacted' | 'hidden' | 'erased_note'>();
   for (const { kind, origin, ids } of uniqueMarks) {
     for (const key of kind === 'erased_note' ? ids : ids.map((id) => entryKey({ origin, id }))) {
@@ -78,13 +79,15 @@ async function replayEvent(
     of: selection,
   }).data;
   if (request?.mark !== 'redacted' && request?.mark !== 'hidden') return [];
-  const flags = Object.entries({ project: origin, person }).flatMap(([flag, value]) =>
-    value === undefined ? [] : `--${flag} ${value}`,
-  );
+
+  const flags: string[] = [];
+  if (origin !== undefined) flags.push(`--project ${origin}`);
+  if (person !== undefined) flags.push(`--person ${person}`);
   const redoItem = createRedoItem(
     request.mark,
     id === undefined ? flags.join(' ') : entryKey({ origin: origin ?? '', id }),
   );
+
   return markEntries(engine, hiddenEntries.sequences, request, OPERATOR).then(
     ({ count }) => (count < Number(line['count']) ? [redoItem] : []),
     onHubError(() => [redoItem], 'invalid'),
@@ -102,10 +105,12 @@ export async function replayMarks(
   { lines, corruptLines }: Pick<AuditHistory, 'lines' | 'corruptLines'>,
 ): Promise<{ readonly count: number; readonly redoItems: readonly RedoItem[] }> {
   const backupEndTime = await getLastReceivedAt(engine);
-  const backupMarks = (await engine.marks()).flatMap((line) => toMarkRecord(line) ?? []);
-  const auditMarks = lines.flatMap((line) => recordSchema.safeParse(line).data ?? []);
+  const backupMarks = (await engine.marks()).map((line) => toMarkRecord(line)).filter((mark) => mark !== undefined);
+  const auditMarks = lines.map((line) => recordSchema.safeParse(line).data).filter((mark) => mark !== undefined);
+
   const withheld = new Map(foldMarks([...auditMarks.filter(({ hub }) => hub === engine.hubId), ...backupMarks]));
   for (const [key, mark] of replacedWithheldEntries) if (withheld.get(key) !== 'redacted') withheld.set(key, mark);
+  // The restored log has these marks already.
   for (const [key, mark] of foldMarks(backupMarks)) if (withheld.get(key) === mark) withheld.delete(key);
   const count = withheld.size === 0 ? 0 : await withholdAgain(engine, withheld);
 
@@ -116,6 +121,7 @@ export async function replayMarks(
     const [origin = '', id = ''] = key.split('/');
     if ((await engine.find({ origin, id })) === undefined) redoItems.push(createRedoItem(mark, key));
   }
+
   const hiddenEntries = await HiddenEntries.follow(engine);
   for (const line of lines) {
     const isRecorded = line['recorded'] !== undefined && corruptLines.length === 0;

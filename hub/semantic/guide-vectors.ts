@@ -54,6 +54,7 @@ export class GuideVectors {
       // The store may be writing the file, and reports the project again when it has finished, or has deleted it.
       return !fs.existsSync(file) && this.projects.delete(project);
     }
+
     const knownPages = this.projects.get(project);
     const pages = new Map<string, Page>();
     for (const { info, json } of guides) {
@@ -74,14 +75,17 @@ export class GuideVectors {
     const candidatePages = candidates.map((guide) => this.projects.get(guide.project)?.get(hashGuidePath(guide.path)));
     const ownPages = checkout && projects.includes(checkout.project) ? this.projects.get(checkout.project) : undefined;
     const checkoutPages = checkout?.path_hashes.map((hash) => ownPages?.get(hash)) ?? [];
+
     const allPages = this.listPages(projects);
     const listedPages = new Set([...candidatePages, ...checkoutPages]);
     const sectionCount = allPages.reduce((sum, { hashes }) => sum + hashes.length, 0);
     const scannedPages = sectionCount > MAX_SCANNED_SECTIONS ? [] : allPages.filter((page) => !listedPages.has(page));
-    const related = scannedPages.flatMap((page) => {
+    const related: SimilarPages['related'][number][] = [];
+    for (const page of scannedPages) {
       const similar = compare(page);
-      return similar === undefined ? [] : { project: page.project, path: page.path, similar };
-    });
+      if (similar !== undefined) related.push({ project: page.project, path: page.path, similar });
+    }
+
     return {
       candidates: candidatePages.map(compare),
       checkout: checkoutPages.map(compare),

@@ -77,21 +77,26 @@ async function handleRequest(routes: Routes, request: IncomingMessage, response:
   };
   if (path === '/metrics' && metrics !== undefined && routes.hasMetricsToken?.(request) === true)
     return sendMetrics(metrics);
+
   const identity = await gate.identify(request);
   if (identity === 503) return 503;
   if (identity === undefined) return gate.rejectUnauthenticated(request);
+
   const [, action] = KNOWN_PATH.exec(path) ?? [];
   const isOperator = identity.credential === 'control' && isFromThisMachine(gate.guard, request);
   const isNode = identity.credential === 'node';
-  if (isNode ? action !== NODE_ACTION : !hasPermission(identity, path === '/v1/hello' ? 'status' : 'figures'))
-    return 403;
+  const permission = path === '/v1/hello' ? 'status' : 'figures';
+  const isAllowed = isNode ? action === NODE_ACTION : hasPermission(identity, permission);
+  if (!isAllowed) return 403;
   if (action !== undefined)
     return isNode || isOperator ? handleControl(routes.control.get(action), request, response) : 403;
+
   if (request.method !== 'GET') return allowOnly(response, 'GET');
   if (path === '/readyz') {
     sendReadiness(routes, response);
     return undefined;
   }
+
   const trustError = routes.findTrustError?.(identity);
   if (trustError !== undefined) throw trustError;
   if (path === '/v1/hello') {
@@ -108,20 +113,21 @@ export function createHttpHandler(routes: Routes): (request: IncomingMessage, re
   return (request, response) => {
     request.on('error', () => response.destroy());
     if (isReadinessProbe(request)) return sendReadiness(routes, response);
-    if (!routes.gate.passesGuard(request))
-      return isFromBrowser(request) && request.headers.origin === undefined
-        ? sendGuardPage(request, response)
-        : rejectRequest(response, 403, routes.gate.describeGuardViolation(request));
+    if (!routes.gate.passesGuard(request)) {
+      if (isFromBrowser(request) && request.headers.origin === undefined) return sendGuardPage(request, response);
+      return rejectRequest(response, 403, routes.gate.describeGuardViolation(request));
+    }
+
     if (request.url === '/healthz') {
       const health = routes.health();
-      return request.method === 'GET'
-        ? sendJson(response, health.ok ? 200 : 503, health)
-        : rejectRequest(response, allowOnly(response, 'GET'));
+      if (request.method !== 'GET') return rejectRequest(response, allowOnly(response, 'GET'));
+      return sendJson(response, health.ok ? 200 : 503, health);
     }
     if (request.url === SIGN_IN_PATH || request.url === JOB_SIGN_IN_PATH || request.url === IDENTITY_PATH) {
       const handle = request.url === IDENTITY_PATH ? routes.proveIdentity : routes.openIdSignIn;
       return sendReply(handle?.(request, response) ?? Promise.resolve(503), request, response, routes.crash);
     }
+
     // A complete upgrade request never gets here.
     if (request.headers['sec-websocket-key'] !== undefined) return rejectRequest(response, 400, LOST_UPGRADE_MESSAGE);
     if (routes.webUi?.handle(request, response) === true) return undefined;

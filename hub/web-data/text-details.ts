@@ -39,6 +39,18 @@ interface Reader {
 
 const listNumbers = (text: string): number[] => (text.match(/\d+/g) ?? []).map(Number);
 
+/** A path counts with its first number. */
+function listCitedNumbers(cited: readonly Citation[]): ReadonlySet<number> {
+  const numbers = new Set<number>();
+  for (const { target } of cited) {
+    if (target.kind === 'number') numbers.add(target.number.value);
+    if (target.kind !== 'path') continue;
+    const [first] = listNumbers(target.name);
+    if (first !== undefined) numbers.add(first);
+  }
+  return numbers;
+}
+
 /**
  * Selects the project's decisions whose label or path has a cited number. SQLite scans the line of every decision, but
  * only these are parsed and described, so a page needn't wait for `ProjectIndex` after each change.
@@ -48,13 +60,9 @@ function selectCandidates(
   origin: string,
   cited: readonly Citation[],
 ): ReceivedView[] {
-  const numbers = new Set(
-    cited.flatMap(({ target }) => {
-      if (target.kind === 'number') return [target.number.value];
-      return target.kind === 'path' ? listNumbers(target.name).slice(0, 1) : [];
-    }),
-  );
+  const numbers = listCitedNumbers(cited);
   if (numbers.size === 0) return [];
+
   // The stored line is JSON. A label starts a line, which it doesn't in a record's quoted document.
   const sequences = sql
     .all(
@@ -70,6 +78,7 @@ function selectCandidates(
       ),
     )
     .map(({ sequence }) => sequence);
+
   const batch = JSON.stringify(sequences.slice(-MAX_CANDIDATES));
   return selectEntriesWhere(sql, reader, 'sequence in (select value from json_each(?))', batch)
     .map((version) => entries.describeVersion(version))
@@ -93,16 +102,23 @@ function listCitations(view: Reader, { id, origin, path, label }: CitingPage, te
       .map((citation) => [citation.text, citation]),
   );
   const citations = [...distinct.values()].slice(0, MAX_CITATIONS);
+
   const records = new CitedRecords(selectCandidates(view, origin, citations));
   // With the file's name, the other records of a decision log would count as the citing one.
   const folder = path.slice(0, path.lastIndexOf('/') + 1);
-  return citations.flatMap((citation) => {
+
+  const links: EntryDetail['citations'][number][] = [];
+  for (const citation of citations) {
     const [record, ...others] = records.find(citation, folder, { lines }) as ReceivedView[];
+    if (record === undefined || others.length > 0) continue;
     // An earlier version has another ID.
-    const isSelf = record?.id === id || (record?.path === path && record.label === label);
-    return record === undefined || isSelf || others.length > 0 ? [] : [[citation.text, toEntryLink(record)] as const];
-  });
+    const isSelf = record.id === id || (record.path === path && record.label === label);
+    if (!isSelf) links.push([citation.text, toEntryLink(record)]);
+  }
+  return links;
 }
+
+type PageLink = NonNullable<TextTargets['guide_links']>[number];
 
 /** Records that the reader can't read take no part, so that they can't change where a link leads. */
 export function listLinks(
@@ -112,17 +128,18 @@ export function listLinks(
 ): Omit<TextTargets, 'citations'> {
   const { origin: project } = text;
   const sql = view !== undefined && canRead(view.reader, { origin: project, type: 'decision' }) ? view.sql : undefined;
-  const targets = [...resolvePathTargets(sql, text, pages)];
-  const guideLinks = targets.flatMap(([name, { guide }]) =>
-    guide === undefined ? [] : [[name, { project, path: guide.path, title: toTitleLine(guide.title) }] as const],
-  );
-  const folderLinks = targets.flatMap(([name, { guideFolder: path }]) =>
-    path === undefined ? [] : [[name, { project, path, title: toTitleLine(toFolderTitle(path)) }] as const],
-  );
-  const paths = targets.flatMap(([name, { record, url }]) => {
+
+  const paths: TextTargets['paths'][number][] = [];
+  const guideLinks: PageLink[] = [];
+  const folderLinks: PageLink[] = [];
+  for (const [name, { guide, guideFolder, record, url }] of resolvePathTargets(sql, text, pages)) {
+    if (guide !== undefined) guideLinks.push([name, { project, path: guide.path, title: toTitleLine(guide.title) }]);
+    if (guideFolder !== undefined)
+      folderLinks.push([name, { project, path: guideFolder, title: toTitleLine(toFolderTitle(guideFolder)) }]);
     const target = record === undefined ? url : toEntryLink(record);
-    return target === undefined ? [] : [[name, target] as const];
-  });
+    if (target !== undefined) paths.push([name, target]);
+  }
+
   return {
     paths,
     ...(guideLinks.length > 0 && { guide_links: guideLinks }),

@@ -9,7 +9,7 @@ import { listCredits } from '../../core/entry/stage-notes';
 import { formatAuthor } from '../../core/entry/untrusted-text';
 import { toGuidePage } from '../../core/guides/guide-link';
 import { buildEntryLink, describeRenumberedLink } from '../../core/protocol/entry-link';
-import { MAX_SEARCH_RESULTS, type EntryLink, type EntryDetail } from '../../core/protocol/web-api';
+import { MAX_SEARCH_RESULTS, type EntryLink, type EntryDetail, type EntryList } from '../../core/protocol/web-api';
 import { capitalize } from '../../core/text/labels';
 import { renderField } from '../../core/text/labels';
 import { SOURCE_MARKER } from '../../core/text/markers';
@@ -50,12 +50,14 @@ function SearchField(): JSX.Element {
   const project = state.indexedProject.value;
   const counts =
     all === undefined ? 'entries' : `${incomplete === true ? 'the newest ' : ''}${formatContents(all, guideCount)}`;
+
   const input = useRef<HTMLInputElement>(null);
   const isStart = state.isStart.value;
   useLayoutEffect(() => {
     // A phone's keyboard would cover half of the screen.
     if (isStart && !matchMedia('(pointer: coarse)').matches) input.current?.focus({ preventScroll: true });
   }, [isStart]);
+
   // Back returns to the page from which the user has started to type.
   const search = (q: string): void =>
     state.navigate(state.searchHref(q), state.filters.value.q !== '' || !(project ?? state.isPageOpen.value));
@@ -90,13 +92,18 @@ function EmptyState({ all: totalCount }: { readonly all: number }): JSX.Element 
     expired_notice: expiredNotice,
   } = state.entryList.value ?? {};
   const guideTotal = state.entryList.value?.guide_total ?? 0;
-  return totalCount === 0 && (guides ?? guideNotice ?? expiredNotice) === undefined ? (
-    <div class="nothing">
-      <h2>No shared entries yet</h2>
-      <p>To share one, run this in a project folder:</p>
-      <pre tabIndex={0}>ctx init --share{'\n'}ctx add convention "Write dates as YYYY-MM-DD" --share</pre>
-    </div>
-  ) : (
+
+  if (totalCount === 0 && (guides ?? guideNotice ?? expiredNotice) === undefined) {
+    return (
+      <div class="nothing">
+        <h2>No shared entries yet</h2>
+        <p>To share one, run this in a project folder:</p>
+        <pre tabIndex={0}>ctx init --share{'\n'}ctx add convention "Write dates as YYYY-MM-DD" --share</pre>
+      </div>
+    );
+  }
+
+  return (
     <div class="nothing">
       <p>{q === '' ? 'No entries match the filter.' : 'No results. Try other keywords, such as a technology name.'}</p>
       {q === '' && guideTotal > 0 ? (
@@ -108,6 +115,18 @@ function EmptyState({ all: totalCount }: { readonly all: number }): JSX.Element 
   );
 }
 
+/** Says how much a search has found. */
+function summarizeSearch({ total, guides = [], guide_total: guideTotal = 0, incomplete, notice }: EntryList): string {
+  const guideCount =
+    guideTotal > guides.length ? `${guides.length} of ${guideTotal} guides` : formatCount(guides.length, 'guide');
+  let found = formatEntryCount(total);
+  if (guides.length > 0) found = total === 0 ? guideCount : `${found} and ${guideCount}`;
+  const resultCount = total < MAX_SEARCH_RESULTS ? `${found}, most relevant first` : 'Most relevant';
+
+  if (incomplete) return `${resultCount}. The hub is still indexing…`;
+  return notice === undefined ? resultCount : `${resultCount}. ${notice}`;
+}
+
 /** Search results, or the newest entries. */
 function Results(): JSX.Element {
   const list = state.entryList.value;
@@ -117,6 +136,7 @@ function Results(): JSX.Element {
   // The first screen has the timeline only if it has nothing else to list.
   if (isStart && (state.recentDecisions.value.length > 0 || (all === 0 && list.guide_all !== undefined))) return <></>;
   if (total + guides.length === 0 && !incomplete) return <EmptyState all={all} />;
+
   const isSearch = state.filters.value.q !== '';
   const newCount = rows.filter(state.isNew).length;
   const counts = state.countRows(list);
@@ -130,14 +150,7 @@ function Results(): JSX.Element {
     .join(' ')
     .trim();
   const isLoading = state.isListLoading.value;
-  const { guide_total: guideTotal = 0 } = list;
-  const guideCount =
-    guideTotal > guides.length ? `${guides.length} of ${guideTotal} guides` : formatCount(guides.length, 'guide');
-  let found = formatEntryCount(total);
-  if (guides.length > 0) found = total === 0 ? guideCount : `${found} and ${guideCount}`;
-  const resultCount = total < MAX_SEARCH_RESULTS ? `${found}, most relevant first` : 'Most relevant';
-  const listNotice = list.notice === undefined ? '' : `. ${list.notice}`;
-  const notice = incomplete ? '. The hub is still indexing…' : listNotice;
+
   const newSummary =
     newCount === 0 ? null : (
       <span class="accent">
@@ -147,14 +160,16 @@ function Results(): JSX.Element {
     );
   const listSummary = isSearch ? (
     <>
-      <span role="status">{isLoading ? 'Searching…' : resultCount + notice}</span>
+      <span role="status">{isLoading ? 'Searching…' : summarizeSearch(list)}</span>
       <Link href={state.searchHref('')}>Clear</Link>
     </>
   ) : (
     newSummary
   );
+
   const guidesHeading = !isSearch && guides.length > 0 ? <h2>Guides, last changed first</h2> : null;
   const heading = isStart ? <h2>Recent activity</h2> : guidesHeading;
+
   return (
     <>
       <section class="rows" aria-label={isSearch ? 'Results' : 'Newest entries'}>
@@ -221,6 +236,7 @@ function List(): JSX.Element {
   const onScroll = ({ currentTarget: list }: { readonly currentTarget: HTMLElement }): void => {
     if (list.scrollTop + list.clientHeight >= list.scrollHeight - LOAD_MORE_THRESHOLD_PX) void state.loadMore();
   };
+
   return (
     <section
       class={state.isStart.value ? 'list start' : 'list'}
@@ -255,10 +271,13 @@ const getShortStatus = ({ status, fields }: EntryDetail): string | undefined =>
 function toMarkdown(entry: EntryDetail): string {
   const { title, origin, written_at, sequence, number = sequence, first_id, fields } = entry;
   const status = getShortStatus(entry);
-  const allFields = [...(status === undefined ? [] : [{ name: 'Status', text: status }]), ...fields];
+  const allFields = status === undefined ? fields : [{ name: 'Status', text: status }, ...fields];
   const body = allFields.map(({ name, text }) => (name === '' ? text : renderField(name, text)));
-  const source = `${origin} #${number} (${[...listCredits({ author: entry.author, authors: entry.authors }), written_at.slice(0, 10)].join(', ')})`;
-  return `${[`## ${title}`, ...body, `${SOURCE_MARKER}${source}, ${buildEntryLink(getLinkedHub(), number, first_id)}`].join('\n\n')}\n`;
+
+  const credits = [...listCredits({ author: entry.author, authors: entry.authors }), written_at.slice(0, 10)];
+  const link = buildEntryLink(getLinkedHub(), number, first_id);
+  const source = `${SOURCE_MARKER}${origin} #${number} (${credits.join(', ')}), ${link}`;
+  return `${[`## ${title}`, ...body, source].join('\n\n')}\n`;
 }
 
 /**
@@ -301,6 +320,7 @@ function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const hasOpenNotes = entry.notes.some(({ open }) => open);
   const warnings = entry.warnings.filter(({ label }) => !(hasOpenNotes && isFlagKind(label)));
   const isRetired = stage === 'obsolete' && (newerVersion ?? successor) === undefined;
+
   return (
     <>
       {newerVersion === undefined ? null : (
@@ -360,6 +380,7 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   // This version's status, such as "Active", would contradict the newer one.
   const status = entry.replaced_by?.stage === 'obsolete' ? 'Earlier version' : ownStatus;
   const isEdit = replaces?.title.replaceAll(/[`*]/g, '') === title.replaceAll(/[`*]/g, '');
+
   return (
     <article>
       <Notices entry={entry} />

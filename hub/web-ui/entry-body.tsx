@@ -26,11 +26,11 @@ export function MarkdownText({
   useEffect(() => {
     if (textModule.peek() === undefined) void import('./entry-text').then((loaded) => (textModule.value = loaded));
   }, []);
+
   const passageEnd = text.split('\n', source.passageLine ?? 0).join('\n').length;
-  const visibleText =
-    isExpanded.value || openSection.value !== undefined || passageEnd > MAX_COLLAPSED_LENGTH
-      ? text
-      : text.slice(0, MAX_COLLAPSED_LENGTH);
+  const showsAll = isExpanded.value || openSection.value !== undefined || passageEnd > MAX_COLLAPSED_LENGTH;
+  const visibleText = showsAll ? text : text.slice(0, MAX_COLLAPSED_LENGTH);
+
   return (
     <div class={isRecord ? 'text record' : 'text'}>
       {View === undefined ? <p class="unformatted">{visibleText}</p> : <View text={visibleText} source={source} />}
@@ -61,13 +61,20 @@ const FieldValue = ({
 /** Of a status that names the same successor as the notice, only the reason is left. */
 function listFields({ fields, warnings }: EntryDetail): readonly EntryField[] {
   const { link: successorLink } = warnings.find(({ label }) => label === 'obsolete') ?? {};
-  return fields.flatMap((field) => {
+
+  const listed: EntryField[] = [];
+  for (const field of fields) {
     const [, link, rest = '', ...otherParts] = field.parts ?? [];
     const isSuccessor = typeof link === 'object' && link.sequence === successorLink?.sequence;
-    if (field.name !== 'Status' || !isSuccessor || typeof rest !== 'string' || otherParts.length > 0) return field;
-    const text = rest.replace(/^(?: on [\d-]{10})?[\s:,.]*/, '');
-    return text === '' ? [] : { name: 'Note', text };
-  });
+    if (field.name !== 'Status' || !isSuccessor || typeof rest !== 'string' || otherParts.length > 0) {
+      listed.push(field);
+      continue;
+    }
+
+    const reason = rest.replace(/^(?: on [\d-]{10})?[\s:,.]*/, '');
+    if (reason !== '') listed.push({ name: 'Note', text: reason });
+  }
+  return listed;
 }
 
 export function EntryBody({ entry }: { readonly entry: EntryDetail }): JSX.Element {
@@ -78,6 +85,7 @@ export function EntryBody({ entry }: { readonly entry: EntryDetail }): JSX.Eleme
   const fields = listFields(entry);
   // Only a record has authors. Its first field is its document.
   const isRecord = entry.authors !== undefined;
+
   return (
     <>
       {rule === undefined ? null : (

@@ -8,15 +8,18 @@ import * as state from './state';
 
 export function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boolean }): JSX.Element {
   const { sequence, kind, origin, received_at, updated, stage = 'current', title, passage, warnings } = row;
+
   let emphasis = '';
   if (isSearch) emphasis = 'hit';
   else if (state.isNew(row)) emphasis = 'new';
+
   // One word is enough for what every row of a project has in common.
   const rowWarnings = warnings.filter(({ label }) => label !== 'archived');
   const newsTime = isSearch ? undefined : row.news_at;
   // A search shows what has matched.
   const reason = isSearch || stage !== 'obsolete' || row.reason === undefined ? undefined : [row.reason];
   const time = newsTime ?? getWrittenTime(row);
+
   return (
     <li>
       <Link

@@ -26,14 +26,17 @@ export function Facets(): JSX.Element {
   const list = state.entryList.value;
   const activeFilters = state.filters.value;
   if (!list || state.screen.value !== 'entries') return <></>;
+
   const projects = countByProject(list);
   const visibleProjects = projects.slice(0, isExpanded.value ? undefined : MAX_COLLAPSED_PROJECTS);
+
   // A project narrows a search or another filter. On its own, it leads to its home page.
   const isBrowsing = Object.values({ ...activeFilters, project: '' }).every((value = '') => value === '');
   const getHref = (key: Facet, value: string): string => {
     if (value === activeFilters[key]) return state.listHref({ [key]: undefined });
     return key === 'project' && isBrowsing ? state.projectHref(value) : state.listHref({ [key]: value });
   };
+
   const renderFacet = (
     key: Facet,
     value: string,
@@ -49,6 +52,7 @@ export function Facets(): JSX.Element {
       </Link>
     </li>
   );
+
   return (
     <div class="facets">
       <h2>Type</h2>

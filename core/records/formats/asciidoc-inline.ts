@@ -53,6 +53,7 @@ function convertReference(target: string, label: string, findTitle: FindTitle): 
   const [file = '', fragment] = target.split('#', 2);
   if (file === '' || (fragment === undefined && !/\.(?:adoc|asciidoc|asc|md|rst|html|pdf|txt)$/.test(file)))
     return label === '' ? (findTitle(fragment ?? file) ?? fragment ?? file) : label;
+
   // A colon marks another module of an Antora site, whose folder isn't known here.
   if (file.includes(':')) return label === '' ? file : `${label} (${file})`;
   const path = /\.[a-z]+$/.test(file) ? file : `${file}.adoc`;
@@ -99,36 +100,48 @@ function convertMacro(
   }
 }
 
+/**
+ * @param convert converts the text inside the markup
+ * @returns undefined if the match stays as it is
+ */
+function convertMatch(
+  groups: Partial<Record<string, string>>,
+  convert: (text: string) => string,
+  findTitle: FindTitle,
+): string | undefined {
+  const { escaped, quoted, quote = '', wideCode, code = wideCode, passed, macro, target = '', label = '' } = groups;
+  const { reference, citation, marked, styled, styleRole, role = styleRole ?? '', word } = groups;
+
+  if (code !== undefined) {
+    const isLink = /^(?:link:|xref:|https?:)[^\s[]+\[.*\]$/.test(code);
+    return isLink ? convert(code) : writeCodeSpan(removePassthrough(code), groups['ticks']?.length);
+  }
+  if (quoted !== undefined) return quote + convert(quoted) + quote;
+  if (passed !== undefined) return /[*_<`[]/.test(passed) && groups['plus'] !== '+++' ? writeCodeSpan(passed) : passed;
+
+  if (macro !== undefined) return convertMacro(macro, target, label, convert, findTitle);
+  if (reference !== undefined) {
+    const [id = '', ...labelParts] = reference.split(',');
+    return convertReference(id.trim(), convert(labelParts.join(',').trim()), findTitle);
+  }
+  if (citation !== undefined) return `[${citation}]`;
+
+  const text = marked ?? styled;
+  if (text !== undefined) return /line-through|strike/.test(role) ? `~~${convert(text)}~~` : convert(text);
+  if (word !== undefined) return word.includes('://') ? undefined : protectWord(word);
+  // Markdown's marks for a line break would be visible in a terminal, so the next line starts a paragraph.
+  if (groups['lineBreak'] !== undefined) return '\n';
+  return groups['anchor'] === undefined ? escaped : '';
+}
+
 export function convertAsciiDocInline(source: string, findTitle: FindTitle, depth = 0): string {
   if (depth > MAX_DEPTH) return source;
   const convert = (text: string): string => convertAsciiDocInline(text, findTitle, depth + 1);
-  const convertMatch = (groups: Partial<Record<string, string>>): string | undefined => {
-    const { escaped, quoted, quote = '', wideCode, code = wideCode, passed, macro, target = '', label = '' } = groups;
-    const { reference, citation, marked, styled, styleRole, role = styleRole ?? '', word } = groups;
-    if (code !== undefined) {
-      const isLink = /^(?:link:|xref:|https?:)[^\s[]+\[.*\]$/.test(code);
-      return isLink ? convert(code) : writeCodeSpan(removePassthrough(code), groups['ticks']?.length);
-    }
-    if (quoted !== undefined) return quote + convert(quoted) + quote;
-    if (passed !== undefined)
-      return /[*_<`[]/.test(passed) && groups['plus'] !== '+++' ? writeCodeSpan(passed) : passed;
-    if (macro !== undefined) return convertMacro(macro, target, label, convert, findTitle);
-    if (reference !== undefined) {
-      const [id = '', ...labelParts] = reference.split(',');
-      return convertReference(id.trim(), convert(labelParts.join(',').trim()), findTitle);
-    }
-    if (citation !== undefined) return `[${citation}]`;
-    const text = marked ?? styled;
-    if (text !== undefined) return /line-through|strike/.test(role) ? `~~${convert(text)}~~` : convert(text);
-    if (word !== undefined) return word.includes('://') ? undefined : protectWord(word);
-    // Markdown's marks for a line break would be visible in a terminal, so the next line starts a paragraph.
-    if (groups['lineBreak'] !== undefined) return '\n';
-    return groups['anchor'] === undefined ? escaped : '';
-  };
+
   let markdown = '';
   let offset = 0;
   for (const match of source.matchAll(INLINE)) {
-    markdown += source.slice(offset, match.index) + (convertMatch(match.groups ?? {}) ?? match[0]);
+    markdown += source.slice(offset, match.index) + (convertMatch(match.groups ?? {}, convert, findTitle) ?? match[0]);
     offset = match.index + match[0].length;
   }
   return markdown + source.slice(offset);

@@ -23,9 +23,11 @@ const classifyLines = (text: string): readonly Line[] =>
   splitTextLines(text).map(({ text: line, isCode }) => {
     // Fast path: most lines start with whitespace or a lowercase letter.
     if (isCode || !/^[^\s\p{Ll}]/u.test(line)) return { text: line, marker: '' };
+
     const [, hashes, title = ''] = HEADING.exec(line) ?? [];
     if (hashes !== undefined)
       return { text: line, marker: '', heading: { level: hashes.length, fieldName: classifyFieldName(title) } };
+
     const [marker = ''] = LIST_ITEM_MARKER.exec(line) ?? [];
     const itemText = line.slice(marker.length);
     const datedText = line.startsWith('#') || LINK_TO_FILE.test(itemText) ? undefined : parseDatedText(itemText);
@@ -48,51 +50,57 @@ function isDecisionLogSection(fieldName: string | undefined, sectionLines: reado
   return firstDatedLine.marker !== '' || lineAbove.trim() === '' || /^\s|^[-*+]/.test(lineAbove);
 }
 
+/** @param fieldLevel the highest level of the text's headings that name a field */
+function addHeadingsToSection(sectionLines: readonly Line[], fieldLevel: number, outputLines: string[]): void {
+  const heading = sectionLines[0]?.heading;
+  const isDecisionLog = isDecisionLogSection(heading?.fieldName, sectionLines);
+  let level = 2;
+  if (heading !== undefined) level = heading.level >= fieldLevel ? fieldLevel : Math.min(6, heading.level + 1);
+
+  // A heading with a date and text is itself a decision, so the dated lines below it become its siblings.
+  const headingLine = sectionLines[0]?.text ?? '';
+  const isDatedHeading =
+    heading !== undefined && /\p{L}/u.test(headingLine.replace(findDate(headingLine)?.text ?? headingLine, ''));
+  const firstDatedIndex = sectionLines.findIndex(({ datedText }) => datedText !== undefined);
+  const linesAbove = sectionLines.slice(1, firstDatedIndex);
+  const shouldAddSiblings = isDatedHeading && linesAbove.some((line) => line.text.trim() !== '');
+
+  let indentWidth = 0;
+  for (const { text: line, marker, datedText } of sectionLines) {
+    // An undated item among dated items is also a decision.
+    const isDecision =
+      isDecisionLog && (datedText !== undefined || (indentWidth > 0 && marker !== '' && !LINK_TO_FILE.test(line)));
+    if (!isDecision) {
+      outputLines.push(line.slice(Math.min(indentWidth, line.search(/\S|$/))));
+      continue;
+    }
+
+    indentWidth = marker.length;
+    const itemText = datedText?.remainder ?? line.slice(indentWidth);
+    const datePrefix = datedText === undefined ? '' : `${datedText.date.text}: `;
+    if (shouldAddSiblings) {
+      const title = extractLeadingPhrase(itemText) ?? itemText;
+      outputLines.push('', `${'#'.repeat(heading.level)} ${datePrefix}${title}`, '', itemText);
+    } else {
+      outputLines.push('', `${'#'.repeat(level)} Decision`, '', `${datePrefix}${itemText}`);
+    }
+  }
+}
+
 /** Inserts a heading above each dated line or list item in a log, such as `[2025-05-02 09:12] - Use Redis`. */
 export function addDecisionHeadings(text: string): string {
   const lines = classifyLines(text);
-  const fieldLevels = lines.flatMap(({ heading }) => (heading?.fieldName === undefined ? [] : [heading.level]));
-  const fieldLevel = fieldLevels.reduce((minLevel, level) => Math.min(minLevel, level), 6);
-  const outputLines: string[] = [];
-  const sectionStarts = lines.flatMap(({ heading }, lineIndex) =>
-    lineIndex === 0 || heading !== undefined ? [lineIndex] : [],
-  );
-  for (const [index, start] of sectionStarts.entries()) {
-    const sectionLines = lines.slice(start, sectionStarts[index + 1]);
-    const heading = sectionLines[0]?.heading;
-    let level = 2;
-    if (heading !== undefined) level = heading.level >= fieldLevel ? fieldLevel : Math.min(6, heading.level + 1);
-    const isDecisionLog = isDecisionLogSection(heading?.fieldName, sectionLines);
-    const headingLine = sectionLines[0]?.text ?? '';
-    const linesAbove = sectionLines.slice(
-      1,
-      sectionLines.findIndex(({ datedText }) => datedText !== undefined),
-    );
-    // A heading with a date and text is itself a decision, so the dated lines below it become its siblings.
-    const isDatedHeading =
-      heading !== undefined && /\p{L}/u.test(headingLine.replace(findDate(headingLine)?.text ?? headingLine, ''));
-    const shouldAddSiblings = isDatedHeading && linesAbove.some((line) => line.text.trim() !== '');
-    let indentWidth = 0;
-    for (const { text: line, marker, datedText } of sectionLines) {
-      // An undated item among dated items is also a decision.
-      if (
-        isDecisionLog &&
-        (datedText !== undefined || (indentWidth > 0 && marker !== '' && !LINK_TO_FILE.test(line)))
-      ) {
-        indentWidth = marker.length;
-        const itemText = datedText?.remainder ?? line.slice(indentWidth);
-        const datePrefix = datedText === undefined ? '' : `${datedText.date.text}: `;
-        if (shouldAddSiblings)
-          outputLines.push(
-            '',
-            `${'#'.repeat(heading.level)} ${datePrefix}${extractLeadingPhrase(itemText) ?? itemText}`,
-            '',
-            itemText,
-          );
-        else outputLines.push('', `${'#'.repeat(level)} Decision`, '', `${datePrefix}${itemText}`);
-      } else outputLines.push(line.slice(Math.min(indentWidth, line.search(/\S|$/))));
-    }
+
+  let fieldLevel = 6;
+  const sectionStarts: number[] = [];
+  for (const [lineIndex, { heading }] of lines.entries()) {
+    if (heading?.fieldName !== undefined) fieldLevel = Math.min(fieldLevel, heading.level);
+    if (lineIndex === 0 || heading !== undefined) sectionStarts.push(lineIndex);
   }
+
+  const outputLines: string[] = [];
+  for (const [index, start] of sectionStarts.entries())
+    addHeadingsToSection(lines.slice(start, sectionStarts[index + 1]), fieldLevel, outputLines);
   return outputLines.join('\n');
 }
 
@@ -101,6 +109,7 @@ export function addFieldHeadings(text: string): string {
   // Fast path: classifying the lines looks for a date in each.
   if ((text.match(/^\p{L}[^.:|\n]{2,40}$/gmu) ?? []).filter((line) => classifyFieldName(line) !== undefined).length < 3)
     return text;
+
   const lines = classifyLines(text);
   const isStandaloneFieldName = ({ text: line }: Line, lineIndex: number): boolean =>
     [lines[lineIndex - 1], lines[lineIndex + 1]].every(
@@ -110,6 +119,7 @@ export function addFieldHeadings(text: string): string {
     classifyFieldName(line) !== undefined;
   if (lines.some(({ heading }) => heading?.fieldName !== undefined) || lines.filter(isStandaloneFieldName).length < 3)
     return text;
+
   let level = 1;
   return lines
     .map((line, lineIndex) => {

@@ -81,6 +81,7 @@ export class RstInline {
         openNames = [];
       }
     }
+
     for (const [, text = ''] of lines.join('\n').matchAll(/`([^`]+>)`_(?!_)/g)) {
       const { label, target = '' } = splitTarget(text);
       if (!this.targets.has(normalizeName(label))) this.targets.set(normalizeName(label), target);
@@ -95,6 +96,7 @@ export class RstInline {
       this.substitutions.set(normalizeName(substitution), { kind, value: text });
       return openNames;
     }
+
     const [, name = '_', firstPart = ''] = TARGET.exec(line) ?? [];
     const target = [firstPart, ...rest].join(' ').trim();
     if (name === '_') this.anonymousTargets.push(target);
@@ -135,12 +137,14 @@ export class RstInline {
       if (isOnOtherSite || needsSiteRoot) return target === undefined ? name : `${label} (${name})`;
       return writeLink(label, toUrl(name) + (role === 'doc' && !name.endsWith('.rst') ? '.rst' : ''));
     }
+
     if (/^(?:pep|rfc)$/.test(role) && /^\d+(?:#\S*)?$/.test(name)) {
       const [number = ''] = name.split('#', 1);
       const url =
         role === 'pep' ? `peps.python.org/pep-${number.padStart(4, '0')}` : `www.rfc-editor.org/rfc/rfc${number}`;
       return writeLink(target === undefined ? `${role.toUpperCase()} ${number}` : label, `https://${url}`);
     }
+
     const title = role === 'ref' && target === undefined ? this.titlesByLabel.get(normalizeName(text)) : undefined;
     if (TEXT_ROLE.test(role)) return this.limit(title ?? label);
     return writeCodeSpan(
@@ -171,15 +175,17 @@ export class RstInline {
     const { literal, escaped, role, text, suffix = '', substitution, linkSuffix, footnote, name, word } = groups;
     if (literal !== undefined) return writeCodeSpan(literal, 2);
     if (escaped !== undefined) return /\s/.test(escaped) ? '' : undefined;
-    if (text !== undefined)
-      return suffix.startsWith('_')
-        ? this.convertReference(text, suffix)
-        : this.convertRole(role ?? suffix.slice(1, -1), text);
+    if (text !== undefined) {
+      if (suffix.startsWith('_')) return this.convertReference(text, suffix);
+      return this.convertRole(role ?? suffix.slice(1, -1), text);
+    }
+
     if (substitution !== undefined) {
       const value = this.substitute(substitution, canNest);
       return value === undefined || linkSuffix === undefined ? value : this.link(value, `\`${substitution}\`_`);
     }
     if (footnote !== undefined) return this.labelFootnote(footnote, 'reference');
+
     if (name !== undefined) {
       const { nameSuffix = '' } = groups;
       const isLink =

@@ -26,44 +26,63 @@ function findColumnStarts(border: string, pattern: RegExp): readonly number[] {
   return starts;
 }
 
+/** @param edges the offsets at which the table's borders have a corner */
+function splitGridLine(line: string, edges: readonly number[]): { column: number; text: string }[] {
+  const columns: number[] = [];
+  for (const [column, edge] of edges.entries()) {
+    if (/[+|]/.test(line.charAt(edge))) columns.push(column);
+  }
+
+  // In a row that isn't aligned with the borders, the bars still separate the cells.
+  const isAligned = edges[columns.at(-1) ?? 0] === line.length - 1;
+  if (!isAligned) {
+    const texts = line.replaceAll(/^\||\|$/g, '').split('|');
+    return texts.map((text, column) => ({ column, text: cut(text, 0) }));
+  }
+
+  return columns.slice(1).map((next, index) => {
+    const column = columns[index] ?? 0;
+    return { column, text: cut(line, (edges[column] ?? 0) + 1, edges[next]) };
+  });
+}
+
 /** The text of a cell that spans rows or columns goes to the first of them. */
 function readGridTable(lines: readonly string[], start: number): RstTable {
   const end = findLine(lines, start, (line) => !/^[+|]/.test(line));
   const tableLines = lines.slice(start, end).map(widen);
-  const edgeSet = new Set(tableLines.flatMap((line) => (GRID_BORDER.test(line) ? findColumnStarts(line, /\+/g) : [])));
+  const borders = tableLines.filter((line) => GRID_BORDER.test(line));
+  const edgeSet = new Set(borders.flatMap((border) => findColumnStarts(border, /\+/g)));
   checkTableSize(edgeSet.size - 1, tableLines.length);
   const edges = [...edgeSet].sort((a, b) => a - b);
+
   const rows: string[][][] = [];
   let openCells: (string[] | undefined)[] = [];
   let row: string[][] | undefined;
   for (const line of tableLines) {
-    const columns = edges.flatMap((edge, column) => (/[+|]/.test(line.charAt(edge)) ? [column] : []));
-    // In a row that isn't aligned with the borders, the bars still separate the cells.
-    const isAligned = edges[columns.at(-1) ?? 0] === line.length - 1;
-    const pieces = isAligned
-      ? columns.slice(1).map((next, index) => {
-          const column = columns[index] ?? 0;
-          return { column, text: cut(line, (edges[column] ?? 0) + 1, edges[next]) };
-        })
-      : line
-          .replaceAll(/^\||\|$/g, '')
-          .split('|')
-          .map((text, column) => ({ column, text: cut(text, 0) }));
     if (GRID_BORDER.test(line)) {
       openCells = [];
       row = undefined;
-    } else
-      for (const { column, text } of pieces) {
-        if (/^[-=]{2,}$/.test(text)) {
-          openCells[column] = undefined;
-          row = undefined;
-        } else if (openCells[column] === undefined) {
-          row ??= rows[rows.push(edges.slice(1).map(() => [])) - 1] ?? [];
-          const cell = [text];
-          row[column] = cell;
-          openCells[column] = cell;
-        } else openCells[column].push(text);
+      continue;
+    }
+
+    for (const { column, text } of splitGridLine(line, edges)) {
+      const openCell = openCells[column];
+      if (/^[-=]{2,}$/.test(text)) {
+        // This border ends only some of the cells. The others span the next row too.
+        openCells[column] = undefined;
+        row = undefined;
+      } else if (openCell === undefined) {
+        if (row === undefined) {
+          row = edges.slice(1).map(() => []);
+          rows.push(row);
+        }
+        const cell = [text];
+        row[column] = cell;
+        openCells[column] = cell;
+      } else {
+        openCell.push(text);
       }
+    }
   }
   return { rows, hasHeader: tableLines.slice(1, -1).some((line) => line.startsWith('+=')), end };
 }
@@ -76,6 +95,7 @@ function readSimpleTable(lines: readonly string[], start: number): RstTable {
   // Without a closing border, the table ends at the first blank line.
   const end = lastBorder < lines.length ? lastBorder + 1 : findLine(lines, start, isBlank);
   checkTableSize(starts.length, end - start);
+
   const tableLines = lines.slice(start + 1, end).map(widen);
   const rows: string[][][] = [];
   for (const line of tableLines.filter((text) => !/^[-=]{2}[-= ]*$/.test(text))) {

@@ -55,15 +55,18 @@ const isRowNumber = (name: string, text: string): boolean =>
 export function readLogTable({ columnNames, rows }: Table): ParsedEntries {
   const columnFields = columnNames.map(classifyColumn);
   const titleIndex = columnFields.indexOf(columnFields.includes('title') ? 'title' : 'decision');
+
   const skippedRows: string[] = [];
-  const entries = rows.flatMap((cells) => {
+  const entries: ParsedEntries['entries'][number][] = [];
+  for (const cells of rows) {
     const titleCell = cells[titleIndex] ?? '';
     const cellText = titleCell.replaceAll(/\[([^[\]]*)\]\([^()]*\)/g, '$1').trim();
     const title = cellText.replaceAll(/\s+/g, ' ');
     if (isPlaceholder(title)) {
       skippedRows.push(cells.join(' | '));
-      return [];
+      continue;
     }
+
     const labeledCells = columnNames.map((name, index) => ({
       name: name.replaceAll('*', ''),
       text: cells[index] ?? '',
@@ -71,12 +74,15 @@ export function readLogTable({ columnNames, rows }: Table): ParsedEntries {
     const parts = labeledCells.filter(
       ({ name, text }, index) => index !== titleIndex && text !== '' && !isRowNumber(name, text),
     );
+    const extraCells = cells.slice(columnNames.length);
     // Keep the original cell in the body to preserve its links.
-    const body = [...(cellText === titleCell ? [] : [titleCell]), ...cells.slice(columnNames.length)].join('\n');
-    const lines = labeledCells.flatMap(({ name, text }) => (text === '' ? [] : `**${name}**: ${text}`));
-    const excerpt = [...lines, ...cells.slice(columnNames.length)].join('\n\n');
-    return [{ ...convertRecordToDecision({ title, parts, body }, []), key: title, excerpt }];
-  });
+    const body = (cellText === titleCell ? extraCells : [titleCell, ...extraCells]).join('\n');
+
+    const lines = labeledCells.filter(({ text }) => text !== '').map(({ name, text }) => `**${name}**: ${text}`);
+    const excerpt = [...lines, ...extraCells].join('\n\n');
+    entries.push({ ...convertRecordToDecision({ title, parts, body }, []), key: title, excerpt });
+  }
+
   return {
     entries,
     skippedTexts:

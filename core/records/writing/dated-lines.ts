@@ -51,17 +51,18 @@ export function formatStatusLine(
     return field === undefined ? '' : readStatement(field);
   };
   const form = findHabit(neighbors.map((neighbor) => toStatusForm(read(neighbor))));
+
   // ctx can't change a status that follows a date, and a proposal has yet to be accepted.
   const isFinal = form?.slice(0, form.indexOf(STATUS_SLOT)).includes(DAY_SLOT) === true;
-  if (
-    form === undefined ||
-    /\p{L}\P{L}+\p{L}/u.test(status) ||
-    (isFinal && classifyStatusText(status) === 'proposed')
-  ) {
+  const hasSeveralWords = /\p{L}\P{L}+\p{L}/u.test(status);
+  if (form === undefined || hasSeveralWords || (isFinal && classifyStatusText(status) === 'proposed')) {
     const isBold = place === 'section' && isUsual(neighbors, (neighbor) => read(neighbor).startsWith('**'));
     return isBold ? `**${status}**` : status;
   }
-  const examples = neighbors.flatMap((neighbor) => readDatedLine(read(neighbor))?.example ?? []);
+
+  const examples = neighbors
+    .map((neighbor) => readDatedLine(read(neighbor))?.example)
+    .filter((example) => example !== undefined);
   return form.replace(DAY_SLOT, formatDay(day, examples)).replace(STATUS_SLOT, () => status);
 }
 
@@ -77,7 +78,8 @@ const listHistoryLines = ({ sections }: Outline): readonly string[] =>
 /** Some teams add new steps at the top. */
 const findFirstStep = (outline: Outline): DatedLine | undefined =>
   listHistoryLines(outline)
-    .flatMap((line) => readDatedLine(line) ?? [])
+    .map(readDatedLine)
+    .filter((step) => step !== undefined)
     .sort((a, b) => a.day.localeCompare(b.day))[0];
 
 /** Returns what a column of a history table has in its first row, apart from the date and the author. */
@@ -107,13 +109,17 @@ export function formatHistory(
   { neighbors, model, isTemplate }: RecordStyle,
   fill: (column: string) => string | undefined,
 ): string | undefined {
-  const dated = neighbors.flatMap((outline) => {
+  const dated: { outline: Outline; step: DatedLine }[] = [];
+  for (const outline of neighbors) {
     const step = findFirstStep(outline);
-    return step === undefined ? [] : { outline, step };
-  });
+    if (step !== undefined) dated.push({ outline, step });
+  }
+
   const isAskedFor = isTemplate && /date|yyyy|\d{4}/i.test(listHistoryLines(model).join('\n'));
-  if (!(isUsual(neighbors, (neighbor) => findFirstStep(neighbor) !== undefined) ?? (dated.length > 0 || isAskedFor)))
-    return undefined;
+  const isHabit = isUsual(neighbors, (neighbor) => findFirstStep(neighbor) !== undefined);
+  const keepsHistory = isHabit ?? (dated.length > 0 || isAskedFor);
+  if (!keepsHistory) return undefined;
+
   const today = formatDay(
     day,
     dated.map(({ step }) => step.example),
@@ -122,6 +128,7 @@ export function formatHistory(
   if (common === undefined) return `- ${today}: ${FIRST_STEP}`;
   const { outline, step } = common;
   if (step.form.startsWith('|')) return formatTable(outline, step, fill).replace(DAY_SLOT, today);
+
   // Words that several records share say nothing about one of them, unless they name a person or a status.
   const isShared =
     dated.filter((other) => other.step.form === step.form).length > 1 &&

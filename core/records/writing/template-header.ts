@@ -57,10 +57,13 @@ export function formatTitlePrefix(
     if (digits !== undefined && number !== undefined && isOwnNumber) return before + padLike(digits, number) + after;
     return /^(?:ADR|RFC|Decision|[\w ]{0,20}Decision Record): /i.exec(title)?.[0] ?? '';
   };
-  const prefixes = neighbors.flatMap((neighbor) => {
+
+  const prefixes: string[] = [];
+  for (const neighbor of neighbors) {
     const title = getTitle(neighbor);
-    return title === undefined ? [] : toPrefix(title, neighbor.digits);
-  });
+    if (title !== undefined) prefixes.push(toPrefix(title, neighbor.digits));
+  }
+
   const fill = (placeholder: string): string =>
     '0'.repeat(/num|id/i.test(placeholder) ? 1 : placeholder.replaceAll(/\W/g, '').length);
   return (
@@ -76,26 +79,37 @@ function findValue({ text, fields }: Outline, name: string): string | undefined 
   return isOnNextLine ? /^\s*(.*)/.exec(text.slice(field.line.end))?.[1] : field && decodeValue(field);
 }
 
+function findFirstLine({ sections }: Outline, sectionName: string): string | undefined {
+  const section = sections.find(({ name }) => name === sectionName);
+  return section?.lines.find(({ text }) => text.trim() !== '')?.text;
+}
+
 /** Lists what the neighbors and the model have in a field, or at the start of a section. */
-const listExamples = (name: string, { neighbors, model }: RecordStyle): string[] =>
-  [...neighbors, model].flatMap(
-    (outline) =>
-      findValue(outline, name) ??
-      outline.sections.find((section) => section.name === name)?.lines.find(({ text }) => text.trim() !== '')?.text ??
-      [],
-  );
+function listExamples(name: string, { neighbors, model }: RecordStyle): string[] {
+  const examples: string[] = [];
+  for (const outline of [...neighbors, model]) {
+    const example = findValue(outline, name) ?? findFirstLine(outline, name);
+    if (example !== undefined) examples.push(example);
+  }
+  return examples;
+}
 
 /** Writes a key as a list, if it is one in most of the outlines that give it a value. */
 function formatList(name: string, values: readonly string[], outlines: readonly Outline[]): string | undefined {
   const items = values.map((value) => encodeValue({ form: 'front matter', value: '' }, value));
-  const forms = outlines.flatMap(({ text, fields }) => {
+
+  // `undefined` stands for a value that isn't a list.
+  const forms: (string | undefined)[] = [];
+  for (const { text, fields } of outlines) {
     const field = fields.find((candidate) => candidate.form === 'front matter' && candidate.name === name);
-    if (field === undefined) return [];
+    if (field === undefined) continue;
+
     const [, marker] = /^(?:\r?\n *#.*)*\r?(\n *-(?: name:)?)\s/.exec(text.slice(field.line.end)) ?? [];
-    if (marker !== undefined && items.length > 0) return `${name}:${items.map((item) => `${marker} ${item}`).join('')}`;
-    if (marker !== undefined || field.value.startsWith('[')) return `${name}: [${items.join(', ')}]`;
-    return field.value === '' ? [] : [undefined];
-  });
+    if (marker !== undefined && items.length > 0)
+      forms.push(`${name}:${items.map((item) => `${marker} ${item}`).join('')}`);
+    else if (marker !== undefined || field.value.startsWith('[')) forms.push(`${name}: [${items.join(', ')}]`);
+    else if (field.value !== '') forms.push(undefined);
+  }
   return findMostCommon(forms, (form) => form === undefined);
 }
 
@@ -105,6 +119,7 @@ export function fillValue(name: string, header: RecordHeader, style: RecordStyle
   const kind = classifyFieldName(name);
   const examples = listExamples(name, style);
   const [example = ''] = examples;
+
   if (kind === 'status') return header.status;
   if (kind === 'date' || kind === 'updated') return formatDay(header.day, examples);
   if (kind === 'title' || key === 'sidebar label' || key === 'name')
@@ -113,9 +128,12 @@ export function fillValue(name: string, header: RecordHeader, style: RecordStyle
   if (SITE_KEY.test(key) && style.model.frontMatter?.some(({ text }) => text.startsWith(name)) === true)
     return /^[\p{L}\d]/u.test(example) ? example : undefined;
   if (key === 'revision') return '1';
+
   const [, prefix = '', digits = ''] = /^([a-z-]*)(\d+)/i.exec(example) ?? [];
   const isPosition = POSITION_NAME.test(key);
-  const positions = isPosition ? style.neighbors.flatMap((neighbor) => Number(findValue(neighbor, name)) || []) : [];
+  const positions = isPosition
+    ? style.neighbors.map((neighbor) => Number(findValue(neighbor, name))).filter(Boolean)
+    : [];
   // A position may be ahead of the number, if the site has other pages above the records.
   if (positions.some((position) => position >= Number(header.digits ?? 0))) return String(Math.max(...positions) + 1);
   if (!(isPosition || NUMBER_NAME.test(key)) || header.digits === undefined) return undefined;
@@ -145,13 +163,16 @@ export function formatExtraFields(
   const { form, name: statusName, line, start, end } = status;
   const isParagraph =
     !/^\s*[-*+>] /.test(line.text) && text.startsWith('\n\n', line.start - 2) && text.startsWith('\n\n', line.end);
+
   return listExtraFields(header, form === 'front matter' ? 'plain' : 'markdown').map(([name, values]) => {
     const value = encodeValue({ form, value: '' }, values.join(', '));
-    if (form === 'front matter')
-      return name === 'Supersedes'
-        ? (formatList('supersedes', values, [...neighbors, model]) ?? `supersedes: ${value}`)
-        : `applies_to: ${JSON.stringify(values)}`;
-    if (form !== 'line') return form === 'row' ? `| ${name} | ${value} |` : `\n${name}: ${value}`;
+    if (form === 'front matter') {
+      if (name !== 'Supersedes') return `applies_to: ${JSON.stringify(values)}`;
+      return formatList('supersedes', values, [...neighbors, model]) ?? `supersedes: ${value}`;
+    }
+    if (form === 'row') return `| ${name} | ${value} |`;
+    if (form !== 'line') return `\n${name}: ${value}`;
+
     const label = line.text
       .slice(0, start - line.start)
       .replace(statusName, /^\p{Ll}/u.test(statusName) ? name.toLowerCase() : name);
@@ -184,26 +205,32 @@ function renderUnknownField(field: Field, header: RecordHeader, style: RecordSty
   const isRequired = isTemplate && !/optional|remove|super[sc]ed|replace|applies.to/i.test(source);
   const isExpected = isUsualField(name, style) ?? isRequired;
   if (!isExpected || listExtraFields(header, 'plain').some(([extra]) => getNameKey(extra) === key)) return [];
-  const withValue = (value: string): string[] => [
-    `${line.text.slice(0, start - line.start).trimEnd()} ${value}${form === 'front matter' ? '' : line.text.slice(end - line.start)}`.trimEnd() +
-      (source.endsWith('  ') ? '  ' : ''),
-  ];
+
+  const withValue = (value: string): string[] => {
+    const before = line.text.slice(0, start - line.start).trimEnd();
+    const after = form === 'front matter' ? '' : line.text.slice(end - line.start);
+    const lineBreak = source.endsWith('  ') ? '  ' : '';
+    return [`${before} ${value}${after}`.trimEnd() + lineBreak];
+  };
+
   // A later change of the status wouldn't reach a copy of it.
   const status =
     /^\p{L}+$/u.test(header.status) && classifyStatusText(header.status) === 'current' ? header.status : undefined;
   const shared = findSharedValue(field, { stem: header.stem, digits: header.digits, status }, style);
   if (shared !== undefined) return withValue(shared);
+
   const list = form === 'front matter' ? formatList(name, [], [...neighbors, model]) : undefined;
   if (list !== undefined) return [list];
+
   const usual = findMostCommon(listExamples(name, style)) ?? '';
   if (/^(?:null|~|false|none|n\/a|[–—])$/i.test(usual) || (usual === '-' && form !== 'front matter'))
     return withValue(usual);
   if (form === 'front matter' && /^(?:description|summary)$/.test(key)) return withValue(JSON.stringify(header.title));
+
   // An empty key may break a website's build, and not every record has relations.
   const mayBeBlank = (isRequired || form !== 'front matter') && !RELATION_NAME.test(name);
-  return mayBeBlank && neighbors.slice(0, MIN_NEIGHBORS).every((neighbor) => hasField(neighbor, name))
-    ? withValue(form === 'row' ? ' '.repeat(end - start) : '')
-    : [];
+  if (!mayBeBlank || !neighbors.slice(0, MIN_NEIGHBORS).every((neighbor) => hasField(neighbor, name))) return [];
+  return withValue(form === 'row' ? ' '.repeat(end - start) : '');
 }
 
 function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHeader, style: RecordStyle): string[] {
@@ -213,14 +240,17 @@ function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHea
     if (form === 'line' && isStatusName(name)) return formatStatusLine(header.status, header.day, form, style);
     return fillValue(name, header, style) ?? (isHistory ? fillHistoryColumn(name) : undefined);
   });
+
   const [first] = fields;
-  if (first !== undefined && first.form !== 'column' && isAbandoned(first, style)) return [];
-  if (first !== undefined && first.form !== 'column' && values[0] === undefined)
-    return renderUnknownField(first, header, style);
+  if (first !== undefined && first.form !== 'column') {
+    if (isAbandoned(first, style)) return [];
+    if (values[0] === undefined) return renderUnknownField(first, header, style);
+  }
   if (first?.form === 'front matter' && AUTHOR_NAME.test(normalizeFieldName(first.name))) {
     const list = formatList(first.name, [values[0] ?? ''], [...style.neighbors, style.model]);
     if (list !== undefined) return [list];
   }
+
   const edits = fields.map((field, index) => {
     const value = values[index] ?? '';
     const isTitle = classifyFieldName(field.name) === 'title';
@@ -235,13 +265,13 @@ function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHea
       text,
     };
   });
+
   const lineBreak = source.endsWith('  ') ? '  ' : '';
   const status = fields.find(({ name }) => isStatusName(name));
   const hasExtras = status !== undefined && status.start === locateStatuses(style.model).at(-1)?.start;
-  return [
-    replaceSpans(line.text, edits).trimEnd(),
-    ...(hasExtras ? formatExtraFields(status, header, style.model, style.neighbors) : []),
-  ].map((text) => text + lineBreak);
+  const rendered = [replaceSpans(line.text, edits).trimEnd()];
+  if (hasExtras) rendered.push(...formatExtraFields(status, header, style.model, style.neighbors));
+  return rendered.map((text) => text + lineBreak);
 }
 
 /** Keeps the title, the fields and their layout, and drops all prose. */
@@ -255,14 +285,17 @@ export function renderLines(lines: readonly Line[], header: RecordHeader, style:
         title.heading,
       );
     }
+
     const lineFields = fields.filter((field) => field.line.start === line.start);
     if (lineFields.length > 0) return renderFieldLine(line, lineFields, header, style);
+
     const isLayout =
       /^\s*$|^(?:-{3,}|\[\[_TOC_\]\]|\[TOC\])\s*$/.test(line.text) ||
       isTableRule(line.text) ||
       isTableRule(lines[index + 1]?.text);
     return isLayout || isSharedMarkup(line, style) ? line.text.trimEnd() : [];
   });
+
   return rendered
     .join('\n')
     .replaceAll(/\n{3,}/g, '\n\n')

@@ -80,18 +80,20 @@ function listReusableSections({ model, isTemplate, neighbors }: RecordStyle): re
   const names = neighbors.map(({ sections }) => new Set(sections.map(({ name }) => normalizeFieldName(name))));
   const isInLatest = ({ name }: Section): boolean =>
     names.length > 1 && names.slice(0, 2).every((set) => set.has(normalizeFieldName(name)));
-  const isReusable = (section: Section): boolean =>
-    isTemplate
-      ? !/^[[{<]|^\W*(?:option|alternative) \w\b/i.test(section.name)
-      : isStandard(section.name) ||
-        isInLatest(section) ||
-        names.filter((set) => set.has(normalizeFieldName(section.name))).length > Math.max(1, names.length / 3) ||
-        (!section.name.includes(' ') && ['context', 'decision'].some((role) => findSection([section], role)));
+  const isCommon = ({ name }: Section): boolean =>
+    names.filter((set) => set.has(normalizeFieldName(name))).length > Math.max(1, names.length / 3);
+  const isReusable = (section: Section): boolean => {
+    if (isTemplate) return !/^[[{<]|^\W*(?:option|alternative) \w\b/i.test(section.name);
+    if (isStandard(section.name) || isInLatest(section) || isCommon(section)) return true;
+    return !section.name.includes(' ') && ['context', 'decision'].some((role) => findSection([section], role));
+  };
+
   // A template that opens with an introduction has the record's title as its second heading.
   const isSecondTitle = ({ name }: Section): boolean =>
     model.title !== undefined &&
     classifyFieldName(name) === 'title' &&
     !names.some((set) => set.has(normalizeFieldName(name)));
+
   // A lone heading above all others is a subtitle.
   const top = listTopSections(model);
   const reusable = new Set(model.sections.filter((section) => isReusable(section) && !isSecondTitle(section)));
@@ -131,6 +133,7 @@ function sortTexts(
   const add = (place: Section | string, text = ''): void => {
     if (text.trim() !== '') parts.set(place, [...(parts.get(place) ?? []), text.replace(/^\n+/, '').trimEnd()]);
   };
+
   const main = findMainSections(sections);
   const decisionPlace = main.decision ?? (main.context === undefined ? OPENING : 'Decision');
   const outline = outlineRecord(`# Title\n\n${body}`);
@@ -139,6 +142,7 @@ function sortTexts(
   const { status: _, context, decision, rationale, consequence, ...otherFields } = fields;
   const hasText = body !== '' || Object.keys(fields).some((name) => name !== 'status');
   const needsSentence = hasText && findSection(ownSections, 'decision') === undefined;
+
   add(decisionPlace, decision ?? (needsSentence ? toSentence(title, style) : ''));
   // The title says what was decided, so text without a section says why.
   for (const reason of [context, lead]) add(main.context ?? decisionPlace, reason);
@@ -159,6 +163,7 @@ function renderFacts(section: Section, record: NewRecord & RecordHeader, style: 
       outlineRecord(`# Title\n\n${record.body}`).sections.some((own) => isHistoryName(own.name));
     return isOwn ? undefined : formatHistory(record.day, style, (column) => fillValue(column, record, style));
   }
+
   if (LEGAL_SECTION.test(name)) {
     const isShared = (line: string): boolean =>
       style.isTemplate || style.neighbors.filter(({ text }) => text.includes(line)).length > 1;
@@ -168,16 +173,20 @@ function renderFacts(section: Section, record: NewRecord & RecordHeader, style: 
       .join('\n')
       .trim();
   }
+
   const hasStatusField = style.model.fields.some((field) => isStatusName(field.name) && lines.includes(field.line));
   if (holdsFields(section) && (hasStatusField || !isStatusName(name))) return renderLines(lines, record, style);
   if (!isStatusName(name.replace(/:.*/, '')))
     return fillValue(name, { ...record, title: escapeInline(record.title) }, style);
-  const extras = listExtraFields(record, 'markdown').flatMap(([label, values]) =>
-    label === 'Supersedes' ? values.map((value) => `${label} ${value}`) : `${label}: ${values.join(', ')}`,
-  );
-  return [...(/: ./.test(name) ? [] : [formatStatusLine(record.status, record.day, 'section', style)]), ...extras].join(
-    '\n\n',
-  );
+
+  const paragraphs: string[] = [];
+  const isStatusInHeading = /: ./.test(name);
+  if (!isStatusInHeading) paragraphs.push(formatStatusLine(record.status, record.day, 'section', style));
+  for (const [label, values] of listExtraFields(record, 'markdown')) {
+    if (label === 'Supersedes') paragraphs.push(...values.map((value) => `${label} ${value}`));
+    else paragraphs.push(`${label}: ${values.join(', ')}`);
+  }
+  return paragraphs.join('\n\n');
 }
 
 /** For a user who has yet to write, a template's guidance becomes a comment, which is never published. */
@@ -201,22 +210,24 @@ function renderSections(record: NewRecord & RecordHeader, style: RecordStyle): s
     sections.filter((section) => facts.get(section) === undefined),
     style,
   );
+
   const showsGuidance = template !== undefined && parts.size === 0;
   const isNeeded = (section: Section): boolean => {
     const isMain = top.includes(section) || section.heading.level <= 2;
     if (facts.get(section)) return isMain || isExpected(section, style);
-    return (
-      !record.isDocument &&
-      (parts.has(section) || (isMain && ((showsGuidance && isTemplate) || isExpected(section, style))))
-    );
+    if (record.isDocument) return false;
+    if (parts.has(section)) return true;
+    return isMain && ((showsGuidance && isTemplate) || isExpected(section, style));
   };
   const needed = new Set(sections.filter(isNeeded).flatMap((section) => listPath(section, model)));
+
   const form: HeadingForm = sections[0]?.heading ?? { level: 2, isSetext: false };
   const unplaced = new Set([...parts.keys()].filter((place) => typeof place === 'string'));
   const renderNew = (name: string, heading = form): string[] =>
     unplaced.delete(name) ? [formatHeading(name, heading), ...(parts.get(name) ?? [])] : [];
   const renderRest = (): string[] =>
     [...unplaced].filter((name) => name !== OPENING).flatMap((name) => renderNew(name));
+
   // MADR has only positive and negative consequences, below the decision.
   const { decision } = findMainSections(sections);
   const consequences = [...model.sections, ...(template?.sections ?? [])].find(
@@ -230,27 +241,26 @@ function renderSections(record: NewRecord & RecordHeader, style: RecordStyle): s
     top.filter((section) => needed.has(section)),
     'consequences',
   );
+
   let number = 0;
-  const blocks = sections
-    .filter((section) => needed.has(section))
-    .flatMap((section) => {
-      const name = section.name
-        .replace(/^(status: +)\S.*/i, (_, label: string) => label + record.status)
-        .replace(/ [*_]?[([]optional[)\]][*_]?$/i, '')
-        // A section that is left out leaves no gap in the numbers.
-        .replace(/^[1-9]\d?(?=[.) ])/, (own) => {
-          if (top.includes(section)) number++;
-          return number === 0 ? own : String(number);
-        });
-      const texts = parts.get(section) ?? [facts.get(section) ?? (showsGuidance ? renderGuidance(section, style) : '')];
-      return [
-        ...(section === outcome ? renderNew('Decision') : []),
-        ...(isClosing(section) && needed.size > 1 ? renderRest() : []),
-        formatHeading(name, section.heading),
-        ...texts,
-        ...(section === decision && consequences ? renderNew('Consequences', consequences.heading) : []),
-      ];
-    });
+  const blocks: string[] = [];
+  for (const section of sections) {
+    if (!needed.has(section)) continue;
+    const name = section.name
+      .replace(/^(status: +)\S.*/i, (_, label: string) => label + record.status)
+      .replace(/ [*_]?[([]optional[)\]][*_]?$/i, '')
+      // A section that is left out leaves no gap in the numbers.
+      .replace(/^[1-9]\d?(?=[.) ])/, (own) => {
+        if (top.includes(section)) number++;
+        return number === 0 ? own : String(number);
+      });
+    const texts = parts.get(section) ?? [facts.get(section) ?? (showsGuidance ? renderGuidance(section, style) : '')];
+
+    if (section === outcome) blocks.push(...renderNew('Decision'));
+    if (isClosing(section) && needed.size > 1) blocks.push(...renderRest());
+    blocks.push(formatHeading(name, section.heading), ...texts);
+    if (section === decision && consequences) blocks.push(...renderNew('Consequences', consequences.heading));
+  }
   return [...(parts.get(OPENING) ?? []), ...blocks, ...renderRest()];
 }
 
@@ -277,12 +287,21 @@ function renderDocument(record: NewRecord & RecordHeader, style: RecordStyle): s
   const startsWithFields = !body.startsWith('#') && outline.fields.length > 0;
   if (readOwnTitle(outline) !== undefined || startsWithFields || locateStatuses(outline).length > 0)
     return completeDocument(body, record, fields, style);
+
   const head = fillModel({ ...record, replaces: [], about: [] }, style);
   // An opening paragraph stays above all sections, where it can't be taken for the status.
   const headEnd = outlineRecord(head).sections[0]?.heading.start ?? head.length;
   const openingEnd = (outline.title ?? outline.sections[0])?.heading.start ?? 0;
   const parts = [head.slice(0, headEnd), body.slice(0, openingEnd), head.slice(headEnd), body.slice(openingEnd)];
-  return completeDocument(parts.flatMap((part) => part.trimEnd() || []).join('\n\n'), record, fields, style);
+  return completeDocument(
+    parts
+      .map((part) => part.trimEnd())
+      .filter(Boolean)
+      .join('\n\n'),
+    record,
+    fields,
+    style,
+  );
 }
 
 const outlineWithLf = (text: string): Outline => outlineRecord(toLf(text).replace(/^\uFEFF/, ''));
@@ -293,6 +312,7 @@ export function renderRecord(input: NewRecord, template: string | undefined, rec
   const templateOutline = template === undefined ? undefined : outlineWithLf(template);
   const found = findModel(neighbors, templateOutline);
   const model = outlineWithLf(found?.text ?? DEFAULT_TEMPLATE);
+
   const status = input.fields['status']?.replaceAll(/\s+/g, ' ') ?? 'Accepted';
   const kind = (['accepted', 'proposed', 'rejected', 'deprecated'] as const).find(
     (word) => word === status.toLowerCase(),
@@ -307,6 +327,7 @@ export function renderRecord(input: NewRecord, template: string | undefined, rec
     template: templateOutline,
     neighbors,
   };
+
   const record = { ...input, status: kind === undefined ? status : wordStatus(kind, records) };
   const text = input.isDocument ? renderDocument(record, style) : fillModel(record, style);
   return `${text}\n`.replaceAll('\n', detectLineEnding(neighbors[0]?.text ?? template ?? ''));

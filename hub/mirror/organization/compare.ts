@@ -81,6 +81,7 @@ export function planMemberChange(
 ): MemberChange | undefined {
   const { project, folder } = mirror;
   const previous = mirror.member?.organization === organization.url ? mirror.member : undefined;
+
   if (repository === undefined || omission !== undefined) {
     // An archived mirror publishes nothing, and removing it would make its entries look current.
     if (previous === undefined || mirror.isArchived) return undefined;
@@ -90,20 +91,21 @@ export function planMemberChange(
     const name = repository?.name ?? getRepositoryName(organization, mirror.url);
     return { kinds: [kind], project, name, url: mirror.url, folder, member: { ...previous, pause } };
   }
+
   const { id, name, isArchived } = repository;
   const url = getCloneUrl(organization, name);
   const wasArchived = mirror.member?.archived === true;
   // After a restore, only an operator may start a pass.
   const mayPublish = isRequested || !mirror.paused;
-  const conditions: readonly (readonly [ChangeKind, boolean])[] = [
-    ['adopt', previous === undefined],
-    ['rename', previous !== undefined && url !== mirror.url],
-    ['resume', previous?.pause !== undefined],
-    ['restart', mirror.paused && isRequested],
-    ['archive', isArchived && !wasArchived && mayPublish],
-    ['unarchive', !isArchived && wasArchived && mayPublish],
-  ];
-  const kinds = conditions.flatMap(([kind, applies]) => (applies ? kind : []));
+
+  const kinds: ChangeKind[] = [];
+  if (previous === undefined) kinds.push('adopt');
+  if (previous !== undefined && url !== mirror.url) kinds.push('rename');
+  if (previous?.pause !== undefined) kinds.push('resume');
+  if (mirror.paused && isRequested) kinds.push('restart');
+  if (isArchived && !wasArchived && mayPublish) kinds.push('archive');
+  if (!isArchived && wasArchived && mayPublish) kinds.push('unarchive');
+
   const member = { organization: organization.url, id, archived: wasArchived };
   return kinds.length === 0 ? undefined : { kinds, project, name, url, folder, member };
 }
