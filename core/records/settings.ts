@@ -93,6 +93,7 @@ export function findSyntaxErrorLine(bytes: Uint8Array): number {
 export function parseSettings(bytes: Uint8Array): Settings | undefined {
   const parsed = parse(bytes);
   if (parsed === undefined) return undefined;
+
   const { document, toItem } = parsed;
   const items = new Map<SettingKey, readonly SettingItem[]>();
   const unknownKeys: SettingItem[] = [];
@@ -100,17 +101,25 @@ export function parseSettings(bytes: Uint8Array): Settings | undefined {
   const ignoredKeys: string[] = [];
   for (const [name, value, keyNode] of listPairs(document)) {
     const key = toKey(name);
-    const nodes = key !== undefined && LIST_KEYS.includes(key) && isSeq(value) ? value.items : [value];
-    if (key === undefined) unknownKeys.push(toItem(keyNode));
-    else items.set(key, [...(items.get(key) ?? []), ...nodes.map(toItem)]);
-    if (key === undefined || !nodes.every(isScalar)) ignoredKeys.push(name);
-    else if (values.has(key)) return undefined;
-    else
-      values.set(
-        key,
-        nodes.flatMap((node) => toText(node) ?? []),
-      );
+    if (key === undefined) {
+      unknownKeys.push(toItem(keyNode));
+      ignoredKeys.push(name);
+      continue;
+    }
+
+    const nodes = LIST_KEYS.includes(key) && isSeq(value) ? value.items : [value];
+    items.set(key, [...(items.get(key) ?? []), ...nodes.map(toItem)]);
+    if (!nodes.every(isScalar)) {
+      ignoredKeys.push(name);
+      continue;
+    }
+
+    // Two spellings of one key are as invalid as a repeated key.
+    if (values.has(key)) return undefined;
+    const texts = nodes.map(toText).filter((text) => text !== undefined);
+    values.set(key, texts);
   }
+
   return {
     get: (key) => values.get(key)?.[0],
     list: (key) => values.get(key) ?? [],

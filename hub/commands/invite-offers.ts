@@ -29,8 +29,10 @@ export async function offerToOpenHub(run: InviteRun): Promise<void> {
   const hub = prompter && (await findAddressedHub(run));
   const plan = hub?.only_here === true ? await planOpening(dataDir, hub, io.env) : undefined;
   if (plan === undefined) return;
+
   io.stderr(`This hub is private: only this machine can reach it.\n${plan.explanation}\n`);
   if ((await prompter?.confirm('Restart the hub and open it to your network?')) !== true) return;
+
   // Standard output is for the invitation.
   const restartIo = { ...io, stdout: io.stderr };
   const start = (args: readonly string[]): Promise<number> =>
@@ -65,6 +67,7 @@ export async function suggestMirror(run: InviteRun): Promise<void> {
 export async function offerOneFilePerEntry({ io, flags }: InviteRun): Promise<void> {
   const paths = flags.json === true ? undefined : findProject(io.cwd, userHome(io.env));
   if (paths === undefined || !(await takeOneFileOffer(paths, io.env))) return;
+
   io.stderr(`\n${ONE_FILE_OFFER}\n`);
   if ((await createPrompter(flags, io)?.confirm('Write each new entry to its own file?')) === true) {
     await enableOneFilePerEntry(paths);

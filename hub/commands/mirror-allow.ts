@@ -3,7 +3,7 @@
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { requireProjectName } from '../../core/client/project/project-name';
 import { escapeLine } from '../../core/entry/untrusted-text';
-import type { PassReport } from '../mirror/messages';
+import type { HeldEntry, PassReport } from '../mirror/messages';
 import type { MirrorStatus } from '../mirror/mirror-service';
 import { nameRunner } from '../mirror/sharing/silent-nodes';
 import { addReleaseAdvice, removeReleaseAdvice, splitFingerprint, toFingerprint } from '../withholding/release-command';
@@ -14,13 +14,16 @@ const listHeldFiles = ({ guides }: Partial<PassReport> = {}) => [
   ...(guides?.images?.held ?? []),
 ];
 
+type Hold = Pick<HeldEntry, 'id' | 'file' | 'key' | 'message'>;
+
 /** The ID of a guide or an image is its path. */
-const listReleasable = (pass: MirrorStatus['lastPass']) => [
-  ...(pass?.held ?? []),
-  ...listHeldFiles(pass).flatMap(({ file, key, message }) =>
-    key === undefined ? [] : { id: file, file, key, message: removeReleaseAdvice(message) },
-  ),
-];
+function listReleasable(pass: MirrorStatus['lastPass']): readonly Hold[] {
+  const holds: Hold[] = [...(pass?.held ?? [])];
+  for (const { file, key, message } of listHeldFiles(pass)) {
+    if (key !== undefined) holds.push({ id: file, file, key, message: removeReleaseAdvice(message) });
+  }
+  return holds;
+}
 
 async function allowForJob(run: MirrorRun, project: string, id: string): Promise<void> {
   await request(run, 'allow_job', { project, id });
@@ -31,7 +34,7 @@ async function allowForJob(run: MirrorRun, project: string, id: string): Promise
   );
 }
 
-type Releasable = ReturnType<typeof listReleasable>[number] & { readonly project: string };
+type Releasable = Hold & { readonly project: string };
 
 /** A node knows a mirror's holds only once it has read the repository itself. */
 function createNotHeldError(mirrors: readonly MirrorStatus[], name: string): HubError {
@@ -42,6 +45,7 @@ function createNotHeldError(mirrors: readonly MirrorStatus[], name: string): Hub
       'usage',
       `No mirror holds back "${escapeLine(name)}". To list what is held back: ctx hub mirror`,
     );
+
   const { project, state, node } = unread;
   const isElsewhere = node !== undefined || state === 'elsewhere';
   const advice = isElsewhere ? `Run this command on ${nameRunner(node)}.` : 'For its state: ctx hub mirror';
@@ -66,6 +70,7 @@ function findHeld(mirrors: readonly MirrorStatus[], name: string): Releasable {
     [id, `${project}/${id}`, file, `${project}/${file}`].includes(name),
   );
   if (exactMatches.length === 0) rejectUnreleasable(mirrors, name);
+
   const matches = exactMatches.length > 0 ? exactMatches : heldEntries.filter(({ id }) => name && id.startsWith(name));
   const [held] = matches;
   if (held === undefined) throw createNotHeldError(mirrors, name);
@@ -86,28 +91,30 @@ export function findListed(mirrors: readonly MirrorStatus[], argument: string): 
 
 /** Releases nothing unless every name is right. */
 export async function runAllow(run: MirrorRun, names: readonly string[]): Promise<void> {
-  const jobHolds = names.flatMap((name) => {
+  for (const name of names) {
     const [, project = '', id] = /^([^/]+)\/(job-[\da-f]{6,}-[\da-f]+)$/.exec(name) ?? [];
-    return id === undefined ? [] : { project, id };
-  });
-  const [jobHold] = jobHolds;
-  if (jobHold !== undefined && names.length > 1)
-    throw new HubError('usage', "Release one of the share job's holds at a time.");
-  if (jobHold !== undefined) return allowForJob(run, requireProjectName(jobHold.project), jobHold.id);
+    if (id === undefined) continue;
+    if (names.length > 1) throw new HubError('usage', "Release one of the share job's holds at a time.");
+    return allowForJob(run, requireProjectName(project), id);
+  }
+
   const chosenProject = run.flags.project === undefined ? undefined : requireProjectName(run.flags.project);
   const mirrors = (await requestMirrors(run, 'list')).filter(({ project }) => project === (chosenProject ?? project));
   const listed = names.map((name) => findListed(mirrors, name));
   const released = [...new Map(listed.map((held) => [`${held.project}/${held.id}`, held])).values()];
+
   // Scripts have nobody to ask.
   const asks =
     run.io.stdinIsTty && run.io.stderrIsTty && names.some((name) => splitFingerprint(name).fingerprint === undefined);
   for (const { project, file, message } of released)
     run.io.stderr(`${escapeLine(`${asks ? 'To release' : 'Releasing'} ${project}/${file}: ${message}`)}\n`);
   if (asks && !(await confirm(run, 'Publish this?', 'release it'))) throw new HubError('usage', 'Nothing was changed.');
+
   const statuses = new Map<string, MirrorStatus>();
   for (const { project, id, key } of released)
     for (const status of await requestMirrors(run, 'allow', { project, id, key })) statuses.set(project, status);
   printMirrors(run, { mirrors: [...statuses.values()] }, true);
+
   for (const { project, id } of released) {
     const { lastPass, failure } = statuses.get(project) ?? {};
     if (failure || !listReleasable(lastPass).some((held) => held.id === id)) continue;

@@ -74,16 +74,18 @@ export function parseClusterConfig(flags: ClusterFlags, cwd: string) {
     if (peers === undefined) return undefined;
     throw new HubError('usage', 'A cluster node requires --cluster-secret-file, with the same secret on all nodes.');
   }
+
   const advertisedAddress = advertise === undefined ? undefined : parseNodeAddress(advertise);
-  const addresses = new Set(
-    (peers ?? '').split(',').flatMap((peer) => (peer.trim() === '' ? [] : parseNodeAddress(peer))),
-  );
+  const listedPeers = (peers ?? '').split(',').filter((peer) => peer.trim() !== '');
+  const addresses = new Set(listedPeers.map(parseNodeAddress));
   if (addresses.size > 0 && advertisedAddress !== undefined) addresses.add(advertisedAddress);
   if (addresses.size > MAX_NODES) throw new HubError('usage', `A cluster can have at most ${MAX_NODES} nodes.`);
+
   const keepEntries = Number(raftKeepEntries);
   if (!Number.isSafeInteger(keepEntries) || keepEntries < 1) {
     throw new HubError('usage', '--raft-keep-entries must be a positive integer.');
   }
+
   const sortedAddresses: readonly string[] = [...addresses].sort();
   return {
     /** The address that other nodes use to reach this node. Needed only on the first start. */

@@ -43,6 +43,7 @@ function normalizeSslOptions(query: URLSearchParams, env: ProgramIo['env']): voi
     const file = query.get(name) ?? '';
     if (file !== '' && file !== 'system') query.set(name, path.resolve(file));
   }
+
   const mode = query.get('sslmode');
   const rootCert = query.get('sslrootcert');
   if (rootCert === 'system') {
@@ -54,6 +55,7 @@ function normalizeSslOptions(query: URLSearchParams, env: ProgramIo['env']): voi
       throw createUrlError('sets sslrootcert=system, but no system CA bundle was found: specify a CA file instead');
     query.set('sslrootcert', caBundle);
   }
+
   if (mode !== 'verify-ca') return;
   if (rootCert === null) throw createUrlError('needs sslrootcert=<file> with sslmode=verify-ca');
   query.set('uselibpqcompat', 'true');
@@ -65,6 +67,7 @@ function parseServer(schemeAndUser: string, host: string, databasePath: string, 
   // Don't include the invalid host in the error. If the URL has no host, the text in its place is the user name and
   // password.
   if (parsedUrl === undefined) throw createUrlError('has an invalid host');
+
   const hostName = query.get('host') ?? decodeURIComponent(parsedUrl.hostname).replace(/^\[(.*)\]$/, '$1');
   const isSocket = hostName === '' || hostName.startsWith('/');
   const port = query.get('port') ?? (parsedUrl.port === '' ? DEFAULT_PORT : parsedUrl.port);
@@ -76,6 +79,7 @@ function parseServer(schemeAndUser: string, host: string, databasePath: string, 
         '(and sslrootcert=<file> for a private CA), or use sslmode=disable if the network is private.',
     );
   }
+
   const urlHost = net.isIPv6(hostName) ? `[${hostName}]` : hostName;
   // `location` appears in messages, so it omits the user name and password.
   return { url, location: `${isSocket ? hostName : `${urlHost}:${port}`}${databasePath}` };
@@ -85,11 +89,13 @@ export function parseDatabaseUrl(text: string, env: ProgramIo['env'] = {}) {
   const [, schemeAndUser, hosts = '', databasePath = '', search = ''] = URL_PATTERN.exec(text) ?? [];
   if (schemeAndUser === undefined) throw createUrlError('is invalid');
   if (databasePath.length < 2) throw createUrlError('has no database name');
+
   const query = new URLSearchParams(search);
   const schema = query.get('schema') ?? DEFAULT_SCHEMA;
   query.delete('schema');
   if (!SCHEMA_PATTERN.test(schema))
     throw createUrlError(`has the invalid schema name "${schema}" (allowed characters: a-z, 0-9 and _)`);
+
   normalizeSslOptions(query, env);
   const servers: readonly DatabaseServer[] = hosts
     .split(',')

@@ -22,6 +22,7 @@ function summarizeHealth({ nodes, head, problems, database }: HubOverview): read
       `The latest entry is #${head}.${storageNote}`,
     ];
   }
+
   const listNodeNames = (nodeState: HubNode['state']): readonly string[] =>
     nodes.filter((node) => node.state === nodeState).map(({ name }) => name);
   const [leader] = listNodeNames('leads');
@@ -34,6 +35,7 @@ function summarizeHealth({ nodes, head, problems, database }: HubOverview): read
       `Reads still work. Projects queue new entries until a leader is elected.${unreachableNote}`,
     ];
   }
+
   const tolerableFailures = Math.floor((nodes.length - 1) / 2) - offline.length;
   if (offline.length > 0) {
     const consequence = tolerableFailures > 0 ? 'Sharing still works.' : 'If another node fails, sharing will stop.';
@@ -42,15 +44,18 @@ function summarizeHealth({ nodes, head, problems, database }: HubOverview): read
       `${offline.join(' and ')} ${offline.length === 1 ? 'is' : 'are'} offline. ${consequence}`,
     ];
   }
-  return lagging.length === 0
-    ? [
-        `${nodes.length} nodes in sync at #${head}, ${leader} is the leader`,
-        `The cluster can tolerate ${formatCount(tolerableFailures, 'node failure')}.`,
-      ]
-    : [
-        `${nodes.length - lagging.length} of ${nodes.length} nodes in sync, ${leader} is the leader`,
-        `${lagging.join(' and ')} ${lagging.length === 1 ? 'is' : 'are'} behind.`,
-      ];
+
+  if (lagging.length > 0) {
+    return [
+      `${nodes.length - lagging.length} of ${nodes.length} nodes in sync, ${leader} is the leader`,
+      `${lagging.join(' and ')} ${lagging.length === 1 ? 'is' : 'are'} behind.`,
+    ];
+  }
+
+  return [
+    `${nodes.length} nodes in sync at #${head}, ${leader} is the leader`,
+    `The cluster can tolerate ${formatCount(tolerableFailures, 'node failure')}.`,
+  ];
 }
 
 const GIB = 1024 ** 3;
@@ -122,6 +127,7 @@ function Lane({ node: { lane, name, state } }: { readonly node: HubNode }): JSX.
   // Find the node's most recent outage that has already ended.
   const outage = [...lane.matchAll(/[^-](-+)(?=[^-])/g)].at(-1);
   const outageEnd = outage === undefined ? 0 : MAX_SAMPLES - lane.length + outage.index + outage[0].length;
+
   // Draw a thicker line for periods when the node was the leader.
   const columns = Array.from(lane, (letter): readonly ColumnSegment[] => {
     if (letter === '-') return [];
@@ -146,13 +152,15 @@ function Lane({ node: { lane, name, state } }: { readonly node: HubNode }): JSX.
 /** Gridline labels for the logarithmic latency scale. */
 const LATENCY_LABELS = ['1 s', '100', '10', '1 ms'];
 const toLatencyHeight = (ms: number): number => Math.min(1, Math.max(0.04, Math.log10(ms) / 3));
-const toLatencySegments = (latencies: readonly [number, number] | null): readonly ColumnSegment[] =>
-  latencies === null
-    ? []
-    : [
-        ['f', 0, toLatencyHeight(latencies[1])],
-        ['l', 0, toLatencyHeight(latencies[0])],
-      ];
+
+function toLatencySegments(latencies: readonly [median: number, p99: number] | null): readonly ColumnSegment[] {
+  if (latencies === null) return [];
+  const [median, p99] = latencies;
+  return [
+    ['f', 0, toLatencyHeight(p99)],
+    ['l', 0, toLatencyHeight(median)],
+  ];
+}
 
 function CountChart({ counts, label }: { readonly counts: readonly number[]; readonly label: string }): JSX.Element {
   const max = Math.max(4, ...counts);
@@ -208,6 +216,7 @@ function Charts({ overview }: { readonly overview: HubOverview }): JSX.Element {
   const latencies = hoveredIndex === undefined ? publish.findLast((sample) => sample !== null) : getHovered(publish);
   const period = hoveredIndex === undefined ? 'in the last hour' : `in ${SAMPLE_INTERVAL_MS / 1_000} seconds`;
   const connectionCount = getHovered(listening) ?? listening.at(-1) ?? 0;
+
   return (
     <table class="charts" onPointerMove={onPointerMove} onPointerLeave={() => (hoveredSample.value = undefined)}>
       <thead>
@@ -259,6 +268,7 @@ export function HubScreen(): JSX.Element {
     const timer = setInterval(() => document.hidden || void state.loadResource('/v1/hub'), REFRESH_MS);
     return () => clearInterval(timer);
   }, []);
+
   if (overview === null)
     return (
       <main class="wide-screen">
@@ -267,6 +277,7 @@ export function HubScreen(): JSX.Element {
       </main>
     );
   if (overview === undefined) return <main class="wide-screen" />;
+
   const [heading, details] = summarizeHealth(overview);
   return (
     <main class="wide-screen hub-screen">

@@ -33,6 +33,7 @@ async function invite({ name: input = '', role }: Readonly<Partial<Record<string
     state.hubOverview.peek()?.people.some((person) => person.name === name && person.role !== undefined) === true;
   const options = isExistingUser ? {} : { role: role === 'reader' ? ('reader' as const) : ('writer' as const) };
   const { line, expires_at, only_here, adopted } = await state.sendAdminRequest('person_invite', { name, ...options });
+
   return (
     <>
       <p>
@@ -167,6 +168,7 @@ export function PeopleSection({
   const projects = new Set(people.flatMap((person) => person.projects));
   const pendingCount = people.filter(({ invited }) => invited !== undefined).length;
   const inactivePeople = people.filter(isInactive);
+
   return (
     <section aria-labelledby="people">
       <div class="people-head">

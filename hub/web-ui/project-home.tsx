@@ -39,13 +39,13 @@ function hasNumbersPerFolder(records: readonly IndexRow[]): boolean {
 function listSections(rows: readonly IndexRow[], isByFolder: boolean): Section[] {
   const records = rows.filter(({ label }) => label !== undefined);
   const getTitle = ({ folder = '' }: IndexRow): string => (isByFolder && folder !== '' ? `ADRs in ${folder}` : 'ADRs');
-  return [
-    ...[...groupBy(records, getTitle)].sort(([a], [b]) => a.localeCompare(b)),
-    ...ENTRY_KINDS.map((kind): Section => {
-      const title = kind === 'decision' && records.length > 0 ? 'Other decisions' : getKindInfo(kind).plural;
-      return [title, rows.filter((row) => row.label === undefined && row.kind === kind)];
-    }),
-  ];
+  const sections: Section[] = [...groupBy(records, getTitle)].sort(([a], [b]) => a.localeCompare(b));
+
+  for (const kind of ENTRY_KINDS) {
+    const title = kind === 'decision' && records.length > 0 ? 'Other decisions' : getKindInfo(kind).plural;
+    sections.push([title, rows.filter((row) => row.label === undefined && row.kind === kind)]);
+  }
+  return sections;
 }
 
 function StageFilter({ project, home: { rows, mirror } }: HomeProps): JSX.Element {
@@ -90,6 +90,7 @@ function Sections({
   // An archived project decides nothing anymore.
   const isOpen = (row: IndexRow): boolean => !isArchived && isProposal(row);
   const isByFolder = hasNumbersPerFolder(home.rows.filter(({ label }) => label !== undefined));
+
   return (
     <div class="project-index">
       {rows.length === 0 && stage !== undefined ? <p class="summary">No entries match the filter.</p> : null}
@@ -139,6 +140,7 @@ export function ProjectHomePane({ project }: { readonly project: string }): JSX.
     findLastOpenedLink()?.focus({ preventScroll: isReturning() });
     lastOpenedPath = undefined;
   }, []);
+
   if (home === undefined) return <main class="wide-screen" />;
   if (home === null || (home.rows.length === 0 && (home.guides ?? home.guide_notice ?? home.held) === undefined))
     return (
@@ -150,6 +152,7 @@ export function ProjectHomePane({ project }: { readonly project: string }): JSX.
         </p>
       </main>
     );
+
   const { rows, omitted, held, mirror, incomplete, guides, guide_notice: guideNotice } = home;
   const Pane = guides === undefined ? 'main' : 'section';
   return (

@@ -15,6 +15,11 @@ export function StartSections(): JSX.Element {
   const newCount = list?.rows.filter(state.isNew).length ?? 0;
   const decisions = state.recentDecisions.value;
   if (projects.length === 0 || state.isListLoading.value) return <></>;
+
+  const mayHaveMoreNew = newCount === list?.rows.length && newCount < list.total;
+  const countText = mayHaveMoreNew ? `${newCount}+` : `${newCount}`;
+  const newNote = newCount === 0 ? '' : ` (${countText} new)`;
+
   return (
     <>
       <section class="project-cards" aria-label="Projects">
@@ -41,9 +46,7 @@ export function StartSections(): JSX.Element {
                 <Link href={state.listHref({ type: 'decision' })}>All decisions</Link>
                 <Link href={state.TIMELINE_HREF}>
                   All activity
-                  {newCount === 0
-                    ? ''
-                    : ` (${newCount}${newCount === list?.rows.length && newCount < list.total ? '+' : ''} new)`}
+                  {newNote}
                 </Link>
               </span>
             </div>

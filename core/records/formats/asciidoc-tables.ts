@@ -21,18 +21,22 @@ const MAX_SPECIFIER_LENGTH = 16;
 function splitCells(text: string, separator: string): readonly SpanningCell[] {
   const pieces = text.replaceAll(`\\${separator}`, '\0').split(separator);
   checkTableSize(1, pieces.length);
-  const specifiers = pieces.map((piece, index) =>
+
+  const specifiers = pieces.map((piece, index) => {
+    if (index === pieces.length - 1) return null;
     // Directly after a separator, a letter is text.
-    index === pieces.length - 1
-      ? null
-      : CELL_SPECIFIER.exec((index === 0 ? '' : '|') + piece.slice(-MAX_SPECIFIER_LENGTH)),
-  );
-  return pieces.flatMap((piece, index) => {
+    return CELL_SPECIFIER.exec((index === 0 ? '' : '|') + piece.slice(-MAX_SPECIFIER_LENGTH));
+  });
+
+  const cells: SpanningCell[] = [];
+  for (const [index, piece] of pieces.entries()) {
     const [, count = '1', rowSpan = '1', operator, style] = specifiers[index - 1] ?? [];
     const cellText = piece
       .slice(0, piece.length - (specifiers[index]?.[0].length ?? 0))
       .replaceAll('\0', separator)
       .trim();
+    if (index === 0 && cellText === '') continue;
+
     const cell = {
       text: cellText,
       style,
@@ -41,11 +45,10 @@ function splitCells(text: string, separator: string): readonly SpanningCell[] {
     };
     // Repeating only short cells keeps the size of the result proportional to the source.
     const copyCount = operator === '*' ? Number(count) : 1;
-    if (index === 0 && cellText === '') return [];
-    return cellText.length * copyCount > 100
-      ? [{ ...cell, columnSpan: cell.columnSpan * copyCount }]
-      : Array<SpanningCell>(copyCount).fill(cell);
-  });
+    if (cellText.length * copyCount > 100) cells.push({ ...cell, columnSpan: cell.columnSpan * copyCount });
+    else cells.push(...Array<SpanningCell>(copyCount).fill(cell));
+  }
+  return cells;
 }
 
 /** Returns each column's style. */
@@ -63,6 +66,7 @@ export function readAsciiDocTable(delimiter: string, lines: readonly string[], a
   const hasHeader =
     /%header|opt(?:ion)?s ?= ?["']?[\w, ]{0,60}\bheader/.test(attributes) ||
     (!attributes.includes('noheader') && lines[0] !== '' && lines[1] === '');
+
   const format = getNamedAttribute(attributes, 'format') ?? { ',': 'csv', ':': 'dsv' }[delimiter.charAt(0)];
   const valueSeparator = { csv: ',', dsv: ':', tsv: '\t' }[format?.slice(0, 3) ?? ''];
   if (valueSeparator !== undefined)
@@ -70,11 +74,13 @@ export function readAsciiDocTable(delimiter: string, lines: readonly string[], a
       hasHeader,
       rows: parseCsvRows(lines, valueSeparator).map((row) => row.map((text): AsciiDocCell => ({ text }))),
     };
+
   const separator = (getNamedAttribute(attributes, 'separator') ?? '').charAt(0) || delimiter.charAt(0);
   const styles = readColumns(getNamedAttribute(attributes, 'cols') ?? '0');
   const firstRow = splitCells(lines.find((line) => line !== '') ?? '', separator);
   const columnCount = styles.length || firstRow.reduce((count, { columnSpan }) => count + columnSpan, 0) || 1;
   checkTableSize(columnCount);
+
   const rows = new Map<number, AsciiDocCell[]>();
   /** For each column, the first row that no cell above covers. */
   const freeRows = Array<number>(columnCount).fill(0);

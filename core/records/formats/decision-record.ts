@@ -38,6 +38,7 @@ function splitOffRationale(fields: Record<string, string>): void {
   const [sentence = ''] = decision.split('\n', 1);
   const becauseMatch = rationale === undefined && CHOSEN_OPTION.test(sentence) ? BECAUSE_WORD.exec(sentence) : null;
   if (becauseMatch === null) return;
+
   const [conjunction] = becauseMatch;
   const reason = decision.slice(becauseMatch.index + conjunction.length).trim();
   if (reason === '') return;
@@ -87,6 +88,7 @@ function mergeStatuses(first: string, second: string): string {
       .join('\n')
       .trim();
   };
+
   const firstRest = omitRepeated(first, second);
   const merged = `${firstRest}\n\n${omitRepeated(second, firstRest)}`.trim();
   // "Accepted" after a list of steps may be what makes the record current.
@@ -127,6 +129,7 @@ function selectSectionHeadings(headings: readonly HeadingBlock[], text: string):
     Infinity,
   );
   const level = Math.max(2, highestLevel);
+
   let isInField = false;
   let areSubheadingsSections = false;
   return headings.filter((heading) => {
@@ -158,11 +161,13 @@ function startsWithSection(headings: readonly HeadingBlock[], text: string, sett
   if (isTranslatedFieldName(name) && !hasSibling) return false;
   if (isStandardFieldName(name) || isSummaryHeading(name)) return true;
   if (!hasSibling) return false;
+
   const fieldName = classifyFieldName(name);
   const textBelow = text.slice(firstHeading.end, otherHeadings[0]?.start).trim();
   if (fieldName === 'title') return /^[^\n]+$/.test(textBelow) && findLabeledParts(textBelow).parts.length === 0;
   if (fieldName === 'date' || fieldName === 'updated')
     return findDate(textBelow) !== undefined && !textBelow.includes('\n');
+
   const title = settings.find((setting) => classifyFieldName(setting.name) === 'title')?.text;
   if (title === undefined || isOnlyNumber(title) || firstHeading.level === 1 || removeTitleNumber(name) !== name)
     return false;
@@ -174,6 +179,7 @@ export function splitRecord(text: string, settings: readonly LabeledPart[] = [])
   const [firstHeading] = headings;
   const firstHeadingText = firstHeading === undefined ? '' : readHeading(text, firstHeading);
   const titleHeading = startsWithSection(headings, text, settings) ? undefined : firstHeading;
+
   const sectionHeadings = selectSectionHeadings(titleHeading === undefined ? headings : headings.slice(1), text);
   const { parts: labeledParts, remainingText } = findLabeledParts(
     text.slice(titleHeading?.end ?? 0, sectionHeadings[0]?.start),
@@ -239,10 +245,31 @@ const Y_STATEMENT = /\bin the context of\b[\s\S]*\b(?:decided|chose|choose)\b/i;
 export const isNavigationField = ({ name }: LabeledPart): boolean =>
   /^(?:layout|(?:grand_)?parent|nav_order|has_children|permalink|sidebar_\w+|slug)$/.test(name);
 
+/** Finds a title for a record whose heading isn't one. */
+function findFallbackTitle(
+  titlePart: LabeledPart | undefined,
+  heading: string,
+  file: string,
+  decision: string,
+): string {
+  if (titlePart !== undefined) {
+    const declaredTitle = titlePart.text.trim();
+    // RFCs use names such as `feature_flags`.
+    const isSnakeCase = /^[a-z\d]+(?:_[a-z\d]+)+$/i.test(declaredTitle);
+    return isSnakeCase ? convertFileNameToTitle(declaredTitle) : removeTitleNumber(declaredTitle);
+  }
+
+  // In a log with a single decision, the heading names the log, not the decision.
+  const hasNoUsableName = file === '' || isLogTitle(heading) || isOnlyNumber(heading);
+  const leadingPhrase = hasNoUsableName ? extractLeadingPhrase(decision.replace(/^[-*+\s]+/, '')) : undefined;
+  return leadingPhrase ?? convertFileNameToTitle(file);
+}
+
 export function convertRecordToDecision(record: RecordParts, pathNames: readonly string[]): ParsedEntry {
   const { title = '', parts, body } = record;
   const [file = ''] = pathNames;
   const { date, part: datePart } = findDecisionDate(record, pathNames);
+
   const titlePart = parts.find(({ name }) => classifyFieldName(name) === 'title');
   const isMeaningfulTitle = title !== '' && !isPlaceholderTitle(title) && !isOnlyNumber(title);
   const hasTitle =
@@ -250,37 +277,25 @@ export function convertRecordToDecision(record: RecordParts, pathNames: readonly
   // Front matter often repeats the title.
   const isTitleRepeated =
     titlePart !== undefined && (!hasTitle || normalizeFieldName(title).includes(normalizeFieldName(titlePart.text)));
+
   const status = findMissingStatus(record);
   const isCurrent = classifyStatusText(status ?? '') === 'current';
-  const fields = buildFields([
-    ...(status === undefined || isCurrent ? [] : [{ name: 'Status', text: status }]),
-    ...parts.filter(
-      (part) => part !== datePart && !(isTitleRepeated && part === titlePart) && !isNavigationField(part),
-    ),
-  ]);
+  const fieldParts = parts.filter(
+    (part) => part !== datePart && !(isTitleRepeated && part === titlePart) && !isNavigationField(part),
+  );
+  if (status !== undefined && !isCurrent) fieldParts.unshift({ name: 'Status', text: status });
+  const fields = buildFields(fieldParts);
+
   const isYStatement = fields['decision'] === undefined && Y_STATEMENT.test(body);
   // The decision may start with a date, as in `[2025-05-02 09:12] - Use Redis`, and may be a list item.
   const datedText = parseDatedText((fields['decision'] ?? '').replace(/^[-*+][ \t]+/, ''));
   const leadingDate = date === undefined && datedText?.isSeparated === true ? datedText : undefined;
   if (leadingDate !== undefined) fields['decision'] = leadingDate.remainder;
-  const findFallbackTitle = (): string => {
-    const declaredTitle = titlePart?.text.trim();
-    // RFCs use names such as `feature_flags`.
-    if (declaredTitle !== undefined)
-      return /^[a-z\d]+(?:_[a-z\d]+)+$/i.test(declaredTitle)
-        ? convertFileNameToTitle(declaredTitle)
-        : removeTitleNumber(declaredTitle);
-    // In a log with a single decision, the heading names the log, not the decision.
-    const hasNoUsableName = file === '' || isLogTitle(title) || isOnlyNumber(title);
-    const leadingPhrase = hasNoUsableName
-      ? extractLeadingPhrase((fields['decision'] ?? '').replace(/^[-*+\s]+/, ''))
-      : undefined;
-    return leadingPhrase ?? convertFileNameToTitle(file);
-  };
+
   return {
     type: 'decision',
     key: '',
-    title: hasTitle ? removeTitleNumber(title) : findFallbackTitle(),
+    title: hasTitle ? removeTitleNumber(title) : findFallbackTitle(titlePart, title, file, fields['decision'] ?? ''),
     date: date ?? leadingDate?.date,
     currentStatus: isCurrent ? status : undefined,
     number: findTitleNumber(title) ?? findTitleNumber(titlePart?.text ?? ''),

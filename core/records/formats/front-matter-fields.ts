@@ -55,20 +55,23 @@ const SETTING_START = /\n(?=["']?[\p{L}_][\p{L}\p{M}\p{N}_ -]{0,60}["']?[:=](?!\
 
 /** Reads each setting separately, as in a rule file, so that one invalid value doesn't affect the others. */
 function readSettingsSeparately(frontMatterText: string): readonly LabeledPart[] {
-  return frontMatterText.split(SETTING_START).flatMap((block) => {
+  const settings: LabeledPart[] = [];
+  for (const block of frontMatterText.split(SETTING_START)) {
     const [, key = 'notes', value = block] = SETTING.exec(block) ?? [];
     const name = key.trim();
     const setting = { key: name, line: 0, lines: value.replace(/^ +/, '').split('\n') };
+
     try {
       if (/^\s*\[[^\]]*$/.test(value)) throw new HubError('bad_data', 'A closing bracket is missing.');
       const parsedValue = isScopeField({ name }) ? readSettingGlobs(setting) : readSettingYaml(setting);
       const text = parsedValue === undefined ? readSettingText(setting) : formatValue(parsedValue).trim();
-      return text === '' ? [] : [{ name, text }];
+      if (text !== '') settings.push({ name, text });
     } catch (error) {
       const message = `The front matter is not valid YAML at "${name}": ${getErrorMessage(error)}`;
       throw new HubError('bad_data', message, { cause: error });
     }
-  });
+  }
+  return settings;
 }
 
 function protectLine(line: string): string {
@@ -98,6 +101,7 @@ const FULL_WIDTH_COLON = /^([\p{L}\p{M}\p{N}_]+)：/u;
 export function readFrontMatter(text: string): { readonly settings: readonly LabeledPart[]; readonly text: string } {
   const [comments = ''] = LEADING_COMMENTS.exec(text) ?? [];
   const { frontMatter = '', isToml = false, body = '' } = splitFrontMatter(text.slice(comments.length)) ?? {};
+
   // Prose between two horizontal rules isn't front matter.
   const lines = frontMatter.split('\n').map((line) => line.replace(FULL_WIDTH_COLON, '$1: '));
   const hasSettings = lines.some((line) => /^[\p{L}\p{M}\p{N}_"' -]+[:=]/u.test(line));

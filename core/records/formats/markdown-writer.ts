@@ -111,9 +111,11 @@ export function writeTable(rows: readonly (readonly string[])[], hasHeader: bool
   const columnCount = rows.reduce((count, row) => Math.max(count, row.length), 0);
   checkTableSize(columnCount, rows.length);
   if (columnCount === 0) return '';
+
   // A Markdown cell can't hold lines of code, so each row becomes a list item.
   if (rows.some((row) => row.some((cell) => findFencedCode(cell).length > 0)))
     return joinBlocks(rows.map((row) => writeItem('-', joinBlocks(row))));
+
   const writeCell = (cell: string): string =>
     cell
       .replaceAll(/\n\n+|\n(?= *(?:[-*]|\d+\.) )/g, '<br>')

@@ -69,8 +69,10 @@ export function createLinkResolver(source: string, fileText: string, exists: (fi
     const folder = targetPath.startsWith('/') ? '/' : path.posix.dirname(source);
     const candidates = [folder, ...antoraFolders].map((base) => path.posix.join(base, targetPath).replace(/^\//, ''));
     const file = targetPath === '' ? '' : (candidates.find(exists) ?? candidates[0] ?? '');
+
     // `[license](LICENSE)` is a link, but `handlers[0](event)` is code.
-    return (/[./#]/.test(target) && !/[*[\]^$|]/.test(targetPath)) || exists(file) ? file : undefined;
+    const looksLikePath = /[./#]/.test(target) && !/[*[\]^$|]/.test(targetPath);
+    return looksLikePath || exists(file) ? file : undefined;
   }
 
   function formatLink(label: string, file: string): string {
@@ -91,10 +93,9 @@ export function createLinkResolver(source: string, fileText: string, exists: (fi
       offset = 0,
     ): string => {
       if (isCode(offset)) return link;
-      const target =
-        bracketed ??
-        plain ??
-        targetsByLabel.get((reference === undefined || reference === '' ? label : reference).toLowerCase());
+
+      const definitionLabel = reference === undefined || reference === '' ? label : reference;
+      const target = bracketed ?? plain ?? targetsByLabel.get(definitionLabel.toLowerCase());
       // The label may be an image.
       const newLabel = canNest && label.includes('[') ? rewriteLinks(label, false) : label;
       const file = resolve(target ?? '');
@@ -125,16 +126,16 @@ export function createLinkResolver(source: string, fileText: string, exists: (fi
 
   function listTargets(): readonly string[] {
     const isCode = createCodeTest(fileText);
-    const destinations = [
-      ...[LINK, LINK_DEFINITION].flatMap((pattern) =>
-        [...fileText.matchAll(pattern)].map(({ index, 2: bracketed, 3: plain }) => ({
-          index,
-          text: bracketed ?? plain,
-        })),
-      ),
-      ...[...fileText.matchAll(HTML_LINK)].map(({ index, 3: text }) => ({ index, text })),
-    ];
-    const files = destinations.map(({ index, text = '' }) => (isCode(index) ? '' : (resolve(text) ?? '')));
+    const destinations: { index: number; text: string }[] = [];
+    for (const pattern of [LINK, LINK_DEFINITION]) {
+      for (const match of fileText.matchAll(pattern)) {
+        const [, , bracketed, plain] = match;
+        destinations.push({ index: match.index, text: bracketed ?? plain ?? '' });
+      }
+    }
+    for (const match of fileText.matchAll(HTML_LINK)) destinations.push({ index: match.index, text: match[3] ?? '' });
+
+    const files = destinations.filter(({ index }) => !isCode(index)).map(({ text }) => resolve(text) ?? '');
     return [...new Set(files)].filter((file) => !/^(?:$|\.\.?(?:\/|$))/.test(file));
   }
 

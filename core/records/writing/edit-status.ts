@@ -39,11 +39,13 @@ function isReplaceable(field: Field, { text }: Outline): boolean {
   if (field.form === 'front matter' && /^\r?\n[ \t]+[^\s#]/.test(text.slice(field.line.end))) return false;
   // Later rows are a history.
   if (field.form === 'column' && /^\r?\n\|/.test(text.slice(field.line.end))) return false;
+
   // In a line such as `2025-01-05: Accepted`, a new status would need a new date.
   if (!/\p{L}/u.test(status) || /^[[!|>{<]|~~|→|->|^see\b/i.test(status)) return false;
   const stage = classifyStatusText(status);
   // A link is wrapped, or says what replaces only a part.
   if (status.includes('[') && !status.includes('[^') && (stage !== 'obsolete' || !status.includes(']'))) return false;
+
   const isWrapped = remarks === '' && /^\r?\n[ \t]*[\p{Ll}[(]/u.test(text.slice(field.end));
   if (field.form === 'section' && isWrapped) return false;
   const wordCount = status.replace(/\[.*/, '').match(/\p{L}+/gu)?.length ?? 0;
@@ -60,9 +62,11 @@ function formatStatus(
   const [status, remarks] = splitRemarks(decodeValue(field));
   const phrase = wordStatus(kind, neighbors, field);
   if (isBrief) return kind === 'superseded' ? phrase.replace(/ \S+$/, '') : phrase;
+
   const [, opening = ''] = /^[^\p{L}*_]*([*_]{1,2})/u.exec(status) ?? [];
   const isClosed = status.split(opening).length > 2;
   const name = field.form === 'front matter' ? successor?.plain : successor?.markdown;
+
   // A date or a reason belongs to the old status. Other remarks may still apply.
   const isOutdated = /^(?:\P{L}|and|implemented)*$/iu.test(remarks)
     ? remarks !== '.'
@@ -106,6 +110,7 @@ function addStatus(outline: Outline, status: NewStatus, neighbors: readonly Outl
     const addition = before + encodeValue(field, formatStatus(field, status, neighbors, false)) + after;
     return text.slice(0, offset) + addition.replaceAll('\n', detectLineEnding(text)) + text.slice(offset);
   };
+
   const section = sections.find(({ name, heading }) => heading.level <= 2 && isStatusName(name));
   if (section !== undefined) {
     const { end } = section.heading;
@@ -114,12 +119,12 @@ function addStatus(outline: Outline, status: NewStatus, neighbors: readonly Outl
       (next?.level ?? 0) <= section.heading.level && section.lines.every((line) => line.text.trim() === '');
     return isEmpty ? insert('section', end, '\n\n', getParagraphEnd(text, end)) : undefined;
   }
+
   const key = frontMatter?.at(-1);
   if (key !== undefined) return insert('front matter', key.end, '\nstatus: ');
   // Other front matter must stay at the top.
-  return outline.title === undefined && /^\W?(?:---|\+\+\+)/.test(text)
-    ? undefined
-    : insert('line', ...placeStatusLine(outline));
+  if (outline.title === undefined && /^\W?(?:---|\+\+\+)/.test(text)) return undefined;
+  return insert('line', ...placeStatusLine(outline));
 }
 
 /** @returns undefined if it isn't clear which words are the status */
@@ -140,18 +145,20 @@ export function removeSupersedes(text: string, { markdown, plain }: Mention): st
   const { frontMatter = [], header, sections } = outlineRecord(text);
   const lines = [...frontMatter, ...header, ...sections.filter(holdsFields).flatMap((section) => section.lines)];
   const names = [markdown.slice(Math.max(0, markdown.lastIndexOf(']('))), plain];
+  // `ADR-12` is also the start of `ADR-123`.
+  const mentions = (line: string, name: string): boolean => {
+    const textsAfter = line.split(name).slice(1);
+    return textsAfter.some((rest) => !/^\d/.test(rest));
+  };
+
   const claim = lines.find(
     (line) =>
       /^\W*super[sc]edes\b/i.test(line.text) &&
       !/[)\d](?:[,;]| and| &) /.test(line.text) &&
-      names.some((name) =>
-        line.text
-          .split(name)
-          .slice(1)
-          .some((rest) => !/^\d/.test(rest)),
-      ),
+      names.some((name) => mentions(line.text, name)),
   );
-  return claim === undefined ? text : text.slice(0, claim.start).replace(/(?:\r?\n){1,2}$/, '') + text.slice(claim.end);
+  if (claim === undefined) return text;
+  return text.slice(0, claim.start).replace(/(?:\r?\n){1,2}$/, '') + text.slice(claim.end);
 }
 
 /** Returns what stays the same when only a record's status changes. */

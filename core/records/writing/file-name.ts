@@ -87,6 +87,7 @@ function findScheme(names: readonly string[]): Scheme {
     2 * pairs.length > Math.min(names.length, SCHEME_COUNT) &&
     (pairs[0]?.pair?.isDateFirst === false || isCounted(pairs));
   const parse = (name: string): NameParts => (hasPairs ? parsePair(parseName(name)) : parseName(name));
+
   const parts = names.map(parse);
   const getShape = ({ prefix, date, digits, ending }: NameParts): string =>
     [prefix, !date, !digits, ending.includes('/')].join();
@@ -102,11 +103,13 @@ function formatDate(now: string, dates: readonly string[]): string {
     const digits = now.match(/\d/g) ?? [];
     return model.replaceAll(/\d/g, () => digits.shift() ?? '0');
   }
+
   const separator = /\D/.exec(model)?.[0] ?? '';
   if (/^\d\d\D/.test(model)) {
     const isMonthFirst = dates.some((date) => Number(date.split(separator)[1]) > 12);
     return (isMonthFirst ? [month, dayOfMonth, year] : [dayOfMonth, month, year]).join(separator);
   }
+
   const text = [year, month, dayOfMonth].join(separator);
   if (model.length === 'YYMMDD'.length) return text.slice(2);
   return model.length === 'YYYY-MM'.length ? text.slice(0, model.length) : text;
@@ -114,12 +117,10 @@ function formatDate(now: string, dates: readonly string[]): string {
 
 const getPrefix = ({ model }: Scheme, now: string): string => model.prefix.replace(/\d{4}/, now.slice(0, 4));
 
-const getDate = ({ model, siblings }: Scheme, now: string): string | undefined =>
-  model.date &&
-  formatDate(
-    now,
-    siblings.flatMap((part) => part.date ?? []),
-  );
+function getDate({ model, siblings }: Scheme, now: string): string | undefined {
+  const dates = siblings.map(({ date }) => date).filter((date) => date !== undefined);
+  return model.date && formatDate(now, dates);
+}
 
 const findHighest = (parts: readonly NameParts[]): number =>
   parts.reduce((max, { digits = '0' }) => Math.max(max, Number(digits)), 0);
@@ -137,22 +138,26 @@ export function listFreeNumbers(
   const scheme = findScheme(names);
   const { model, siblings, parse } = scheme;
   if (model.digits === undefined) return [];
+
   const prefix = getPrefix(scheme, now);
-  const firstDays = new Set(siblings.flatMap(({ date, digits }) => (Number(digits) === 1 ? date : [])));
+  const firstDays = new Set(siblings.filter(({ digits }) => Number(digits) === 1).map(({ date }) => date));
   // Some teams count only within a day.
   const day = firstDays.size > 1 ? getDate(scheme, now) : undefined;
   const isRival = ({ date }: NameParts): boolean => day === undefined || date === day;
+
   const records = names.map(parse);
   const limit = findHighest(records) + MAX_NUMBER_GAP;
   const taken = takenNames
     .flatMap((name) => [name, name.slice(name.indexOf('/') + 1)].map(parse))
     .filter((part) => /^(?:adr.?)?$/i.test(part.prefix) || part.prefix.toLowerCase() === prefix.toLowerCase())
     .filter((part) => !/^(?:adr.)?template$/i.test(part.slug) && Number(part.digits) < limit && isRival(part));
+
   // A draft on a branch is often parked at 99 or 999.
   const highest = findHighest([
     ...taken.filter(({ digits = '' }) => !/^0*99+$/.test(digits)),
     ...records.filter((part) => part.prefix === prefix && isRival(part)),
   ]);
+
   const takenNumbers = new Set(taken.map(({ digits }) => Number(digits)));
   const numbers: number[] = [];
   for (let number = highest + 1; numbers.length < count; number++) if (!takenNumbers.has(number)) numbers.push(number);

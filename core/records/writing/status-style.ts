@@ -45,13 +45,15 @@ export function splitRemarks(value: string): readonly [status: string, remarks: 
 /** A line that only continues a sentence states nothing, whatever word it starts with. */
 function readSectionStatements({ name, lines }: Section, fieldLines: ReadonlySet<number>): Field[] {
   if (lines.some(({ start }) => fieldLines.has(start))) return [];
-  const candidates = lines.flatMap((line, index) => {
+
+  const candidates: Field[] = [];
+  for (const [index, line] of lines.entries()) {
     const [marker = ''] = /^[\s>]*(?:[-*+]\s+)?/.exec(line.text) ?? [];
     const isContinuation = !/[-*+]/.test(marker) && (lines[index - 1]?.text.trim().length ?? 0) > 40;
-    return isContinuation || RELATION.test(line.text) || !/\p{L}/u.test(line.text)
-      ? []
-      : toField(name, 'section', line, marker.length);
-  });
+    if (isContinuation || RELATION.test(line.text) || !/\p{L}/u.test(line.text)) continue;
+    candidates.push(toField(name, 'section', line, marker.length));
+  }
+
   const statements = candidates.filter(({ value }) => classifyStatusText(splitRemarks(value)[0]) !== undefined);
   return statements.length > 0 || fieldLines.size > 0 ? statements : candidates.slice(0, 1);
 }
@@ -60,6 +62,7 @@ function readSectionStatements({ name, lines }: Section, fieldLines: ReadonlySet
 export function locateStatuses({ text, fields, sections }: Outline): readonly Field[] {
   const statusFields = fields.filter(({ name }) => isStatusName(name));
   const fieldLines = new Set(statusFields.map(({ line }) => line.start));
+
   // A subsection's status is that of an option.
   const ownSections = sections.filter(({ heading }) => heading.level <= Math.max(2, sections[0]?.heading.level ?? 0));
   const sectionFields = ownSections.flatMap((section) => {
@@ -67,9 +70,8 @@ export function locateStatuses({ text, fields, sections }: Outline): readonly Fi
     const { textStart: start, textEnd: end } = section.heading;
     if (label !== undefined && isStatusName(name))
       return toField(name, 'line', { start, end, text: text.slice(start, end) }, label.length);
-    return isStatusName(section.name) && !/^state$/i.test(section.name)
-      ? readSectionStatements(section, fieldLines)
-      : [];
+    if (!isStatusName(section.name) || /^state$/i.test(section.name)) return [];
+    return readSectionStatements(section, fieldLines);
   });
   return [...statusFields, ...sectionFields];
 }
@@ -96,6 +98,7 @@ export function wordStatus(kind: StatusKind, neighbors: readonly Outline[], fiel
   const usualWords = getWords(findMostCommon(phrases) ?? '');
   const wording =
     TRANSLATIONS.find(({ accepted, proposed }) => [accepted, proposed].map(getWords).includes(usualWords)) ?? ENGLISH;
+
   const fits = (words: string): boolean =>
     words === getWords(wording[kind]) ||
     // "Implemented" and "Done" claim more than the user has said.
@@ -103,11 +106,11 @@ export function wordStatus(kind: StatusKind, neighbors: readonly Outline[], fiel
       /^(?:approved|adopted|decided|agreed|active|angenommen|\P{Script=Latin}+)$/u.test(words) &&
       classifyStatusText(words) === 'current');
   const phrase = findMostCommon(phrases.filter((candidate) => fits(getWords(candidate)))) ?? wording[kind];
+
   const ownPhrase = (field && readPhrase(field)) ?? '';
   const model = ownPhrase || (findMostCommon(phrases) ?? phrase);
   const text = /\p{Extended_Pictographic}/u.test(model) ? phrase : phrase.replaceAll(/[^\p{L} ]/gu, '').trim();
   if (/^\P{L}*\p{Ll}/u.test(model)) return text.toLowerCase();
-  return /^\P{L}*\p{Lu}{4}/u.test(model)
-    ? text.toUpperCase()
-    : text.toLowerCase().replace(/\p{L}/u, (letter) => letter.toUpperCase());
+  if (/^\P{L}*\p{Lu}{4}/u.test(model)) return text.toUpperCase();
+  return text.toLowerCase().replace(/\p{L}/u, (letter) => letter.toUpperCase());
 }
