@@ -224,7 +224,7 @@ export function formatSearchAnswer<E extends ResultEntry>(
   let first = '';
   if (fileHits.length > 0) first = 'those about this file first, then ';
   else if (isReordered) first = "this project's first, then ";
-  const weakNote = fileHits.length === 0 ? describeWeakMatch(notices.missingWords) : undefined;
+  const weakNote = fileHits.length === 0 ? describeWeakMatch(notices.missingWords, RELEASED_WORDING) : undefined;
   return formatList(items, {
     order: `${first}most relevant first`,
     reportHint,

@@ -131,7 +131,7 @@ function parseEntries(
     }
     const hasReportedSkip = parsedFile.skippedTexts.some(({ isForTools }) => isForTools !== true);
     if (parsedFile.entries.length === 0 && !hasReportedSkip)
-      skipSource('No ADRs, learnings or conventions found.', isNamed);
+      skipSource('No decision records, learnings or conventions found.', isNamed);
     const links = createLinkResolver(source, text, exists);
     const convert = (entry: ParsedEntry): SourceEntry => ({ source, sourceText: text, ...rewriteEntry(entry, links) });
     return parsedFile.entries.map((entry) => {
@@ -143,7 +143,7 @@ function parseEntries(
         classifyStatusText(status) === undefined &&
         !claims.some(({ place }) => place === 'status')
       ) {
-        const warning = `the status ${quote(status)} was not recognized, so the ADR is treated as current`;
+        const warning = `the status ${quote(status)} was not recognized, so the record counts as current`;
         notices.push({ source, text: warning, needsReview: true });
       }
       if (copy?.facts === undefined) return { ...converted, claims, number };

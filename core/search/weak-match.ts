@@ -2,6 +2,7 @@
 
 import { getTitle } from '../entry/entry';
 import { toSingleLine } from '../entry/untrusted-text';
+import { WORDING } from '../entry/wording';
 import { toProse } from '../text/record-content';
 import type { Keyword } from './query';
 import { getSearchLabels, type Hit, type Searchable } from './rank';
@@ -58,9 +59,9 @@ export function findMissingWords(hits: readonly Hit<Searchable>[], shownHits = h
 }
 
 /** Returns the notice that goes above weak results. It quotes only the query, and no entry. */
-export function describeWeakMatch(missingWords: readonly string[] | undefined): string | undefined {
+export function describeWeakMatch(missingWords: readonly string[] | undefined, wording = WORDING): string | undefined {
   const words = missingWords?.slice(0, MAX_LISTED_WORDS).map((word) => `"${toSingleLine(word, 40)}"`);
   if (words === undefined) return undefined;
   const list = [words.slice(0, -1).join(', '), words.at(-1)].filter(Boolean).join(' or ');
-  return `Only weak matches: the best one doesn't mention ${list}. ctx searches entries, decision records and guides, not code.`;
+  return `Only weak matches: the best one doesn't mention ${list}. ctx searches entries, ${wording.adrInFull}s and guides, not code.`;
 }

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../core/base/errors';
 import { pluralize } from '../../core/base/units';
+import { chooseWording } from '../../core/entry/wording';
 import { showProgress } from '../../core/machine/terminal/process-io';
 import { parseGlobs, parseOrganizationAddress } from '../mirror/organization/address';
 import type { MirrorList } from '../mirror/organization/organization-actions';
@@ -56,16 +57,20 @@ async function requestWithProgress<T>(run: MirrorRun, label: string, action: str
 export async function addOrganization(run: MirrorRun, settings: OrganizationRequest): Promise<MirrorList | undefined> {
   const { io, flags } = run;
   if (io.stderrIsTty) io.stderr('Listing the repositories…\n');
-  const preview = await requestWithProgress<OrganizationPreview>(run, 'Looking for records', 'org_preview', settings);
+  const preview = await requestWithProgress<OrganizationPreview>(run, 'Looking for ADRs', 'org_preview', settings);
   const { planId, organization, additions, guideOnlyCount = 0 } = preview;
   if (settings.guides === true && organization.allGuides !== true) throw createOldHubError();
   if (settings.images === true && organization.images !== true) throw createOldHubError();
   if (flags.guides === true) await suggestSemanticSearch(run.dataDir, io);
   if (flags.dryRun === true) {
-    run.printResult('hub_organization_preview', toOrganizationPreviewJson(preview), formatOrganizationPreview(preview));
+    run.printResult(
+      'hub_organization_preview',
+      toOrganizationPreviewJson(preview),
+      formatOrganizationPreview(preview, chooseWording(run.io)),
+    );
     return undefined;
   }
-  printPreview(run, formatOrganizationPreview(preview));
+  printPreview(run, formatOrganizationPreview(preview, chooseWording(run.io)));
   const hasGuides =
     guideOnlyCount > 0 || additions.some((addition) => addition.preview.guides?.isMoreThanReadme === true);
   const guides = organization.guides === undefined && hasGuides ? await askAboutGuides(run, 'guides') : undefined;

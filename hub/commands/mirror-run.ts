@@ -2,6 +2,7 @@
 
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { DAY_MS, pluralize } from '../../core/base/units';
+import { chooseWording } from '../../core/entry/wording';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
 import type { MirrorStatus } from '../mirror/mirror-service';
@@ -61,7 +62,7 @@ export function printMirrors(
   const blocks = [
     ...organizations.map((status) => {
       const members = mirrors.filter(({ settings }) => settings?.member?.organization === status.organization.url);
-      return formatOrganization(status, members.filter(isFolded), isUpdate, run.printedLines);
+      return formatOrganization(status, members.filter(isFolded), isUpdate, run.printedLines, chooseWording(run.io));
     }),
     ...mirrors.filter((mirror) => !isFolded(mirror)).map((mirror) => formatMirror(mirror, isUpdate, run.printedLines)),
   ];

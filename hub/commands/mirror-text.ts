@@ -3,6 +3,7 @@
 import { shellCommand } from '../../core/base/shell-quote';
 import { formatUtcTime, pluralize, shortenCommit } from '../../core/base/units';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
+import type { Wording } from '../../core/entry/wording';
 import { hasLogin, hideLogins } from '../../core/git/remote-url';
 import { formatFolderCounts, formatOmissions as formatPageOmissions } from '../../core/guides/page-summary';
 import { canBeAdded } from '../../core/guides/reasons';
@@ -47,7 +48,7 @@ function formatOmissions(report: PassReport, settings: MirrorSettings): string[]
   const hasGuides = settings.guides === true && (guides?.count ?? 0) > 0;
   const describe = (folder: FileProblem): string =>
     `${formatProblem(folder)} To add it: ${formatAddCommand(settings, report, [folder.file])}`;
-  const noRecords = `No decision records were found. If there are any: ${formatAddCommand(settings, report, [])} --records <folder>`;
+  const noRecords = `No ADRs were found. If there are any: ${formatAddCommand(settings, report, [])} --records <folder>`;
   const reread = `ctx now reads ${pluralize(waiting.length, 'file')} differently, and readers keep what they had. To preview the change: ctx hub mirror --reread`;
 
   const lines: string[] = [];
@@ -171,7 +172,7 @@ function formatChanges({ publishedIds, rereadCount = 0, retired }: PassReport): 
   const lines = [`To publish: ${publishedIds.length}${converted}`];
   lines.push(...formatList(`To retire, because the branch doesn't have them: ${missing.length}`, missing));
   if (missing.length > 0) lines.push('Merging a retired entry makes it current again.');
-  lines.push(...formatList(`To retire, because they aren't records of their own: ${leftovers.length}`, leftovers));
+  lines.push(...formatList(`To retire, because they aren't ADRs of their own: ${leftovers.length}`, leftovers));
   return lines;
 }
 
@@ -180,14 +181,14 @@ export const formatReaders = (readers: readonly string[]): string =>
 
 export const MERGE_NOTICE = 'Anyone who can merge can publish. Everything else becomes a draft.';
 
-export function formatPreview(preview: MirrorPreview, isReread: boolean): string {
+export function formatPreview(preview: MirrorPreview, isReread: boolean, wording: Wording): string {
   const { settings, commit, found, recordFolders, notes, readers, replaces } = preview;
   const folders = recordFolders.length === 0 ? '' : ` (in ${toSingleLine(recordFolders.join(', '), 300)})`;
   const heading = `${isReread ? 'Reread' : 'Mirror'} ${formatSource(settings)} as the project ${settings.project}`;
 
   const lines = [
     `Branch: ${formatBranch(settings.branch, commit)}`,
-    `Found: ${pluralize(found.records, 'decision record')}${folders}, ${countEntries(found.entries)} and ${pluralize(found.rules, 'rule')}`,
+    `Found: ${pluralize(found.records, wording.adrInFull)}${folders}, ${countEntries(found.entries)} and ${pluralize(found.rules, 'rule')}`,
     ...formatOmissions(preview, settings),
   ];
   if (!hasOnlyGuides(preview, settings)) lines.push(...formatChanges(preview));

@@ -6,6 +6,7 @@ import { pluralize } from '../../core/base/units';
 import { requireProjectName } from '../../core/client/project/project-name';
 import { collectValues } from '../../core/command-line/program';
 import { escapeLine } from '../../core/entry/untrusted-text';
+import { chooseWording } from '../../core/entry/wording';
 import { hasLogin, hideLogins, normalizeRemoteUrl } from '../../core/git/remote-url';
 import type { MirrorSettings } from '../data-dir/mirror-list';
 import { changesGuidePaths } from '../mirror/added-guides';
@@ -74,7 +75,11 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
   if (flags.guides === true) await suggestSemanticSearch(run.dataDir, io);
   const isReread = source.reread === true;
   if (flags.dryRun === true) {
-    run.printResult('hub_mirror_preview', toPreviewJson(preview), formatPreview(preview, isReread));
+    run.printResult(
+      'hub_mirror_preview',
+      toPreviewJson(preview),
+      formatPreview(preview, isReread, chooseWording(run.io)),
+    );
     return [];
   }
   const giveUp = async (error: HubError): Promise<never> => {
@@ -85,7 +90,7 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
   const missing = preview.problems.find(({ file }) => flags.records !== undefined && source.records?.includes(file));
   if (missing !== undefined)
     return giveUp(new HubError('bad_data', escapeLine(`${missing.file}: ${missing.message} Nothing was changed.`)));
-  printPreview(run, formatPreview(preview, isReread));
+  printPreview(run, formatPreview(preview, isReread, chooseWording(run.io)));
   const mirrorVerb = preview.replaces === 'mirror' ? 'change' : 'add';
   const [question, verb] = isReread ? ['Publish this?', 'reread'] : ['Mirror it?', mirrorVerb];
   if (!(await confirm(run, question, `${verb} the mirror`)))
@@ -245,7 +250,7 @@ async function runReread(run: MirrorRun): Promise<void> {
     else mirrors.push(...(await addMirror(run, source).catch(onHubError(skipMirror))));
   }
   if (run.flags.dryRun === true) {
-    const text = previews.map((preview) => formatPreview(preview, true)).join('\n');
+    const text = previews.map((preview) => formatPreview(preview, true, chooseWording(run.io))).join('\n');
     run.printResult('hub_mirror_previews', { previews: previews.map(toPreviewJson) }, text);
   } else if (mirrors.length > 0) printMirrors(run, { mirrors }, true);
   else run.printResult('hub_mirrors', { mirrors: [] }, '');

@@ -3,6 +3,7 @@
 import { shellCommand } from '../../core/base/shell-quote';
 import { formatUtcTime, pluralize } from '../../core/base/units';
 import { toSingleLine } from '../../core/entry/untrusted-text';
+import type { Wording } from '../../core/entry/wording';
 import { formatOmissions } from '../../core/guides/page-summary';
 import { hasFormerGuides } from '../data-dir/mirror-list';
 import type { Organization } from '../data-dir/organization-list';
@@ -46,9 +47,9 @@ function formatSettings({ include, exclude, includesPrivate, guides, images }: O
   ].join(', ');
 }
 
-function formatFindings({ hiddenCount = 0, leftOut, problems, unusedGlobs }: Findings): string[] {
+function formatFindings({ hiddenCount = 0, leftOut, problems, unusedGlobs }: Findings, { adr }: Wording): string[] {
   const reasons: readonly (readonly [readonly string[], string])[] = [
-    [leftOut.empty, 'without records or .context'],
+    [leftOut.empty, `without ${adr}s or .context`],
     [leftOut.private, 'private (--private includes them)'],
     [leftOut.fork, leftOut.fork.length === 1 ? 'fork' : 'forks'],
     [leftOut.excluded, 'by --include or --exclude'],
@@ -57,7 +58,7 @@ function formatFindings({ hiddenCount = 0, leftOut, problems, unusedGlobs }: Fin
   const counts = reasons.flatMap(([names, reason]) => (names.length === 0 ? [] : `${names.length} ${reason}`));
   return [
     ...select([counts.length > 0, `Left out: ${counts.join(', ')}`]),
-    ...select([leftOut.empty.length > 0, `  Without records: ${toSingleLine(leftOut.empty.join(', '), 300)}`]),
+    ...select([leftOut.empty.length > 0, `  Without ${adr}s: ${toSingleLine(leftOut.empty.join(', '), 300)}`]),
     ...select([
       hiddenCount > 0,
       `Not listed: ${pluralize(hiddenCount, 'repository', 'repositories')} that the hub can't read`,
@@ -76,11 +77,11 @@ const countGuides = ({ guides }: Addition['preview']): number => guides?.count ?
 export const countImages = ({ additions, guideStarts = [] }: OrganizationPreview): number =>
   [...additions, ...guideStarts].reduce((sum, { preview }) => sum + (preview.guides?.images?.count ?? 0), 0);
 
-function formatAddition({ repository: { name, isArchived, isPrivate }, preview }: Addition): string {
+function formatAddition({ repository: { name, isArchived, isPrivate }, preview }: Addition, wording: Wording): string {
   const { settings, found, retired, held, problems, leftOut = [], replaces } = preview;
   const guideCount = settings.guides === true ? countGuides(preview) : 0;
   const facts = select(
-    [found.records > 0 || found.entries + found.rules + guideCount === 0, pluralize(found.records, 'decision record')],
+    [found.records > 0 || found.entries + found.rules + guideCount === 0, pluralize(found.records, wording.adrInFull)],
     [found.entries > 0, pluralize(found.entries, 'entry', 'entries')],
     [found.rules > 0, pluralize(found.rules, 'rule')],
     [guideCount > 0, pluralize(guideCount, 'guide')],
@@ -154,7 +155,7 @@ function formatChange({ project, kinds, name, member }: MemberChange): string {
 }
 
 /** Lists every repository, because the operator decides about all of them at once. */
-export function formatOrganizationPreview(preview: OrganizationPreview): string {
+export function formatOrganizationPreview(preview: OrganizationPreview, wording: Wording): string {
   const { organization, repositoryCount, additions, changes, publicAccess } = preview;
   const publishing = [...additions, ...(preview.guideStarts ?? [])];
   const readers = [...new Set(publishing.flatMap((addition) => addition.preview.readers))].sort();
@@ -163,11 +164,15 @@ export function formatOrganizationPreview(preview: OrganizationPreview): string 
     `Found: ${pluralize(repositoryCount, 'repository', 'repositories')}`,
     `To mirror: ${additions.length}`,
     ...additions
-      .flatMap((addition) => [formatAddition(addition), ...listDetails(addition), ...listGuideDetails(addition)])
+      .flatMap((addition) => [
+        formatAddition(addition, wording),
+        ...listDetails(addition),
+        ...listGuideDetails(addition),
+      ])
       .map((line) => `  ${line}`),
     ...formatList(`To change: ${changes.length}`, changes.map(formatChange), Infinity),
     ...formatGuideChanges(preview),
-    ...formatFindings(preview),
+    ...formatFindings(preview, wording),
     ...select(
       [publishing.length > 0, formatReaders(readers)],
       [organization.includesPrivate, 'Readers get private repositories too, even without access to them.'],
@@ -211,6 +216,7 @@ export function formatOrganization(
   members: readonly MirrorStatus[],
   isUpdate: boolean,
   printedLines: ReadonlySet<string>,
+  wording: Wording,
 ): string {
   const { organization, state, failure, outcome } = status;
   const formatMember = (mirror: MirrorStatus): string => {
@@ -233,7 +239,7 @@ export function formatOrganization(
     ...[failure?.problem, failure?.advice].flatMap((line) => line ?? []),
     ...(members.length > 0 ? ['Mirrors:', ...members.map(formatMember)] : []),
     ...formatAwaitingGuides(status, members),
-    ...omitPrinted(outcome ? formatFindings(outcome) : [], printedLines),
+    ...omitPrinted(outcome ? formatFindings(outcome, wording) : [], printedLines),
   ]);
 }
 

@@ -186,6 +186,20 @@ describe('T15: secret scanning', () => {
     }
   });
 
+  it('a message about a secret leaves out the title, which may be another one', async () => {
+    const [sample] = secretSamples(5);
+    const addArgs = ['add', 'learning', 'The vault opens to sesame', '-m', sample?.text ?? '', '--id', 'vault'];
+    for (const args of [
+      [...addArgs, '--share'],
+      ['share', '--id', 'vault'],
+    ]) {
+      const { code, stderr } = await run(args);
+      assert.equal(code, SECRET_FOUND, stderr);
+      assert.match(stderr, /secret/);
+      assert.doesNotMatch(stderr, /sesame/);
+    }
+  });
+
   it('entries from a file are scanned individually', async () => {
     const [sample] = secretSamples(5);
     const lines = [shared('file-clean'), shared('file-secret', { content: `Key\n\n${sample?.text ?? ''}` })];

@@ -260,7 +260,7 @@ async function importType(type: EntryType, allDrafts: readonly DraftFromSource[]
   const linked = linkImportedRecords(run, entries, renamedDrafts);
   run.notices.push(...linked.notices);
   for (const folder of new Set(linked.unlinkedSources.map((source) => path.posix.dirname(source)))) {
-    const reason = "Some ADRs here replace each other, but weren't linked when they were imported.";
+    const reason = "Some records here replace each other, but weren't linked when they were imported.";
     recordSkip(run, folder, `${reason} To link them, import them by name.`, false);
   }
 

@@ -72,6 +72,9 @@ const sendText = (item: ItemWithText): Step => toSendingStep(item, buildVersion(
 
 const quote = ({ title }: ProjectItem): string => `"${toSingleLine(title)}"`;
 
+/** Retracted text may be a secret, and so may its title. */
+const nameRetracted = (id: string): string => (isRuleEntryId(id) ? id : `Entry ${id}`);
+
 /** Whether the newest version has text that this checkout has never had. */
 const lacksNewestVersion = ({ newerVersion, hasUnsharedEdit }: ProjectItem): boolean =>
   newerVersion !== undefined && !hasUnsharedEdit;
@@ -175,8 +178,7 @@ async function planAfterRetraction(
   const newestId = versions.at(-1)?.id ?? '';
   const isOwn = isOwnRetraction(versions) && (await loaded.knewOfRetraction(newestId));
   if (isDeliberate && (shouldReplace || isOwn)) return sendText(item);
-  const name = isRuleEntryId(id) ? id : `Entry ${id}`;
-  const problem = `${name} was retracted, so your text wasn't shared.`;
+  const problem = `${nameRetracted(id)} was retracted, so your text wasn't shared.`;
   const advice = formatRetractionAdvice(id, versions);
   if (!isDeliberate) return { ...toStep(item), refusal: { problem, advice, code: 'invalid' } };
   return { ...sendText(item), question: 'reshare', refusal: { problem, advice, code: 'id_conflict' } };
@@ -219,7 +221,8 @@ export async function planOwnChange(
   const { id, type, blocker, state, versions, leftOutSections } = item;
   const step = toStep(item);
   if (versions.length === 0) return step;
-  if (state === 'retracted') return { ...step, held: `${quote(item)} was retracted, so this change wasn't shared.` };
+  if (state === 'retracted')
+    return { ...step, held: `${nameRetracted(id)} was retracted, so this change wasn't shared.` };
   if (blocker !== undefined) return { ...step, refusal: { code: 'bad_data', problem: blocker } };
 
   const version = buildVersion({ ...item, legacyContent: undefined, ...after }, new Date());
@@ -233,7 +236,7 @@ export async function planOwnChange(
   const unseenIds = await loaded.readUnseenIds();
   const knownVersions = recognizeUnseenVersion(item, after.content, unseenIds);
   if (isRevertedToRetracted(item) || wasRetracted(knownVersions, sha256Hex(after.content)))
-    return { ...step, held: `This text of ${quote(item)} was retracted, so this change wasn't shared.` };
+    return { ...step, held: `${nameRetracted(id)} has text that was retracted, so this change wasn't shared.` };
   if (state === 'shared' || state === 'pending') return sendingStep;
 
   const newestText = await loaded.getHistory().readNewestText(versions, item);

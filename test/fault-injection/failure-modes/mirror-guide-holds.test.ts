@@ -66,7 +66,7 @@ describe('a mirror of a handbook', () => {
       const { stdout, stderr } = succeeded(await hubCommand(dataDir, 'mirror', shop.dir, '--guides', '--yes'));
       for (const line of [/2 guides: .*1 in pay/g, /left out: 1 in ops \(excluded\)/g, /pay\/key.md: It may/g])
         assert.equal((stderr + stdout).match(line)?.length, 1, stderr + stdout);
-      assert.doesNotMatch(stderr + stdout, /No decision records/);
+      assert.doesNotMatch(stderr + stdout, /No ADRs/);
 
       shop.merge({ 'rfcs/001-cron/README.md': formatAdr('Use cron'), 'rfcs/001-cron/c.md': formatGuide('Cherries') });
       succeeded(await hubCommand(dataDir, 'mirror', '--now'));

@@ -399,6 +399,18 @@ describe('the same entries on every surface', () => {
       assert.match(await reader.look('show', numbers.get('wood') ?? ''), /Replaced by #\d+, which was retired/);
       assert.match(await readEditorPage('wood'), /which was retired\. Neither applies/);
     });
+
+    // This test comes last, because it stops the hub.
+    it('calls an unsent entry queued in a terminal, and pending in a pipe and JSON', async () => {
+      await hub.stop();
+      const { stderr } = await depot.run('add', 'convention', 'Crates of paper', '--id', 'paper', '--share');
+      assert.match(stderr, /Entry "Crates of paper" is queued/);
+
+      assert.match(await depot.look('status'), /^Queued:.*\n.*Crates of paper/m);
+      assert.match(await depot.print('status'), /^Pending:.*\n.*Crates of paper/m);
+      const { entry } = await depot.json<{ entry: { share_state: string } }>('show', 'paper');
+      assert.equal(entry.share_state, 'pending');
+    });
   });
 });
 

@@ -111,7 +111,7 @@ describe('imported records that replace each other (needs Git)', () => {
       fs.renameSync(path.join(shop.dir, QUEUE), path.join(shop.dir, 'away'));
       await output(shop, 'import', CRON);
       fs.renameSync(path.join(shop.dir, 'away'), path.join(shop.dir, QUEUE));
-      assert.match(await output(shop, 'import', '--changed'), /docs\/adr: Some ADRs here replace each other/);
+      assert.match(await output(shop, 'import', '--changed'), /docs\/adr: Some records here replace each other/);
       assert.deepEqual(await findChanges(shop), []);
       if (request === undefined) fs.appendFileSync(path.join(shop.dir, CRON), '\nIt is old.\n');
       await output(shop, ...(request ?? ['import', '--changed']));

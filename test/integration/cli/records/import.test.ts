@@ -64,7 +64,7 @@ describe('ctx import', () => {
       /Added decision to \.context\/DECISIONS\.md: Use UTC \(from docs\/adr\/0001-use-utc\.md\)/,
     );
     assert.match(first.stdout, /^Added 3 entries\.$/m);
-    assert.match(first.stderr, /note: docs\/adr\/README\.md: No ADRs/);
+    assert.match(first.stderr, /note: docs\/adr\/README\.md: No decision records/);
     const [today = ''] = titles()[1]?.split(' ') ?? [];
     assert.deepEqual(titles(), [
       '2999-01-01 Use Go',
@@ -148,7 +148,7 @@ describe('ctx import', () => {
   it('does not import an empty file as a decision', async () => {
     put('docs/adr/0003-later.md', '\n');
     const finished = succeeded(await project.ctx(['import', 'docs/adr']));
-    assert.match(finished.stderr, /note: docs\/adr\/0003-later\.md: No ADRs/);
+    assert.match(finished.stderr, /note: docs\/adr\/0003-later\.md: No decision records/);
     assert.equal(titles().length, 2);
   });
 
@@ -165,7 +165,7 @@ describe('ctx import', () => {
     assert.match(project.read('DECISIONS.md'), /never closed/);
     assert.match(reasons['0005-yaml.md'] ?? '', /not valid YAML/);
     assert.equal(titles().length, 3);
-    assert.match((await project.ctx(['import', 'docs/adr/README.md'])).stderr, /No ADRs/);
+    assert.match((await project.ctx(['import', 'docs/adr/README.md'])).stderr, /No decision records/);
     const missing = await project.ctx(['import', 'docs/nothing']);
     assert.deepEqual([missing.code, missing.stdout], [74, '']);
     assert.match(withSlashes(missing.stderr), /docs\/nothing: no such file or folder/);

@@ -88,6 +88,20 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
     assert.match(readTexts(), /Stop after thirty/);
   });
 
+  it('is not named by its title, which may be the secret, in a message about the retraction', async () => {
+    const { ada, bob, id } = await setUp();
+    const messages = [await output(ada, 'retract', id)];
+    await output(bob, 'sync');
+    edit(bob, 'DECISIONS.md', 'Give up', 'Stop');
+    messages.push((await bob.ctx(['share', '--id', id])).stderr);
+    messages.push((await bob.ctx(['retire', id, 'Too slow'])).stderr);
+
+    for (const message of messages) {
+      assert.match(message, /retracted/i);
+      assert.doesNotMatch(message, /Payment timeout|r1-/);
+    }
+  });
+
   it('is shared again by its author only once the author knows that it was redacted, even with a slow clock', async () => {
     const { ada, id } = await setUp();
     await output(ada, 'hub', 'redact', `shop${count}/${id}`, '--data-dir', hub.dataDir);
@@ -380,5 +394,6 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
       const { stderr } = await ada.ctx(['review', 'retire', id, 'Initech pays late']);
       assert.doesNotMatch(readTexts(), /Initech/);
       assert.match(stderr, /was retracted, so this change wasn't shared/);
+      assert.doesNotMatch(stderr, /Payment timeout/);
     });
 });

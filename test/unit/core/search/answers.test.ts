@@ -150,7 +150,7 @@ describe('the notice about weak matches', () => {
   it('names the missing words, and says what ctx searches', () => {
     assert.match(
       describeWeakMatch(findMissingWords(search('why is the payroll printer slow', entries))) ?? '',
-      /"payroll" or "printer".*not code/,
+      /"payroll" or "printer".*ADRs.*not code/,
     );
   });
 
