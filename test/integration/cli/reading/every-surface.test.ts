@@ -21,6 +21,7 @@ import { createRepository, formatAdr, writeFiles } from '../../../support/record
 import { unpackReleasedProgram } from '../../../support/released';
 import { runCommand } from '../../../support/run-command';
 import { type Folder, joinTeam, openFolder, readExport, startBranch, startProject } from '../../../support/team';
+import { onTerminal } from '../../../support/terminal';
 import { visitPage } from '../../../support/web-ui-client';
 
 /** Each entry's title, number, stage and flag. Every title starts with "Parcels". */
@@ -395,6 +396,7 @@ describe('the same entries on every surface', () => {
       assert.match(await readEditorPage('wood'), /Use .*Crates of steel.* instead/);
 
       assert.match(await depot.print('retire', 'steel', 'It rusts'), /^Retired: Crates of steel .*was shared\.\n$/);
+      await reader.print('sync');
       assert.match(await reader.print('feed', '--since', '1h'), /\[retired\] Crates of steel.*\n +Reason: It rusts/);
       assert.match(await reader.look('show', numbers.get('wood') ?? ''), /Replaced by #\d+, which was retired/);
       assert.match(await readEditorPage('wood'), /which was retired\. Neither applies/);
@@ -406,8 +408,9 @@ describe('the same entries on every surface', () => {
       const { stderr } = await depot.run('add', 'convention', 'Crates of paper', '--id', 'paper', '--share');
       assert.match(stderr, /Entry "Crates of paper" is queued/);
 
-      assert.match(await depot.look('status'), /^Queued:.*\n.*Crates of paper/m);
-      assert.match(await depot.print('status'), /^Pending:.*\n.*Crates of paper/m);
+      const terminal = await onTerminal(['status'], { cwd: depot.cwd, env: { ...depot.env, NO_COLOR: '1' } });
+      assert.match(terminal.stdout, /^Queued:.*\s+convention .*Crates of paper/m);
+      assert.match((await depot.run('status')).stdout, /^Pending:.*\n.*Crates of paper/m);
       const { entry } = await depot.json<{ entry: { share_state: string } }>('show', 'paper');
       assert.equal(entry.share_state, 'pending');
     });
